@@ -269,7 +269,8 @@ import Workloads
     let id = try #require(EngineNetworkID("uz401kltwj392nht7gor8osex") ?? EngineNetworkID("0000000000000000000000000"))
     var record = NetworkRecord(id, name: "ov1", driver: "overlay", created: rig.now)
     record.subnets = [SubnetConfig(subnet: "10.0.1.0/24", gateway: "10.0.1.1")]
-    try rig.engine.addSwarmNetwork(record)
+    var notices = Outbox<EngineNotice>()
+    try rig.engine.addSwarmNetwork(record, at: .zero, into: &notices)
     var config = ContainerConfig()
     config.image = "nginx"
     var settings = EndpointSettings()

@@ -157,7 +157,9 @@ extension Engine {
   ///
   /// - Throws: `poolOverlap` if its block overlaps a network that is here, as on a real node; `noConfiguration` if it is to
   ///   be made from a template that is not here.
-  public mutating func addSwarmNetwork(_ given: NetworkRecord) throws(EngineError) {
+  public mutating func addSwarmNetwork(_ given: NetworkRecord, at now: Instant, into out: inout Outbox<EngineNotice>)
+    throws(EngineError)
+  {
     precondition(given.isSwarm, "\(given.name) is not the swarm's")
     if disk.networks.contains(given.id) { return }
     var record = given
@@ -174,6 +176,24 @@ extension Engine {
       try allocate(record.subnets, for: &record)
     }
     disk.networks[record.id] = record
+    if !record.isIngress { post(networkEvent("create", record, at: now), into: &out) }
+  }
+
+  /// A task is done with a network of the swarm. It goes unless somebody else is on it, or about to be.
+  public mutating func releaseSwarmNetwork(_ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineNotice>)
+  {
+    guard let record = disk.networks[id], !record.isIngress else { return }
+    let members = disk.containers.filter { $0.value.endpoints.contains { $0.network == id } }
+    let areDone = members.allSatisfy { $0.value.task != nil && $0.value.state.status == .exited }
+    guard config.behavesAsInFormat1 ? members.isEmpty : areDone else { return }
+    // Containers that have ended still show its name.
+    for (number, container) in members {
+      for index in container.endpoints.indices where container.endpoints[index].network == id {
+        disk.containers[existing: number].endpoints[index].wanted = record.name
+      }
+    }
+    removeSwarmNetwork(id)
+    post(networkEvent("destroy", record, at: now), into: &out)
   }
 
   /// A network of the swarm is needed here no longer.

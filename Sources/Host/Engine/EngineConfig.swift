@@ -32,9 +32,9 @@ public struct EngineConfig: Sendable {
   public var commands = CommandShelf()
   /// How long `docker stop` waits if neither it nor the container says.
   public var stopTimeout = Duration.seconds(10)
-  /// Whether a swarm's tasks stop as they did in labs of format 1, whose histories are repeated: without the pause of their
-  /// runner, and at once where they are unhealthy.
-  public var stopsAsInFormat1 = false
+  /// Whether the swarm behaves as it did in labs of format 1, whose histories are repeated: tasks stop without the pause of
+  /// their runner, at once where they are unhealthy, and leave their networks behind; updates go by the numbers of slots.
+  public var behavesAsInFormat1 = false
   /// How many bytes the logs of all its containers may take together. Beyond that, the largest loses its oldest lines.
   public var logSpace = 128 << 20
   /// How many bytes its containers may write into files and volumes before its disk is full.

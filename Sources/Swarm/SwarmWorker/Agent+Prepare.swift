@@ -73,7 +73,7 @@ extension Agent {
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
-        try engine.addSwarmNetwork(NetworkRecord(attachment.network.value))
+        try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       }
       let container = try engine.create(containerSpec(for: task, spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
@@ -106,9 +106,9 @@ extension Agent {
       if !isUsed { engine.removeSwarmNetwork(record.id) }
     }
     for attachment in node.attachments where attachment.network.value.spec.isIngress {
-      // A block that overlaps leaves the node without the mesh, as on a real one.
-      try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value))
       var notices = Outbox<EngineNotice>()
+      // A block that overlaps leaves the node without the mesh, as on a real one.
+      try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
       pass(&notices, at: now, engine: &engine, into: &out)
     }

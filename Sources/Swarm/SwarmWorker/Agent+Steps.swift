@@ -16,7 +16,11 @@ extension Agent {
       let step = runner.nextStep
       switch step {
       case .none:
-        if runner.isRemoved { removeContainer(id, at: now, engine: &engine, into: &out) }
+        if runner.isRemoved {
+          removeContainer(id, at: now, engine: &engine, into: &out)
+        } else if runner.status.state == .shutdown, runner.container != nil {
+          releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
+        }
         return
       case .move(let state, let message): move(id, to: state, message, at: now, engine: engine, into: &out)
       case .prepare: prepare(id, at: now, engine: &engine, into: &out)
@@ -177,7 +181,7 @@ extension Agent {
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
     // A container that is being started is not up yet and will be: it has to be stopped all the same.
-    let isHurried = isUnhealthy && engine.config.stopsAsInFormat1
+    let isHurried = isUnhealthy && engine.config.behavesAsInFormat1
     if runner.task.value.networks.isEmpty || !container.state.isRunning || isHurried {
       stop(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       return
@@ -247,10 +251,16 @@ extension Agent {
       // A container that a user has removed is gone already.
       try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &notices)
     }
-    for attachment in runner.task.value.networks where !attachment.network.value.spec.isIngress {
-      let network = EngineNetworkID(attachment.network.value.id)
-      let isUsed = engine.containers.contains { $0.endpoints.contains { $0.network == network } }
-      if !isUsed { engine.removeSwarmNetwork(network) }
+    pass(&notices, at: now, engine: &engine, into: &out)
+    releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
+  }
+
+  private mutating func releaseNetworks(
+    of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+  ) {
+    var notices = Outbox<EngineNotice>()
+    for attachment in task.networks {
+      engine.releaseSwarmNetwork(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }
     pass(&notices, at: now, engine: &engine, into: &out)
   }

@@ -257,7 +257,7 @@ public struct Agent: Sendable {
     tasks.update(id) { $0.task = task }
     if hasRisen {
       record(id, into: &out)
-      cancelWork(id, at: now, engine: &engine)
+      cancelWork(id, at: now, engine: &engine, into: &out)
       advance(id, at: now, engine: &engine, into: &out)
     }
   }
@@ -272,12 +272,14 @@ public struct Agent: Sendable {
     gone.id = id
     gone.isRemoved = true
     append(gone, into: &out)
-    cancelWork(id, at: now, engine: &engine)
+    cancelWork(id, at: now, engine: &engine, into: &out)
     advance(id, at: now, engine: &engine, into: &out)
   }
 
   /// A new desired state ends what was being waited for; a container that stops goes on stopping.
-  private mutating func cancelWork(_ id: TaskID, at now: Instant, engine: inout Engine) {
+  private mutating func cancelWork(
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+  ) {
     guard let runner = tasks[id] else { return }
     switch runner.work {
     case .pulling(let pull):
@@ -288,12 +290,25 @@ public struct Agent: Sendable {
     case .running:
       // A wait goes on unless the task is to end, and its end is taken for a step that failed for now.
       if runner.desired < .shutdown { return }
-      if engine.config.stopsAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
+      if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
       deadlines.set(id, to: now + Agent.retryDelay)
+      if !runner.isRemoved { reportBrokenWait(id, at: now, into: &out) }
     case .awaitingNetworks, .starting: if runner.desired >= .shutdown { tasks.update(id) { $0.work = .idle } }
     case .retrying, .idle, .leavingNetworks, .stopping: break
     }
+  }
+
+  /// A wait that is broken off is reported too: the task still runs, with -1 for an exit code, and its ports cannot be asked.
+  ///
+  /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
+  private mutating func reportBrokenWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
+    tasks.update(id) { runner in
+      runner.status.timestamp = now
+      runner.status.container?.exitCode = -1
+      runner.status.hostPorts = []
+    }
+    report(id, at: now, into: &out)
   }
 
   // MARK: Disk

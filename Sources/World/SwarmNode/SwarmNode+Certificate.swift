@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import SimBase
 import SimKernel
@@ -136,6 +137,8 @@ extension SwarmNode {
     if certificate.role == .worker && hasManager { stopManager(at: now) }
     if let desired = swarm?.desiredRole, desired != certificate.role { backOffRenewal(after: failures, at: now) }
     if isFirst { startAgent(at: now) }
+    // One that started as a manager and finds itself a worker has waited for nothing else.
+    if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
   }
 
   /// A manager was removed from Raft and has no worker's certificate yet: it asks for one, and the second time comes back.

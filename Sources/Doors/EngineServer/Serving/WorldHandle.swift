@@ -185,7 +185,7 @@ extension WorldHandle {
     var whole = WorldPlan(seed: epoch == 0 ? plan.seed : dice.next(), nodes: nodes)
     whole.authoritySeed = plan.seed
     whole.engine = plan.shelf.engine
-    whole.engine.stopsAsInFormat1 = isFormat1
+    whole.engine.behavesAsInFormat1 = isFormat1
     whole.engine.commands = .docker
     self.init(World(whole, from: kept), kept: kept)
   }

@@ -104,7 +104,8 @@ struct NetworkAttaching: Sendable {
     else { return nil }
     let record = NetworkRecord(given.network.value)
     do throws(APIError) {
-      try node.ask(at: now) { engine, _ throws(EngineError) in try engine.addSwarmNetwork(record) }
+      try node.ask(at: now) { engine, out throws(EngineError) in try engine.addSwarmNetwork(record, at: now, into: &out)
+      }
     } catch {
       return .failed(error)
     }
