@@ -14,16 +14,18 @@ struct LeaderParts: Sendable {
   var scheduler = Scheduler()
   var enforcer = ConstraintEnforcer()
   var reaper = TaskReaper()
-  var replicated = ReplicatedOrchestrator()
+  var replicated: ReplicatedOrchestrator
   var jobs = JobsOrchestrator()
-  var global = GlobalOrchestrator()
+  var global: GlobalOrchestrator
   var roles: RoleManager
   var control: ControlAPI
   var logs = LogBroker()
 
   static let count = 13
 
-  init(leader: NodeID) {
+  init(leader: NodeID, updating manner: UpdateManner) {
+    replicated = ReplicatedOrchestrator(updating: manner)
+    global = GlobalOrchestrator(updating: manner)
     dispatcher = Dispatcher(leader: leader)
     roles = RoleManager(leader: leader)
     control = ControlAPI()

@@ -57,6 +57,8 @@ public struct Manager: Sendable {
   var removedNodes = Table<RaftID, NodeID>()
   /// Whether the member has been removed from Raft and waits for its end.
   public internal(set) var isRemoved = false
+  /// How it updates services when it leads.
+  var updateManner = UpdateManner.lifelike
 
   /// How many refused writes are kept, about.
   static let refusedMovesLimit = 100
@@ -245,7 +247,7 @@ public struct Manager: Sendable {
 
   mutating func startParts(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     isBootstrapping = false
-    var fresh = LeaderParts(leader: node)
+    var fresh = LeaderParts(leader: node, updating: updateManner)
     fresh.roles.view = view
     fresh.control.showsInbuiltPool = !bootstrap.hasEmptyPools
     fresh.dispatcher.managersChanged(members, at: now)

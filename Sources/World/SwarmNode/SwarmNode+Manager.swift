@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import Raft
 import SimBase
@@ -57,6 +58,7 @@ extension SwarmNode {
 
   mutating func beginManager(at now: Instant) {
     var out = Outbox<ManagerOrder>()
+    if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateManner = .plain }
     swarm?.manager?.value.begin(at: now, dice: &dice, into: &out)
     obey(&out, at: now)
   }

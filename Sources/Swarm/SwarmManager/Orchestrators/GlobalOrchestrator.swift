@@ -41,7 +41,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   }
 
   private var restarts = RestartSupervisor()
-  private var updates = UpdateSupervisor()
+  private var updates: UpdateSupervisor
   /// The global services with their constraints, read once.
   private var services = Table<ServiceID, [Constraint]>()
   private var line = Line<Work>()
@@ -49,7 +49,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var writes = TaskWrites()
 
   /// An orchestrator that has seen nothing.
-  public init() {}
+  public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }

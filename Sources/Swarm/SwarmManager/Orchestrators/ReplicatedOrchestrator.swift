@@ -30,14 +30,14 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/replicated`.
 public struct ReplicatedOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
-  private var updates = UpdateSupervisor()
+  private var updates: UpdateSupervisor
   private var endedTasks = Pending<TaskID>()
   private var deletedServices = Pending<ServiceID>()
   private var changedServices = Pending<ServiceID>()
   var writes = TaskWrites()
 
   /// An orchestrator that has seen nothing.
-  public init() {}
+  public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }

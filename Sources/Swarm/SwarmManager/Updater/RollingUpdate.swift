@@ -99,6 +99,9 @@ struct RollingUpdate: Sendable {
   private var failed = Pending<TaskID>()
   private var unjudged = Line<TaskID>()
 
+  /// How long a rollback lasts that has no slot to replace.
+  private static let emptyRun = Duration.milliseconds(50)
+
   /// An update of these slots, all of them dirty.
   init(of service: Shared<Service>, slots: [Slot], at now: Instant) {
     let spec = service.value.spec.value
@@ -200,7 +203,7 @@ struct RollingUpdate: Sendable {
     }
     // Otherwise the monitoring would be over before a task that came before the last delay has been watched.
     if config.delay >= monitor { monitor = config.delay + .seconds(1) }
-    phase = .monitoring(until: now + monitor)
+    phase = .monitoring(until: now + (slots.isEmpty ? RollingUpdate.emptyRun : monitor))
     while let task = unjudged.popFirst() { judge(task, at: now) }
   }
 

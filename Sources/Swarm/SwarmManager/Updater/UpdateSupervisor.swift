@@ -18,8 +18,10 @@ struct UpdateSupervisor: Sendable {
   private var deadlines = DeadlineHeap<ServiceID>()
   private var writers = Pending<ServiceID>()
 
+  private let manner: UpdateManner
+
   /// No update is under way.
-  init() {}
+  init(_ manner: UpdateManner) { self.manner = manner }
 
   /// When `wake` is to be called.
   var nextDeadline: Instant? { deadlines.first?.instant }
@@ -28,15 +30,20 @@ struct UpdateSupervisor: Sendable {
   /// Whether an update of this service is under way.
   func isUpdating(_ service: ServiceID) -> Bool { updates.contains(service) }
 
-  /// Takes the slots of a service that has just been reconciled, in the order in which they are to be updated.
+  /// Takes the slots of a service that has just been reconciled.
   mutating func update(_ service: Shared<Service>, slots: [Slot], in tx: inout Transaction) {
     let id = service.value.id
     if let goal = updates.update(id, { $0.service.value.spec }), goal == service.value.spec { return }
     cancel(id)
     let state = service.value.updateStatus?.state
     if state == .paused || state == .rollbackPaused { return }
-    let dirty = slots.filter { UpdateSupervisor.isDirty($0, of: service.value, in: tx.store) }
-    if dirty.isEmpty {
+    var dirty = slots.filter { UpdateSupervisor.isDirty($0, of: service.value, in: tx.store) }
+    if manner == .lifelike {
+      // The service's ID is drawn from the lab's seed.
+      var dice = Dice(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
+      dirty.orderAsGoMap(&dice)
+    }
+    if dirty.isEmpty, manner == .plain || state != .rollbackStarted {
       if state == .updating || state == .rollbackStarted { UpdateStep.complete.write(to: id, in: &tx) }
       return
     }
@@ -99,5 +106,14 @@ struct UpdateSupervisor: Sendable {
     if slot.count != 1 { return slot.count > 1 }
     let task = slot[0].value
     return SwarmManager.isDirty(task, of: service, on: task.nodeID.flatMap { store.nodes[$0]?.value })
+  }
+}
+
+extension [Slot] {
+  /// A small map of Go's is walked round from any of its eight places; a larger one in no order at all.
+  fileprivate mutating func orderAsGoMap(_ dice: inout Dice) {
+    if count > 8 { return dice.shuffle(&self) }
+    let start = dice.int(in: 0..<8)
+    if start < count { self = Array(self[start...] + self[..<start]) }
   }
 }
