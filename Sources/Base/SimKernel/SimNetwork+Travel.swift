@@ -5,9 +5,12 @@ extension SimNetwork {
   /// Whether anything gets from one host to a port of another, as datagrams or on a connection. A port is blocked both ways:
   /// what a host sends from there does not pass either.
   public func isOpen(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    if !cables.reach(a, b) { return false }
-    let blocked = datagrams ? cables.blockedDatagrams : cables.blockedPorts
-    return blocked.isEmpty || !(blocked.contains(cables.place(b, port)) || blocked.contains(cables.place(a, port)))
+    cables.reach(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
+  }
+
+  /// Whether a host's firewall drops what is for a port.
+  public func isBlocked(_ port: UInt16, at host: HostID, datagrams: Bool) -> Bool {
+    (datagrams ? cables.blockedDatagrams : cables.blockedPorts).contains(cables.place(host, port))
   }
 
   /// How long something takes from one host to another, resends included. It draws from the caller's dice, so that the
@@ -20,8 +23,11 @@ extension SimNetwork {
 
   /// How much longer everything takes between two hosts than it should, one way.
   public func slowness(between a: HostID, _ b: HostID) -> Duration {
-    (wires.badCables[a]?.slowness ?? .zero) + (wires.badCables[b]?.slowness ?? .zero)
+    slowness(at: a) + slowness(at: b)
   }
+
+  /// The same on one host's own cable.
+  public func slowness(at host: HostID) -> Duration { wires.badCables[host]?.slowness ?? .zero }
 
   /// Whether a single packet between two hosts is lost.
   public mutating func losesPacket(from a: HostID, to b: HostID, dice: inout Dice) -> Bool {

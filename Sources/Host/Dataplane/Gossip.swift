@@ -32,6 +32,8 @@ public struct Gossip: Sendable {
 
   /// Pairs that do not simply hear of each other: none, mostly.
   private var hearings = Table<Pair, Hearing>()
+  /// Nodes that get no tables in bulk, and since when: their gossip port takes datagrams alone.
+  private(set) var withoutBulk = Table<HostID, Instant>()
   private var dice: Dice
   /// Counts changes of who hears whom.
   public private(set) var revision: UInt64 = 0
@@ -86,6 +88,22 @@ public struct Gossip: Sendable {
         }
       }
     }
+  }
+
+  /// Says whether a node can fetch a network's table when it joins it; whether that is news.
+  public mutating func set(_ host: HostID, getsBulk: Bool, at now: Instant) -> Bool {
+    if getsBulk != withoutBulk.contains(host) { return false }
+    withoutBulk[host] = getsBulk ? nil : now
+    revision += 1
+    return true
+  }
+
+  /// A node says goodbye: whoever hears it need not wait to find it silent.
+  public mutating func left(_ host: HostID, _ others: [HostID], at now: Instant) {
+    for other in others where other != host && isUndisturbed(other, host) {
+      hearings[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
+    }
+    revision += 1
   }
 
   /// A node has started anew: it hears of all who are there, and they of it.

@@ -29,7 +29,13 @@ public struct NetworkView: Sendable {
   public init(
     of network: EngineNetworkID, from observer: HostID, _ table: EndpointTable, _ gossip: Gossip, at now: Instant
   ) {
-    for entry in table.entries[network] ?? [] {
+    let entries = table.entries[network] ?? []
+    // A node that has joined without the network's table knows only who came after it.
+    let arrival = gossip.withoutBulk[observer].flatMap { since in
+      entries.first { $0.owner == observer && $0.left ?? now >= since }.flatMap { $0.joined > since ? $0.joined : nil }
+    }
+    // On the routing mesh it has been since it joined the swarm.
+    for entry in entries where entry.joined >= arrival ?? .zero || entry.record.service?.ports.isEmpty == false {
       // Each change travels by itself: what has been heard of one says nothing of the next.
       let salt = entry.record.container.leadingNumber
       func hasHeard(of change: Instant?, _ number: UInt64) -> Bool {

@@ -71,8 +71,21 @@ extension Engine {
       throw refuseStart(number, error, code: code, at: now, into: &out)
     }
     noteMounts("mount", number, at: now, into: &out)
-    memory.running[number] = RunningContainer(startingUntil: now + drawCost(config.costs.start), launch: launch)
+    let ready = now + drawCost(config.costs.start) + gossipDelay(of: number)
+    memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
     reschedule(number)
+  }
+
+  /// The first container on an overlay waits for that network's table, until the connection for it has timed out.
+  ///
+  /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
+  private func gossipDelay(of number: ContainerNumber) -> Duration {
+    guard waitsForGossipInVain, !config.behavesAsInFormat1 else { return .zero }
+    let isFirst = disk.containers[existing: number].endpoints.contains { endpoint in
+      guard let record = disk.networks[endpoint.network] else { return false }
+      return record.hasSwarmAddresses && !record.isIngress && members(of: record.id).count == 1
+    }
+    return isFirst ? .seconds(10) : .zero
   }
 
   private mutating func refuseStart(

@@ -29,6 +29,8 @@ public struct Engine: Sendable {
   public var config: EngineConfig
   /// Whether the machine is in a swarm: a network that is not here may then be the swarm's.
   public var isInSwarm = false
+  /// Whether it cannot fetch an overlay's table from other nodes: the first container there then starts late.
+  public var waitsForGossipInVain = false
   var disk: EngineDisk
   var memory = EngineMemory()
   private var idDice: Dice

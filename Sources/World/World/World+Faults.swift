@@ -211,6 +211,9 @@ extension World {
   /// A machine's processes are gone; if that is to be in good order, after its containers were asked to stop.
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
     if !sites[host].node.isUp { return }
+    if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
+      traffic.gossip.left(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
+    }
     if inGoodOrder { touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
     end(host, losingPower: false)
   }

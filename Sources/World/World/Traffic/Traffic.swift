@@ -166,12 +166,17 @@ struct Way: Sendable, Equatable {
     var from: HostID
     var to: HostID
     var port: UInt16
+    var transport: Transport
   }
 
   var legs: [Leg] = []
+  /// The cable of the node at which somebody outside comes in: `from` and `to` are that node.
+  var entrance: Leg?
 
-  func going(from: HostID, to: HostID, port: UInt16) -> Way {
-    from == to ? self : Way(legs: legs + [Leg(from: from, to: to, port: port)])
+  func going(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
+    var way = self
+    if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
+    return way
   }
 }
 

@@ -247,8 +247,14 @@ extension World {
 
   /// Whether all cables of a way let something pass.
   mutating func passes(_ way: Way) -> Bool {
+    if let door = way.entrance {
+      if faults.contains(.cut(door.to)) || network.isBlocked(door.port, at: door.to, datagrams: door.transport == .udp)
+      {
+        return false
+      }
+    }
     for leg in way.legs
-    where !network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.port == World.overlayPort) {
+    where !network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp) {
       network.noteStopped(leg.from, leg.to)
       return false
     }
@@ -259,6 +265,7 @@ extension World {
   mutating func travelTime(_ way: Way) -> Duration {
     var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
     for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
+    if let door = way.entrance { time += network.slowness(at: door.to) }
     return time
   }
 }

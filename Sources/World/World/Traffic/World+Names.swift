@@ -88,7 +88,7 @@ extension World {
   private static func outsideAddress(of name: String) -> IPv4Address? {
     let parts = name.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }), parts.first != "tasks", IPv4Address(name) == nil,
-      !["local", "internal", "localhost", "lan", "invalid", "test"].contains(parts.last ?? "")
+      !["local", "internal", "localhost", "lan", "invalid", "test", "example"].contains(parts.last ?? "")
     else { return nil }
     return IPv4Address(raw: 0x2C00_0001 | UInt32(truncatingIfNeeded: FNV.hash(name)) & 0x00FF_FFFE)
   }
@@ -132,13 +132,13 @@ extension World {
           return (Way(), .zero)
         }
         guard let place = picture.place(at: address), self[place.owner].isUp else { return nil }
-        return (Way().going(from: host, to: place.owner, port: World.overlayPort), .zero)
+        return (Way().going(from: host, to: place.owner, port: World.overlayPort, over: .udp), .zero)
       }
       if !self[host].engine.leadsOut(container) { return nil }
     }
     if let other = self.host(at: address) {
       if !self[other].isUp { return nil }
-      return (origin.host.map { Way().going(from: $0, to: other, port: 0) } ?? Way(), .zero)
+      return (origin.host.map { Way().going(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
     }
     if address == World.outsideAddress { return (Way(), .zero) }
     if let host = origin.host, isBesideMachine(host, address) { return (Way(), .zero) }

@@ -42,6 +42,12 @@ extension World {
 
   /// Cables, ports or nodes have changed, and with them who hears of whom.
   mutating func gossipChanged() {
+    for host in hosts {
+      let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
+      guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
+      let now = now
+      connected(host) { $0.node.changeEngine(at: now) { engine, _ in engine.waitsForGossipInVain = isBlocked } }
+    }
     var clusters = Table<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
     for members in clusters.values {

@@ -47,7 +47,8 @@ extension World {
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
-        return enter(host, at: target, over: transport, from: World.outsideAddress, Way())
+        let way = Way(entrance: Way.Leg(from: host, to: host, port: target.port, transport: transport))
+        return enter(host, at: target, over: transport, from: World.outsideAddress, way)
       }
       // Whoever is beside the nodes is on the laptop.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
@@ -76,7 +77,8 @@ extension World {
       return routeOnLaptop(from: host, to: target, over: transport) ?? .outside
     }
     return enter(
-      other, at: target, over: transport, from: address(of: host), Way().going(from: host, to: other, port: target.port)
+      other, at: target, over: transport, from: address(of: host),
+      Way().going(from: host, to: other, port: target.port, over: transport)
     )
   }
 
@@ -167,9 +169,8 @@ extension World {
     to place: NetworkView.Place, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
     _ way: Way
   ) -> Verdict {
-    let way = way.going(from: host, to: place.owner, port: World.overlayPort)
-    let engine = self[place.owner].engine
-    guard self[place.owner].isUp, let container = engine.container(place.record.container),
+    let way = way.going(from: host, to: place.owner, port: World.overlayPort, over: .udp)
+    guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
     else { return .silence }
     return listener(on: container.id, port, over: transport, at: place.owner, from: source, way)
