@@ -179,7 +179,7 @@ extension Engine {
     if !mounts.isEmpty { memory.seenMounts[number] = seen }
     if memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
     for file in memory.handedFiles[number] ?? [] {
-      let parent = "/" + file.path.split(separator: "/").dropLast().joined(separator: "/")
+      let parent = FileTree.directory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
       try? files.write(file.path, file.bytes, mode: file.mode, at: now)
       try? files.setOwner(file.path, user: file.user, group: file.group)
@@ -347,10 +347,6 @@ extension FileTree {
         above = directory(of: above)
       }
     }
-  }
-
-  fileprivate static func directory(of path: String) -> String {
-    "/" + path.split(separator: "/").dropLast().joined(separator: "/")
   }
 }
 

@@ -106,10 +106,7 @@ extension FileTree {
       let path = FileTree.absolute(name, from: directory)
       return exists(path) ? path : nil
     }
-    let usual = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-    let path = environment.last { $0.hasPrefix("PATH=") } ?? usual
-    let places = path.dropFirst(5).split(separator: ":").map { "\($0)/\(name)" }
-    return places.first { entry($0).map { !$0.isDirectory } ?? false }
+    return program(named: name, on: (environment.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5))
   }
 
   /// The words after `#!` on a script's first line; none for anything else.

@@ -43,7 +43,7 @@ extension FileTree {
   }
 
   private mutating func makeParent(of path: String, at now: Instant) {
-    try? makeDirectory("/" + path.split(separator: "/").dropLast().joined(separator: "/"), parents: true, at: now)
+    try? makeDirectory(FileTree.directory(of: path), parents: true, at: now)
   }
 
   private func copy(from source: String, into tree: inout FileTree, at target: String) {

@@ -32,7 +32,7 @@ extension FileTree {
   ) throws(FileError) {
     let path = FileTree.normal(root + item.path)
     if path == "/" { return }
-    let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
+    let parent = FileTree.directory(of: path)
     if !isDirectory(parent) { try makeDirectory(parent, parents: true, at: now) }
     switch item.kind {
     case .directory:

@@ -50,6 +50,8 @@ public struct ShellProcess: Sendable {
     public var memory = ShellProcess.mostMemory
     /// How many processes it may have at a time.
     public var processes = ShellProcess.mostProcesses
+    /// The limits that are not the usual ones, by Docker's names: `nofile`.
+    public var limits = Table<String, ProcessLimit>()
     /// How much it may do at one instant, in the measure of `Bounds`.
     var work = Bounds.work
     /// Those of them that any fatal signal ends, even as their container's first process, for they handle it.
@@ -133,6 +135,7 @@ public struct ShellProcess: Sendable {
       processID: configuration.processID, parent: nil, name: name, title: title, variables: variables,
       directory: configuration.directory)
     main.options.expandsBraces = configuration.isBash
+    main.limits = configuration.limits
     main.descriptors[0] = plumbing.add(.input)
     main.descriptors[1] = plumbing.add(.output(.output))
     main.descriptors[2] = plumbing.add(.output(.error))
@@ -182,8 +185,10 @@ public struct ShellProcess: Sendable {
     var turn = Turn(now: now, files: FileTree.none, dice: dice, out: Outbox())
     swap(&turn.files, &files)
     swap(&turn.out, &out)
+    turn.files.user = configuration.user
     take(input, &turn)
     runAll(&turn)
+    turn.files.user = nil
     swap(&turn.files, &files)
     swap(&turn.out, &out)
     dice = turn.dice

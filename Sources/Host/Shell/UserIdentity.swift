@@ -10,6 +10,8 @@ public struct UserIdentity: Sendable, Equatable {
   public var groups: [Int] = []
   /// Its home.
   public var home = "/root"
+  /// What it may do whatever owners and modes say.
+  public var capabilities = Capabilities.all
 
   /// The superuser.
   public init() {}
@@ -30,8 +32,15 @@ public struct UserIdentity: Sendable, Equatable {
     } else if !name.isEmpty {
       throw .user(name)
     }
-    if parts.count > 1, !parts[1].isEmpty { groupID = try UserIdentity.group(parts[1], in: files) }
+    if parts.count > 1, !parts[1].isEmpty {
+      groupID = try UserIdentity.group(parts[1], in: files)
+    } else if let known = AccountFile.users(files).entry(name)?.name {
+      groups = AccountFile.groups(files).entries.filter { $0.members.contains(known) }.map { $0.number(2) }
+    }
   }
+
+  /// What account files call a user; the number itself where they do not have it.
+  public static func name(of user: Int, in files: FileTree) -> String { AccountFile.users(files).label(user) }
 
   /// A group's number, by name or number.
   public static func group(_ text: String, in files: FileTree) throws(Unknown) -> Int {
@@ -55,6 +64,8 @@ struct AccountFile {
     let fields: [String]
 
     var name: String { field(0) }
+    /// Of a group: the users who are in it beside their own.
+    var members: [String] { field(3).split(separator: ",").map(String.init) }
     func field(_ place: Int) -> String { place < fields.count ? fields[place] : "" }
     func number(_ place: Int) -> Int { Int(field(place)) ?? 0 }
   }
@@ -73,6 +84,14 @@ struct AccountFile {
   /// The entry of this name, or of this number where no name is the same.
   func entry(_ text: String) -> Entry? {
     entries.first { $0.name == text } ?? Int(text).flatMap { number in name(of: number) }
+  }
+
+  /// The name of a number; the number itself where it has none.
+  func label(_ number: some BinaryInteger) -> String { name(of: Int(number))?.name ?? String(number) }
+
+  /// The number of a name or of a number written out; nil where there is no such name.
+  func number(of text: String) -> UInt32? {
+    UInt32(text) ?? entry(text).map { UInt32(clamping: $0.number(2)) } ?? (text == "root" ? 0 : nil)
   }
 
   /// The entry of a number. A machine without account files has its superuser all the same.

@@ -9,6 +9,7 @@ enum Applet: String, CaseIterable, Sendable {
   case ls, md5sum, mkdir, mktemp, mv, nl, nproc, paste, printenv, printf, readlink, realpath, rev, rm, rmdir, sed, seq
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
+  case addgroup, adduser, groupadd, useradd, htpasswd, sysctl, watch
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -52,6 +53,11 @@ enum Applet: String, CaseIterable, Sendable {
 
   func start(_ call: inout Call) -> Start {
     switch self {
+    case .addgroup, .groupadd: AccountApplets.addGroup(&call)
+    case .adduser, .useradd: AccountApplets.addUser(&call)
+    case .htpasswd: AccountApplets.setPassword(&call)
+    case .sysctl: SystemApplets.sysctl(&call)
+    case .watch: SystemApplets.watch(&call)
     case .awk: Awk.start(&call)
     case .base64: Base64Filter.start(&call)
     case .basename: Names.basename(&call)

@@ -72,8 +72,8 @@ enum FileApplets {
     while let option = reader.next() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
     return transfer(reader.operands, &call) { call, source, target throws(FileError) in
       try copy(source, to: target, isRecursive: isRecursive, &call)
-    } complaint: {
-      "can't stat '\($0)'"
+    } complaint: { source, target, isReadable in
+      isReadable ? "can't create '\(target)'" : "can't stat '\(source)'"
     }
   }
 
@@ -97,8 +97,8 @@ enum FileApplets {
     while reader.next() != nil {}
     return transfer(reader.operands, &call) { call, source, target throws(FileError) in
       try call.files.move(source, to: target)
-    } complaint: {
-      "can't rename '\($0)'"
+    } complaint: { source, _, _ in
+      "can't rename '\(source)'"
     }
   }
 
@@ -119,18 +119,17 @@ enum FileApplets {
         if call.files.exists(target) { throw .exists }
         try call.files.write(target, try call.files.read(call.absolute(source)), at: call.now)
       }
-    } complaint: {
-      $0
+    } complaint: { source, target, isReadable in
+      isSymbolic || isReadable ? target : source
     }
   }
 
   static func chmod(_ call: inout Applet.Call) -> Applet.Start {
-    var words = call.arguments
-    if words.first == "-R" { words.removeFirst() }
+    var words = call.arguments.filter { !recursionFlags.contains($0) }
     guard words.count > 1 else { return call.fail("missing operand") }
     let mode = words.removeFirst()
     if changed(0, mode) == nil { return call.fail("invalid mode '\(mode)'") }
-    return each(words, &call) { call, word throws(FileError) in
+    return each(withAllBelow(words, call), &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       guard let entry = call.files.entry(path) else { throw .notFound }
       try call.files.setMode(path, changed(entry.mode, mode) ?? entry.mode)
@@ -140,27 +139,37 @@ enum FileApplets {
   }
 
   static func chown(_ call: inout Applet.Call) -> Applet.Start {
-    var words = call.arguments
-    if words.first == "-R" { words.removeFirst() }
+    var words = call.arguments.filter { !recursionFlags.contains($0) }
     guard words.count > 1 else { return call.fail("missing operand") }
     let names = words.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
     var user: UInt32?
     var group: UInt32?
     if !names[0].isEmpty {
-      user = Accounts.number(of: names[0], in: "/etc/passwd", call.files)
+      user = AccountFile.users(call.files).number(of: names[0])
       if user == nil { return call.fail("unknown user \(names[0])") }
     }
     if names.count > 1, !names[1].isEmpty {
-      group = Accounts.number(of: names[1], in: "/etc/group", call.files)
+      group = AccountFile.groups(call.files).number(of: names[1])
       if group == nil { return call.fail("unknown group \(names[1])") }
     }
-    return each(words, &call) { call, word throws(FileError) in
+    return each(withAllBelow(words, call), &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       guard let entry = call.files.linkEntry(path) else { throw .notFound }
       try call.files.setOwner(path, user: user ?? entry.user, group: group ?? entry.group)
     } complaint: {
       $0
+    }
+  }
+
+  private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
+
+  /// These paths, and where the call asks for it all that is in them but links.
+  private static func withAllBelow(_ words: [String], _ call: Applet.Call) -> [String] {
+    guard call.arguments.contains(where: { recursionFlags.contains($0) }) else { return words }
+    return words.flatMap { word in
+      let inside = ((try? call.files.list(call.absolute(word))) ?? []).map { "\(word)/\($0)" }
+      return [word] + withAllBelow(inside.filter { call.files.linkEntry(call.absolute($0))?.isLink == false }, call)
     }
   }
 
@@ -240,8 +249,8 @@ enum FileApplets {
       var line = format
       for (mark, text) in [
         ("%n", word), ("%s", String(entry.size)), ("%a", String(entry.mode, radix: 8)), ("%F", kind),
-        ("%U", Accounts.name(of: entry.user, in: "/etc/passwd", call.files)),
-        ("%G", Accounts.name(of: entry.group, in: "/etc/group", call.files)), ("%u", String(entry.user)),
+        ("%U", AccountFile.users(call.files).label(entry.user)),
+        ("%G", AccountFile.groups(call.files).label(entry.group)), ("%u", String(entry.user)),
         ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted),
       ] { line = line.replacing(mark, with: text) }
       call.sink.print(line)
@@ -272,7 +281,7 @@ enum FileApplets {
   /// `cp`, `mv` and `ln`: several sources go into a directory, one may get a new name.
   private static func transfer(
     _ words: [String], _ call: inout Applet.Call, sourceIsText: Bool = false, _ action: Transfer,
-    complaint: (String) -> String
+    complaint: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
   ) -> Applet.Start {
     guard words.count > 1, let last = words.last else { return call.fail("missing operand") }
     let target = call.absolute(last)
@@ -283,7 +292,8 @@ enum FileApplets {
       let name = word.split(separator: "/").last.map(String.init) ?? word
       let path = goesInside ? FileTree.absolute(name, from: target) : target
       do throws(FileError) { try action(&call, sourceIsText ? word : call.absolute(word), path) } catch {
-        call.sink.complain("\(call.name): \(complaint(word)): \(error.sentence)")
+        let isReadable = error != .isDirectory && call.files.allows(.read, call.absolute(word))
+        call.sink.complain("\(call.name): \(complaint(word, goesInside ? path : last, isReadable)): \(error.sentence)")
         status = 1
       }
     }

@@ -49,7 +49,14 @@ enum ListApplet {
         status = 1
         continue
       }
-      if entry.isDirectory && options.listsDirectories { directories.append(word) } else { files.append(word) }
+      if !entry.isDirectory || !options.listsDirectories {
+        files.append(word)
+      } else if call.files.allows(.read, call.absolute(word)) {
+        directories.append(word)
+      } else {
+        call.sink.complain("ls: can't open '\(word)': \(FileError.denied.sentence)")
+        status = 1
+      }
     }
     show(files.map { ($0, call.absolute($0)) }, options, &call)
     let showsNames = words.count > 1 || options.isRecursive
@@ -102,8 +109,9 @@ enum ListApplet {
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [(entry.user, "/etc/passwd"), (entry.group, "/etc/group")].map { number, path in
-        (options.showsNumbers ? String(number) : Accounts.name(of: number, in: path, call.files)).padded(to: 8)
+      let owners = [(entry.user, AccountFile.users(call.files)), (entry.group, .groups(call.files))].map {
+        number, file in
+        (options.showsNumbers ? String(number) : file.label(number)).padded(to: 8)
       }.joined(separator: " ")
       call.sink.print(
         "\(permissions(entry))   \(padded(links, 2)) \(owners) \(size) \(date(entry, call)) \(shown)\(target)")

@@ -88,8 +88,10 @@ public enum FileError: Error, Sendable, Equatable {
   case exists
   /// The directory has something in it.
   case notEmpty
-  /// The root cannot be taken away.
+  /// It takes an owner or the superuser, or nobody may.
   case notPermitted
+  /// Its mode, or that of a directory above it, forbids it.
+  case denied
   /// A directory cannot move into itself.
   case invalid
   /// Links that lead to each other.
@@ -114,6 +116,7 @@ public enum FileError: Error, Sendable, Equatable {
     case .exists: "File exists"
     case .notEmpty: "Directory not empty"
     case .notPermitted: "Operation not permitted"
+    case .denied: "Permission denied"
     case .invalid: "Invalid argument"
     case .linkLoop: "Symbolic link loop"
     case .readOnly: "Read-only file system"
@@ -126,6 +129,11 @@ public enum FileError: Error, Sendable, Equatable {
 }
 
 extension FileTree {
+  /// Where a program is among the directories of a `PATH`; nil if it is in none.
+  public func program(named name: String, on path: some StringProtocol) -> String? {
+    path.split(separator: ":").map { "\($0)/\(name)" }.first { entry($0)?.isDirectory == false }
+  }
+
   /// Whether a file is a program for a processor and no text: an ELF file, or one with a zero byte near its beginning.
   public static func isBinary(_ bytes: [UInt8]) -> Bool {
     bytes.starts(with: [0x7F, 0x45, 0x4C, 0x46]) || bytes.prefix(128).contains(0)

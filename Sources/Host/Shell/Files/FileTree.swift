@@ -3,8 +3,8 @@ import SimBase
 /// A file system as a value: what a container, a node or a lab's laptop has on its disk.
 ///
 /// Entries are kept in one table by absolute path, so a copy costs nothing and the children of a directory are a prefix
-/// scan. Paths given to it are absolute; `.` and `..` and symbolic links are followed on the way. Whoever uses a file
-/// tree is root: modes are kept and shown, and stop nobody.
+/// scan. Paths given to it are absolute; `.` and `..` and symbolic links are followed on the way. Owners and modes
+/// count while it has a `user`.
 ///
 /// **Differs from Docker:** no inodes, so a hard link is a copy, and a file that is renamed while open is open no more.
 public struct FileTree: Sendable, Equatable {
@@ -15,6 +15,10 @@ public struct FileTree: Sendable, Equatable {
   public var readOnly: [String] = []
   /// How many bytes may be added before its disk is full; nil where nobody counts. Not archived, and no part of what it is.
   public var room: Int?
+  /// Who uses it now; nil for the machine itself, which may do all. Not archived, and no part of what it is.
+  var user: UserIdentity?
+  /// What lies beneath its own entries in `/proc` and `/sys`. Not archived, and no part of what it is.
+  public var kernel: KernelFiles?
 
   /// A tree with nothing but its root.
   public init() {
@@ -31,16 +35,20 @@ public struct FileTree: Sendable, Equatable {
 
   // MARK: Looking
 
+  private func find(_ real: String) -> FileEntry? {
+    entries[real] ?? (KernelFiles.covers(real) ? kernel?.make().entries[real] : nil)
+  }
+
   /// The entry at `path`, links followed; nil if there is none.
   public func entry(_ path: String) -> FileEntry? {
     guard let real = try? resolve(path) else { return nil }
-    return entries[real]
+    return find(real)
   }
 
   /// The entry at `path` itself: a link is not followed. Nil if there is none.
   public func linkEntry(_ path: String) -> FileEntry? {
     guard let real = try? resolve(path, followingLast: false) else { return nil }
-    return entries[real]
+    return find(real)
   }
 
   /// Whether there is anything at `path`, links followed.
@@ -51,7 +59,9 @@ public struct FileTree: Sendable, Equatable {
 
   /// The bytes of the file at `path`.
   public func read(_ path: String) throws(FileError) -> [UInt8] {
-    guard let entry = entries[try resolve(path)] else { throw .notFound }
+    let real = try resolve(path)
+    try check(.read, real)
+    guard let entry = find(real) else { throw .notFound }
     guard case .file(let bytes) = entry.content else { throw .isDirectory }
     return bytes
   }
@@ -65,8 +75,9 @@ public struct FileTree: Sendable, Equatable {
   /// The names in the directory at `path`, in the order of their bytes.
   public func list(_ path: String) throws(FileError) -> [String] {
     let real = try resolve(path)
-    guard let entry = entries[real] else { throw .notFound }
+    guard let entry = find(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
+    try check(.read, real)
     let prefix = real == "/" ? "/" : real + "/"
     var names: [String] = []
     for (key, _) in entries.from(prefix) {
@@ -74,12 +85,13 @@ public struct FileTree: Sendable, Equatable {
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
     }
-    return names
+    guard KernelFiles.covers(prefix), let shown = try? kernel?.make().list(real) else { return names }
+    return (names + shown.filter { !names.contains($0) }).sorted()
   }
 
   /// The path with all links followed; nil if nothing is there.
   public func realPath(_ path: String) -> String? {
-    guard let real = try? resolve(path), entries.contains(real) else { return nil }
+    guard let real = try? resolve(path), find(real) != nil else { return nil }
     return real
   }
 
@@ -102,6 +114,7 @@ public struct FileTree: Sendable, Equatable {
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file(let before):
+      try check(.write, real)
       try use(bytes.count - before.count)
       entries.update(real) { entry in
         entry.content = .file(bytes)
@@ -117,6 +130,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try place(path)
     guard let entry = entries[real] else { return try write(path, bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
+    try check(.write, real)
     try use(bytes.count)
     entries.update(real) { entry in
       entry.content.append(bytes)
@@ -158,11 +172,11 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolve(path, followingLast: false)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
-    if readOnly.contains(real) { throw .busy }
-    try checkWritable(real)
+    try checkRemovable(real)
     if entry.isDirectory {
       let inside = subtree(real)
       if !inside.isEmpty && !recursive { throw .notEmpty }
+      for key in inside where user != nil { try check(.write, FileTree.directory(of: key)) }
       for key in inside { drop(key) }
     }
     drop(real)
@@ -172,10 +186,10 @@ public struct FileTree: Sendable, Equatable {
   public mutating func move(_ source: String, to target: String) throws(FileError) {
     let from = try resolve(source, followingLast: false)
     guard let entry = entries[from] else { throw .notFound }
-    if readOnly.contains(from) { throw .busy }
-    try checkWritable(from)
+    try checkRemovable(from)
     let to = try place(target, followingLast: false)
     if from == to { return }
+    try check(.write, FileTree.directory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
     if let there = entries[to] {
       if there.isDirectory && !subtree(to).isEmpty { throw .notEmpty }
@@ -191,6 +205,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func setMode(_ path: String, _ mode: UInt16) throws(FileError) {
     let real = try resolve(path)
     try checkWritable(real)
+    if !owns(real) { throw .notPermitted }
     if entries.update(real, { $0.mode = mode }) == nil { throw .notFound }
   }
 
@@ -198,6 +213,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func setOwner(_ path: String, user: UInt32, group: UInt32) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     try checkWritable(real)
+    if !mayGive(real, to: user, group) { throw .notPermitted }
     let found: Void? = entries.update(real) { ($0.user, $0.group) = (user, group) }
     if found == nil { throw .notFound }
   }
@@ -231,6 +247,14 @@ public struct FileTree: Sendable, Equatable {
   }
 
   private mutating func add(_ entry: FileEntry, at real: String) throws(FileError) {
+    var entry = entry
+    if let user {
+      let directory = FileTree.directory(of: real)
+      try check(.write, directory)
+      (entry.user, entry.group) = (UInt32(clamping: user.userID), UInt32(clamping: user.groupID))
+      // What is written over a file of the kernel's needs a directory of the tree's own.
+      if !entries.contains(directory) { try add(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
+    }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.size(entry, at: real) - bytes
     if let room, beside > room { throw .noSpace }
@@ -244,23 +268,10 @@ public struct FileTree: Sendable, Equatable {
     self.room = room + FileTree.size(entry, at: real)
   }
 
-  private func checkWritable(_ real: String) throws(FileError) {
-    // The longest path that covers this one decides.
-    var decisive = (length: 0, isOpen: true)
-    for rule in readOnly {
-      let isOpen = rule.hasPrefix("!")
-      let path = isOpen ? rule.dropFirst() : rule[...]
-      guard path == "/" || real == path || real.hasPrefix(path + "/"), path.utf8.count >= decisive.length else {
-        continue
-      }
-      decisive = (path.utf8.count, isOpen)
-    }
-    if !decisive.isOpen { throw .readOnly }
-  }
-
   /// Marks what is at `path` as changed now; makes an empty file if there is nothing.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try place(path)
+    if !owns(real) { try check(.write, real) }
     if entries.update(real, { $0.modified = now }) == nil { try write(path, [], at: now) }
   }
 
@@ -273,6 +284,11 @@ public struct FileTree: Sendable, Equatable {
       if part == ".." { _ = parts.popLast() } else if part != "." { parts.append(part) }
     }
     return "/" + parts.joined(separator: "/")
+  }
+
+  /// The directory that a path is in.
+  public static func directory(of path: String) -> String {
+    "/" + path.split(separator: "/").dropLast().joined(separator: "/")
   }
 
   /// `path` as an absolute one, seen from `directory`.
@@ -297,7 +313,7 @@ public struct FileTree: Sendable, Equatable {
     if real.utf8.count > FileTree.longestPath { throw .nameTooLong }
     guard real != "/", let slash = real.lastIndex(of: "/") else { return real }
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
-    guard let directory = entries[parent] else { throw .notFound }
+    guard let directory = find(parent) else { throw .notFound }
     if !directory.isDirectory { throw .notDirectory }
     return real
   }

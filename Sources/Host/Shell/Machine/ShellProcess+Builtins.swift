@@ -6,7 +6,8 @@ extension ShellProcess {
     let arguments = Array(words.dropFirst())
     var status = 0
     switch builtin {
-    case .colon, .true, .alias, .unalias, .hash, .times, .ulimit: break
+    case .colon, .true, .alias, .unalias, .hash, .times: break
+    case .ulimit: status = limit(arguments, &strand, &turn)
     case .false: status = 1
     case .cd: status = changeDirectory(arguments, &strand, &turn)
     case .pwd: print(strand.directory, &strand, &turn)
@@ -78,8 +79,9 @@ extension ShellProcess {
     let isBack = target == "-"
     if isBack { target = strand.variables["OLDPWD"] ?? strand.directory }
     let path = strand.absolute(target)
-    guard turn.files.isDirectory(path) else {
-      let error: FileError = turn.files.exists(path) ? .notDirectory : .notFound
+    guard turn.files.isDirectory(path), turn.files.allows(.enter, path) else {
+      let error: FileError =
+        turn.files.isDirectory(path) ? .denied : turn.files.exists(path) ? .notDirectory : .notFound
       complain("cd: can't cd to \(target): \(error.sentence)", strand, &turn)
       return 1
     }

@@ -15,9 +15,13 @@ extension ShellProcess {
     }
     if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &strand, &turn) }
     if name.contains("/") { return runPath(arguments, &strand, &turn) }
-    if configuration.programs.contains(name) || !startApplet(arguments, &strand, &turn) {
-      runExternal(arguments, &strand, &turn)
+    if !configuration.programs.contains(name) {
+      if startApplet(arguments, &strand, &turn) { return }
+      if let path = turn.files.program(named: name, on: strand.variables["PATH"] ?? "") {
+        return runPath([path] + arguments.dropFirst(), &strand, &turn)
+      }
     }
+    runExternal(arguments, &strand, &turn)
   }
 
   /// A command given by its path: a script in the tree, an applet where applets live, or a program of the host.
@@ -288,8 +292,9 @@ extension ShellProcess {
         _ = try turn.files.read(path)
       } else if truncates || !turn.files.exists(path) {
         try turn.files.write(path, [], at: turn.now)
-      } else if turn.files.isDirectory(path) {
-        throw FileError.isDirectory
+      } else if !turn.files.allows(.write, path) || turn.files.isDirectory(path) {
+        // To hear why not.
+        try turn.files.append(path, [], at: turn.now)
       }
     } catch {
       let verb = reads ? "open" : "create"

@@ -125,6 +125,8 @@ extension ShellProcess {
         path = "/usr/local/bin/\(name)"
       } else if Applet.names.contains(name) || builtin?.isAlsoAFile == true {
         path = "/bin/\(name)"
+      } else {
+        path = turn.files.program(named: name, on: strand.variables["PATH"] ?? "")
       }
       switch asker {
       case .which: if let path { print(path, &strand, &turn) } else { status = 1 }

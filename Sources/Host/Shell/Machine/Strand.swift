@@ -57,6 +57,8 @@ struct Strand: Sendable {
   var directory: String
   var descriptors = Table<Int, Int>()
   var options = Options()
+  /// What `ulimit` shows otherwise than usual.
+  var limits = Table<String, ProcessLimit>()
   /// `$?`.
   var status = 0
   var lastBackground: Int?
@@ -94,6 +96,7 @@ struct Strand: Sendable {
     strand.hasOwnPositional = false
     strand.descriptors = descriptors
     strand.options = options
+    strand.limits = limits
     strand.status = status
     strand.lastBackground = lastBackground
     strand.traps = Table(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })

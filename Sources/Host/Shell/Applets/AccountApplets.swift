@@ -1,0 +1,112 @@
+import SimBase
+
+/// Applets that make accounts, with the options of busybox, of Debian and of shadow alike: Dockerfiles use them all.
+enum AccountApplets {
+  /// A call's options by their letters or long names, and its operands.
+  private struct Words {
+    private var options = Table<String, String>()
+    let operands: [String]
+
+    private static let withValue = [
+      "c", "d", "g", "G", "h", "k", "K", "p", "s", "u", "--comment", "--gecos", "--gid", "--groups", "--home",
+      "--home-dir", "--ingroup", "--password", "--shell", "--uid",
+    ]
+
+    init(_ arguments: [String]) {
+      var reader = OptionReader(arguments)
+      while let option = reader.next() {
+        let (name, value) = splitAssignment(option)
+        options[name] = value ?? (Words.withValue.contains(name) ? reader.value() : "")
+      }
+      operands = reader.operands
+    }
+
+    subscript(names: String...) -> String? { names.compactMap { options[$0] }.first }
+
+    /// The first number that nobody has, among those for programs or for people.
+    func freeNumber(in file: AccountFile) -> UInt32 {
+      var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
+      while file.name(of: Int(number)) != nil { number += 1 }
+      return number
+    }
+  }
+
+  static func addGroup(_ call: inout Applet.Call) -> Applet.Start {
+    let (words, groups) = (Words(call.arguments), AccountFile.groups(call.files))
+    guard let name = words.operands.first else { return call.fail("missing operand") }
+    if words.operands.count > 1 { return join(name, to: [words.operands[1]], &call) }
+    if groups.entry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
+    let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.freeNumber(in: groups)
+    return rewrite("/etc/group", &call) { $0 + ["\(name):x:\(number):"] }
+  }
+
+  static func addUser(_ call: inout Applet.Call) -> Applet.Start {
+    let (words, isShadows) = (Words(call.arguments), call.name == "useradd")
+    let (users, groups) = (AccountFile.users(call.files), AccountFile.groups(call.files))
+    guard let name = words.operands.first else { return call.fail("missing operand") }
+    if words.operands.count > 1, users.entry(name) != nil { return join(name, to: [words.operands[1]], &call) }
+    if users.entry(name) != nil { return call.fail("user '\(name)' in use") }
+    let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.freeNumber(in: users)
+    let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
+    let known = groups.number(of: asked ?? name)
+    if let asked, known == nil { return call.fail("unknown group \(asked)") }
+    let group = known ?? (groups.name(of: Int(number)) == nil ? number : words.freeNumber(in: groups))
+    let home = words["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
+    do throws(FileError) {
+      let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
+      try call.files.append("/etc/passwd", Array(line.utf8), at: call.now)
+      if known == nil { try call.files.append("/etc/group", Array("\(name):x:\(group):\n".utf8), at: call.now) }
+      if isShadows ? words["m", "--create-home"] != nil : words["H", "--no-create-home"] == nil {
+        try call.files.makeDirectory(home, parents: true, at: call.now)
+        try call.files.setOwner(home, user: number, group: group)
+      }
+    } catch {
+      return call.fail("/etc/passwd: \(error.sentence)")
+    }
+    let others = isShadows ? words["G", "--groups"] ?? "" : ""
+    return join(name, to: others.split(separator: ",").map(String.init), &call)
+  }
+
+  private static func join(_ user: String, to names: [String], _ call: inout Applet.Call) -> Applet.Start {
+    let groups = AccountFile.groups(call.files)
+    if let unknown = names.first(where: { groups.entry($0) == nil }) { return call.fail("unknown group \(unknown)") }
+    return rewrite("/etc/group", &call) { lines in
+      lines.map { line in
+        guard names.contains(where: { line.hasPrefix($0 + ":") }) else { return line }
+        return line.hasSuffix(":") ? line + user : "\(line),\(user)"
+      }
+    }
+  }
+
+  /// Apache's `htpasswd`, with the password among its words.
+  ///
+  /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
+  static func setPassword(_ call: inout Applet.Call) -> Applet.Start {
+    var reader = OptionReader(call.arguments)
+    var letters: [String] = []
+    while let letter = reader.next() { if letter == "C" { _ = reader.value() } else { letters.append(letter) } }
+    let words = reader.operands
+    guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
+      return call.fail("the lab's takes `-nb USER PASSWORD` or `[-c] -b FILE USER PASSWORD`", 2)
+    }
+    let user = words[words.count - 2]
+    let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"
+    if letters.contains("n") { return Texts.constant(line + "\n", &call) }
+    call.sink.complain("Adding password for user \(user)")
+    return rewrite(call.absolute(words[0]), &call) { lines in
+      lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
+    }
+  }
+
+  private static func rewrite(
+    _ path: String, _ call: inout Applet.Call, _ change: ([String]) -> [String]
+  ) -> Applet.Start {
+    let lines = change((call.files.text(path) ?? "").split(separator: "\n").map(String.init))
+    do throws(FileError) {
+      try call.files.write(path, lines.flatMap { ($0 + "\n").utf8 }, at: call.now)
+      return .done(0)
+    } catch {
+      return call.fail("\(path): \(error.sentence)")
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import SimBase
+
+/// Applets that look at the running system.
+enum SystemApplets {
+  /// Shows and sets what is below `/proc/sys`.
+  static func sysctl(_ call: inout Applet.Call) -> Applet.Start {
+    var reader = OptionReader(call.arguments)
+    var letters: [String] = []
+    while let letter = reader.next() { letters.append(letter) }
+    var status = 0
+    for word in letters.contains("a") ? [""] : reader.operands {
+      let (name, value) = splitAssignment(word)
+      let key = name.replacing(".", with: "/")
+      do throws(FileError) {
+        if !call.files.exists("/proc/sys/" + key) { throw .notFound }
+        if let value { try call.files.write("/proc/sys/" + key, Array((value + "\n").utf8), at: call.now) }
+        for path in call.files.filesBelow("/proc/sys/" + key, from: "/") {
+          let label = String(path.dropFirst("/proc/sys/".count)).replacing("/", with: ".")
+          call.sink.print((letters.contains("n") ? "" : "\(label) = ") + (call.files.text(path) ?? "").trimmed())
+        }
+      } catch {
+        let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.sentence)"
+        call.sink.complain("sysctl: error" + text)
+        status = 1
+      }
+    }
+    return .done(status)
+  }
+
+  /// Runs a command again and again, each time on a clean screen.
+  static func watch(_ call: inout Applet.Call) -> Applet.Start {
+    var reader = OptionReader(call.arguments, permutes: false)
+    var pause = "2"
+    var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#
+    while let option = reader.next() {
+      if option == "n" { pause = reader.value() ?? "" }
+      if option == "t" { title = ":" }
+    }
+    if Applet.duration(pause) == nil { return call.fail("invalid number '\(pause)'") }
+    if reader.operands.isEmpty { return call.fail("missing operand") }
+    let script = #"while :; do printf '\033[H\033[J'; \#(title); sh -c "$2"; sleep "$1"; done"#
+    return .run(["sh", "-c", script, "watch", pause, reader.operands.joined(separator: " ")], nil)
+  }
+}

@@ -1,0 +1,81 @@
+import SimBase
+
+/// A limit on what a process may use; -1 for none.
+public struct ProcessLimit: Sendable {
+  var soft: Int64
+  var hard: Int64
+
+  /// What it is, and how far it may be raised.
+  public init(soft: Int64, hard: Int64) { (self.soft, self.hard) = (soft, hard) }
+}
+
+/// `ulimit`.
+///
+/// **Differs from Docker:** limits are shown, changed and handed on, and stop nothing.
+///
+/// Source: busybox `shell/shell_common.c` (`shell_builtin_ulimit`).
+extension ShellProcess {
+  private struct Resource {
+    let letter: String
+    let name: String
+    let title: String
+    /// How many of the kernel's units make one of the shell's.
+    let unit: Int64
+    let usual: ProcessLimit
+
+    init(_ letter: String, _ name: String, _ title: String, unit: Int64 = 1, soft: Int64? = nil, hard: Int64 = -1) {
+      (self.letter, self.name, self.title, self.unit) = (letter, name, title, unit)
+      usual = ProcessLimit(soft: soft ?? hard, hard: hard)
+    }
+  }
+
+  private static let resources: [Resource] = [
+    Resource("c", "core", "core file size (blocks)", unit: 512),
+    Resource("d", "data", "data seg size (kb)", unit: 1_024),
+    Resource("e", "nice", "scheduling priority", hard: 0), Resource("f", "fsize", "file size (blocks)", unit: 512),
+    Resource("i", "sigpending", "pending signals", hard: 96_345),
+    Resource("l", "memlock", "max locked memory (kb)", unit: 1_024, hard: 8_388_608),
+    Resource("m", "rss", "max memory size (kb)", unit: 1_024), Resource("n", "nofile", "open files", hard: 1_048_576),
+    Resource("q", "msgqueue", "POSIX message queues (bytes)", hard: 819_200),
+    Resource("r", "rtprio", "real-time priority", hard: 0),
+    Resource("s", "stack", "stack size (kb)", unit: 1_024, soft: 8_388_608), Resource("t", "cpu", "cpu time (seconds)"),
+    Resource("u", "nproc", "max user processes"), Resource("v", "as", "virtual memory (kb)", unit: 1_024),
+    Resource("x", "locks", "file locks"),
+  ]
+
+  mutating func limit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+    var reader = OptionReader(arguments)
+    var letters: [String] = []
+    while let letter = reader.next() { letters.append(letter) }
+    let (isHard, isSoft) = (letters.contains("H"), letters.contains("S"))
+    if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
+    let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
+    func refuse(_ text: String) -> Int {
+      complain(text, strand, &turn)
+      return 1
+    }
+    guard let first = meant.first else { return refuse("ulimit: unrecognized option: \(letters.last ?? "")") }
+    guard let word = reader.operands.first else {
+      for resource in meant {
+        let limit = strand.limits[resource.name] ?? resource.usual
+        let value = isHard ? limit.hard : limit.soft
+        let title = meant.count > 1 ? "\(resource.title.padded(to: 32))(-\(resource.letter)) " : ""
+        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &strand, &turn)
+      }
+      return 0
+    }
+    guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * first.unit }) else {
+      return refuse("invalid number '\(word)'")
+    }
+    var limit = strand.limits[first.name] ?? first.usual
+    if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
+      !configuration.user.capabilities.contains(.raiseLimits)
+    {
+      return refuse("error setting limit: \(FileError.notPermitted.sentence)")
+    }
+    if isSoft || !isHard { limit.soft = value }
+    if isHard || !isSoft { limit.hard = value }
+    strand.limits[first.name] = limit
+    return 0
+  }
+}
