@@ -19,8 +19,10 @@ extension SimNetwork {
     }
 
     func pass(_ connection: Connection) -> Bool {
-      reach(connection.dialler.host, connection.acceptor.host)
-        && (blockedPorts.isEmpty || !blockedPorts.contains(place(connection.acceptor.host, connection.address.port)))
+      let (from, to, port) = (connection.dialler.host, connection.acceptor.host, connection.address.port)
+      if !reach(from, to) { return false }
+      return blockedPorts.isEmpty
+        || !(blockedPorts.contains(place(to, port)) || blockedPorts.contains(place(from, port)))
     }
 
     mutating func noteStopped(_ a: HostID, _ b: HostID) { stopped[pair(a, b), default: 0] += 1 }

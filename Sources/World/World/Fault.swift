@@ -24,7 +24,7 @@ public enum Fault: Sendable, Equatable {
   case unblock(HostID, HostID)
   /// Nothing passes between any node of the one side and any of the other.
   case partition([HostID], [HostID])
-  /// Nothing passes to a port of the node; with a protocol, nothing of that one.
+  /// Nothing passes to a port of the node, nor from it to that port of others; with a protocol, nothing of that one.
   case blockPort(HostID, UInt16, over: Transport? = nil)
   /// The port can be reached again.
   case unblockPort(HostID, UInt16, over: Transport? = nil)
