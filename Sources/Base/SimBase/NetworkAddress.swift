@@ -23,6 +23,15 @@ public struct NetworkAddress: Equatable, Sendable {
   /// By the address alone, however it was written.
   public static func == (a: NetworkAddress, b: NetworkAddress) -> Bool { a.bits == b.bits }
 
+  /// The address as IPv6 writes it, the longest run of zeros left out. Source: RFC 5952.
+  public var ipv6Text: String {
+    let groups = (0..<8).map { (place: Int) in String(UInt16(truncatingIfNeeded: bits >> (112 - 16 * place)), radix: 16)
+    }
+    let runs = groups.indices.map { groups[$0...].prefix { $0 == "0" } }
+    guard let run = runs.max(by: { $0.count < $1.count }), run.count > 1 else { return groups.joined(separator: ":") }
+    return groups[..<run.startIndex].joined(separator: ":") + "::" + groups[run.endIndex...].joined(separator: ":")
+  }
+
   /// Whether it stands for an IPv4 address.
   public var isMapped: Bool { bits >> 32 == NetworkAddress.mappedPrefix >> 32 }
 
@@ -31,7 +40,7 @@ public struct NetworkAddress: Equatable, Sendable {
     NetworkAddress(bits: hostBits == 128 ? 0 : (bits >> hostBits) << hostBits, isDotted: isDotted)
   }
 
-  private init(bits: UInt128, isDotted: Bool) {
+  fileprivate init(bits: UInt128, isDotted: Bool) {
     self.bits = bits
     self.isDotted = isDotted
   }
@@ -116,6 +125,14 @@ public struct NetworkPrefix: Sendable {
     if length > width { return nil }
     hostBits = width - length
     base = address.masked(hostBits)
+  }
+
+  /// How many leading bits its addresses share.
+  public var length: Int { (base.isDotted ? 32 : 128) - hostBits }
+
+  /// The address so far behind its first.
+  public func address(at offset: Int) -> NetworkAddress {
+    NetworkAddress(bits: base.bits &+ UInt128(offset), isDotted: base.isDotted)
   }
 
   /// Whether the address lies in the subnet: IPv4 addresses only in subnets whose own first address is one.

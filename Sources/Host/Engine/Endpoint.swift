@@ -23,7 +23,7 @@ public struct EndpointSettings: Equatable, Sendable {
   public var speaksOfAliases = false
   /// Whether there were driver options, if only an empty table.
   public var speaksOfOptions = false
-  /// The IPv6 address asked for, as written; endpoints here have none.
+  /// The IPv6 address asked for, as written.
   public var address6 = ""
   /// Link-local addresses asked for, as written.
   public var linkLocalAddresses: [String] = []
@@ -65,6 +65,8 @@ public struct Endpoint: Equatable, Sendable {
   public internal(set) var settings: Shared<EndpointSettings>?
   /// Its address while the container runs; none on the networks `host` and `none`.
   public internal(set) var address: IPv4Address?
+  /// Its IPv6 address while the container runs: shown, and no traffic goes there. Not archived.
+  public internal(set) var address6: NetworkAddress?
   /// How often it has been set up. Its ID and drawn hardware address follow from this, so they need no room.
   public internal(set) var generation: UInt64 = 0
   /// Whether it is set up: the container runs or starts.

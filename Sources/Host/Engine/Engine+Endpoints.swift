@@ -1,7 +1,7 @@
 import SimBase
 import Workloads
 
-// How containers join and leave networks, and what their published ports bind.
+// How containers join and leave networks.
 
 extension Engine {
   /// Whether what is asked of an endpoint can be had on its network at all.
@@ -25,6 +25,9 @@ extension Engine {
       } else if !(record.subnet?.contains(address) ?? false) {
         faults.append("no configured subnet or ip-range contain the IP address \(address)")
       }
+    }
+    if let address = NetworkAddress(settings.address6), record.block6?.subnet.contains(address) == false {
+      faults.append("no configured subnet or ip-range contain the IP address \(settings.address6)")
     }
     if !faults.isEmpty { throw .network(.badEndpoint(faults, network: atCreate ? record.name : nil)) }
     if let mac = settings.macAddress, !isMACAddress(mac) { throw .network(.badMACAddress(mac)) }
@@ -89,11 +92,13 @@ extension Engine {
     guard let record = endpoint.wanted == nil ? disk.networks[endpoint.network] : try? network(name) else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
+    let address6 = try freeAddress6(on: record, asked: endpoint.settings?.value.address6 ?? "")
     let address = try takeAddress(on: record, asked: endpoint.settings?.value.address)
     disk.containers.update(number) { container in
       container.endpoints[index].network = record.id
       container.endpoints[index].wanted = nil
       container.endpoints[index].address = address
+      container.endpoints[index].address6 = address6
       container.endpoints[index].generation += 1
       container.endpoints[index].isNamed = true
       container.endpoints[index].isUp = true
@@ -110,6 +115,16 @@ extension Engine {
     }
     guard let free = disk.networks[existing: record.id].takeAddress() else {
       throw .network(.addressesUsedUp(name: record.name, id: record.id.description))
+    }
+    return free
+  }
+
+  private func freeAddress6(on record: NetworkRecord, asked: String) throws(EngineError) -> NetworkAddress? {
+    guard !record.hasSwarmAddresses, let (subnet, gateway) = record.block6 else { return nil }
+    let taken = [gateway.ipv6Text] + members(of: record.id).compactMap(\.address6)
+    let candidates = NetworkAddress(asked).map { [$0] } ?? (1...taken.count + 1).map(subnet.address)
+    guard let free = candidates.first(where: { subnet.contains($0) && !taken.contains($0.ipv6Text) }) else {
+      throw .network(.addressInUse)
     }
     return free
   }
@@ -264,90 +279,5 @@ extension Engine {
         container.endpoints[index].wanted = nil
       }
     }
-  }
-
-  // MARK: Published ports
-
-  /// The engine occupies the ports of the routing mesh, so that no container gets them.
-  public mutating func occupy(_ ports: [MeshPort]) {
-    memory.meshPorts = Table(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
-  }
-
-  private mutating func bindPorts(_ number: ContainerNumber) throws(EngineError) {
-    let container = disk.containers[existing: number]
-    let records = container.endpoints.compactMap { disk.networks[$0.network] }
-    let leadsOut =
-      container.gatewayEndpoint?.isUp ?? false || records.contains { $0.driver == "bridge" && !$0.isInternal }
-    if !leadsOut { return }
-    var wanted = container.host.value.portBindings ?? []
-    if container.host.value.publishesAllPorts {
-      let asked = Set(wanted.map(\.port))
-      for port in container.config.value.exposedPorts where !asked.contains(port) {
-        wanted.append(PortBinding(port))
-      }
-    }
-    let usual = records.lazy.compactMap { $0.options["com.docker.network.bridge.host_binding_ipv4"] }.first
-    let usualAddress = usual.flatMap { IPv4Address($0) } ?? .any
-    for binding in wanted.sorted(by: { $0.port < $1.port }) {
-      let address = IPv4Address(binding.hostAddress) ?? usualAddress
-      let bound = try bind(binding, on: address, for: container, number)
-      disk.containers[existing: number].boundPorts.append(bound)
-    }
-  }
-
-  private mutating func bind(
-    _ binding: PortBinding, on address: IPv4Address, for container: Container, _ number: ContainerNumber
-  ) throws(EngineError) -> BoundPort {
-    let transport = binding.port.transport
-    if let range = binding.range {
-      for candidate in range where isFree(HostPort(transport: transport, number: candidate), on: address) {
-        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
-      }
-      let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
-      if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
-        let bound = BoundPort(binding.port, address: address, hostPort: range.lowerBound)
-        let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
-        throw .network(.portTaken(endpoint: container.name, endpoint, bound, container: inside))
-      }
-      let fault = NetworkFault.portAllocated(
-        endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
-      throw .network(fault)
-    }
-    // Ephemeral ports come in a row and do not come back before the row has wrapped.
-    while true {
-      let candidate = disk.nextHostPort
-      disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
-      if isFree(HostPort(transport: transport, number: candidate), on: address) {
-        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
-      }
-    }
-  }
-
-  private func isFree(_ port: HostPort, on address: IPv4Address) -> Bool {
-    !memory.meshPorts.contains(port)
-      && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
-  }
-
-  private mutating func hold(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
-    let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
-    memory.hostPorts[key, default: []].append(PortHolder(container: number, address: bound.address))
-    return bound
-  }
-
-  private mutating func release(_ bound: BoundPort, of number: ContainerNumber) {
-    let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
-    memory.hostPorts.update(key) { $0.removeAll { $0.container == number && $0.address == bound.address } }
-    if memory.hostPorts[key]?.isEmpty ?? false { memory.hostPorts[key] = nil }
-  }
-}
-
-extension PortBinding {
-  /// The machine's ports that will do; nil for any, and for a text that is no port.
-  var range: ClosedRange<UInt16>? {
-    let parts = hostPort.split(separator: "-", omittingEmptySubsequences: false)
-    guard (1...2).contains(parts.count), let first = UInt16(parts[0]), first > 0 else { return nil }
-    guard parts.count == 2 else { return first...first }
-    guard let last = UInt16(parts[1]), last >= first else { return nil }
-    return first...last
   }
 }

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 import Workloads
@@ -172,7 +173,8 @@ extension Engine {
     for (index, mount) in mounts.enumerated() {
       fillNewVolume(mount, from: files)
       let source = sourceTree(of: mount)
-      if index < seen.count && seen[index] == source { continue }
+      // Nobody else writes into its memory.
+      if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
       files.graft(source, at: mount.target, at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
@@ -201,15 +203,17 @@ extension Engine {
     if let room = files.room { memory.fileUse = config.fileSpace - room }
     files.room = nil
     files.readOnly = []
+    files.kernel = nil
     let mounts = disk.containers[existing: number].mounts
-    for (index, mount) in mounts.enumerated() where !mount.isReadOnly {
+    for (index, mount) in mounts.enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
       let tree = files.subtree(at: mount.target)
       if tree == memory.seenMounts[number]?[index] { continue }
       memory.seenMounts.update(number) { $0[index] = tree }
       switch mount.kind {
-      case .volume: disk.volumes.update(mount.source) { $0.files = tree }
+      case .volume where mount.part == "/": disk.volumes.update(mount.source) { $0.files = tree }
+      case .volume: disk.volumes.update(mount.source) { $0.files.graft(tree, at: mount.part, at: now) }
       case .bind: disk.machineFiles.graft(tree, at: mount.source, at: now)
-      case .tmpfs, .npipe: break
+      case .tmpfs, .npipe, .image: break
       }
     }
     guard let handed = memory.handedFiles[number] else {
@@ -237,82 +241,31 @@ extension Engine {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }
 
+  /// What a mount shows; of memory, what it shows at first.
   private func sourceTree(of mount: Mount) -> FileTree {
     switch mount.kind {
-    case .volume: disk.volumes[mount.source]?.files ?? FileTree()
-    case .bind: disk.machineTree(at: mount.source, hostname: hostname)
-    case .tmpfs, .npipe: FileTree()
+    case .bind: return disk.machineTree(at: mount.source, hostname: hostname)
+    case .volume, .image:
+      let whole = wholeTree(of: mount)
+      return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.part)
+    case .tmpfs, .npipe: return mount.freshMemory
     }
+  }
+
+  /// All files of the volume or the image that a mount shows a part of.
+  func wholeTree(of mount: Mount) -> FileTree {
+    let tree =
+      mount.kind == .image ? (try? image(mount.source)).map { freshFiles(of: $0) } : disk.volumes[mount.source]?.files
+    return tree ?? FileTree()
   }
 
   /// A new volume takes over what the image has where it is mounted.
   private mutating func fillNewVolume(_ mount: Mount, from files: FileTree) {
-    guard mount.kind == .volume, disk.volumes[mount.source]?.files == FileTree() else { return }
+    guard mount.kind == .volume, !mount.isNotFilled, mount.details.subpath.isEmpty,
+      disk.volumes[mount.source]?.files == FileTree()
+    else { return }
     let tree = files.subtree(at: mount.target)
     disk.volumes.update(mount.source) { $0.files = tree }
-  }
-
-  private mutating func writeSystemFiles(_ number: ContainerNumber, _ files: inout FileTree, at now: Instant) {
-    let container = disk.containers[existing: number]
-    // A container may have put a directory where one of these belongs; then it goes without.
-    try? files.write("/etc/hostname", Array((container.hostname + "\n").utf8), mode: 0o644, at: now)
-    try? files.write("/etc/hosts", Array(hosts(of: container).utf8), mode: 0o644, at: now)
-    try? files.write("/etc/resolv.conf", Array(resolver(of: container).utf8), mode: 0o644, at: now)
-    memory.running.update(number) { $0.hasStaleFiles = false }
-  }
-
-  /// Source: measured, a real 28.5.2 engine.
-  func hosts(of container: Container) -> String {
-    var lines = [
-      "127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback", "fe00::\tip6-localnet",
-      "ff00::\tip6-mcastprefix", "ff02::1\tip6-allnodes", "ff02::2\tip6-allrouters",
-    ]
-    let gateway = disk.networks.values.first { $0.name == Engine.bridgeName }?.gateway
-    for extra in container.host.value.extraHosts ?? [] {
-      let name = String(extra.prefix { $0 != ":" && $0 != "=" })
-      let address = String(extra.dropFirst(name.count + 1))
-      lines.append("\(address == "host-gateway" ? gateway?.description ?? "" : address)\t\(name)")
-    }
-    lines += linkHosts(of: container)
-    let domain = container.config.value.domainname
-    let names = domain.isEmpty ? container.hostname : "\(container.hostname).\(domain) \(container.hostname)"
-    for endpoint in container.endpoints {
-      let isIngress = disk.networks[endpoint.network]?.isIngress ?? false
-      if let address = endpoint.address, !isIngress { lines.append("\(address)\t\(names)") }
-    }
-    return lines.joined(separator: "\n") + "\n"
-  }
-
-  /// Source: measured, a real 28.5.2 engine whose own server is on the loopback interface.
-  private func resolver(of container: Container) -> String {
-    let head =
-      "# Generated by Docker Engine.\n# This file can be edited; Docker Engine will not make further changes once it\n"
-      + "# has been modified.\n\n"
-    let host = container.host.value
-    let (asked, domains, settings) = (host.dns ?? [], host.dnsSearch ?? [], host.dnsOptions ?? [])
-    let search = domains.isEmpty ? "" : "search \(domains.joined(separator: " "))\n"
-    var overrides: [String] = []
-    if !asked.isEmpty { overrides.append("nameservers") }
-    if !domains.isEmpty { overrides.append("search") }
-    if !settings.isEmpty { overrides.append("options") }
-    let note = "# Overrides: [\(overrides.joined(separator: " "))]\n"
-    let isNamed = container.endpoints.contains { endpoint in
-      disk.networks[endpoint.network].map { !$0.isPredefined } ?? false
-    }
-    if isNamed {
-      let servers = asked.isEmpty ? "host(127.0.0.1)" : asked.joined(separator: " ")
-      let asksForDots = settings.contains { $0.hasPrefix("ndots:") }
-      let options = (settings + (asksForDots ? [] : ["ndots:0"])).joined(separator: " ")
-      return head + "nameserver 127.0.0.11\n\(search)options \(options)\n\n"
-        + "# Based on host file: '/etc/resolv.conf' (internal resolver)\n# ExtServers: [\(servers)]\n"
-        + note + "# Option ndots from: \(asksForDots ? "override" : "internal")\n"
-    }
-    let servers = asked.isEmpty ? ["8.8.8.8", "8.8.4.4"] : asked
-    let options = settings.isEmpty ? "" : "options \(settings.joined(separator: " "))\n"
-    return head + servers.map { "nameserver \($0)\n" }.joined() + search + options
-      + "\n# Based on host file: '/etc/resolv.conf' (legacy)\n"
-      + (asked.isEmpty ? "# Used default nameservers.\n" : "")
-      + note
   }
 }
 
@@ -333,7 +286,7 @@ extension FileTree {
         changes[path] = .added
       }
     }
-    for path in before.paths where linkEntry(path) == nil { changes[path] = .deleted }
+    for path in before.paths where linkEntry(path) == nil && isOwn(path) { changes[path] = .deleted }
     FileTree.markDirectories(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
@@ -360,6 +313,7 @@ extension Container {
   /// Whether a path is on the container's own disk: not mounted, and not written by the engine.
   func owns(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
+    if KernelFiles.covers(path) || path.hasPrefix("/dev/shm/") { return false }
     return !others.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 }

@@ -14,6 +14,13 @@ public struct ProcessRow: Sendable, Hashable {
   public var command: String
   /// When it began.
   public var started: Instant
+  /// The number of its user.
+  public var user = 0
+
+  /// What the machine, a Debian, calls that user.
+  public var machineUser: String {
+    [0: "root", 1: "daemon", 2: "bin", 8: "mail", 33: "www-data", 34: "backup", 65_534: "nobody"][user] ?? String(user)
+  }
 }
 
 struct Finished {
@@ -54,17 +61,19 @@ extension Engine {
       let inside = process.processID + shift
       rows.append(ProcessRow(inside: inside, pid: base + inside - 1, command: process.command, started: started))
     }
+    for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
         rows.append(
           ProcessRow(
-            inside: process.processID, pid: exec.pid, command: process.command, started: exec.startedAt ?? started))
+            inside: process.processID, pid: exec.pid, command: process.command, started: exec.startedAt ?? started,
+            user: Int(exec.process?.user ?? 0)))
       }
     }
     return rows
   }
 
-  func runInside(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant) -> Finished? {
+  mutating func runInside(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant) -> Finished? {
     let words = command.arguments
     let container = disk.containers[existing: number]
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -82,76 +91,53 @@ extension Engine {
       return page
     case "pgrep":
       let wanted = words.last ?? ""
-      let rows = ((try? processes(of: .id(container.id))) ?? []).filter { $0.command.includes(wanted) }
+      let rows = visibleProcesses(in: container).filter { $0.command.includes(wanted) }
       return Finished(code: rows.isEmpty ? 1 : 0, output: rows.map { "\($0.inside)\n" }.joined())
     case "clear": return Finished(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
     case "uptime":
       let minutes = now.nanoseconds / 60_000_000_000
       return Finished(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df":
-      return Finished(output: diskTable(container, isHuman: words.contains { $0.hasPrefix("-") && $0.includes("h") }))
+    case "df": return Finished(output: MountTable(kernel(of: number, at: now)).usage(command))
     case "free": return Finished(output: memoryTable())
-    case "mount":
-      return Finished(output: mountTable(container, number))
+    case "mount": return Finished(output: MountTable(kernel(of: number, at: now)).text)
+    case "ping":
+      // Busybox's makes its own packets.
+      guard knownPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
+        return nil
+      }
+      return Finished(code: 1, error: "ping: permission denied (are you root?)\n")
+    case "apk", "apt", "apt-get":
+      var files = takeFiles(number, at: now)
+      defer { putFiles(files, number, at: now) }
+      do throws(FileError) { return Finished(output: try PackageManager.run(words, on: &files, at: now)) } catch {
+        return Finished(code: 1, error: "\(name): \(PackageManager.listPath): \(error.sentence)\n")
+      }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
       return Finished(output: networkListing(words, of: number) ?? "")
     default: return checkServer(words, of: number)
     }
   }
 
-  /// What is mounted in a container, in the order of a real one: the kernel's file systems, then by depth.
-  ///
-  /// Source: measured, a real 28.5.2 engine.
-  private func mountTable(_ container: Container, _ number: ContainerNumber) -> String {
-    let kernels = [
-      "overlay on / type overlay (rw,relatime)", "proc on /proc type proc (rw,nosuid,nodev,noexec,relatime)",
-      "tmpfs on /dev type tmpfs (rw,nosuid,size=65536k,mode=755)",
-      "devpts on /dev/pts type devpts (rw,nosuid,noexec,relatime,gid=5,mode=620,ptmxmode=666)",
-      "sysfs on /sys type sysfs (ro,nosuid,nodev,noexec,relatime)",
-      "mqueue on /dev/mqueue type mqueue (rw,nosuid,nodev,noexec,relatime)",
-      "shm on /dev/shm type tmpfs (rw,nosuid,nodev,noexec,relatime,size=65536k)",
-    ]
-    var rows: [(path: String, text: String)] = []
-    for mount in container.mounts where mount.kind == .tmpfs {
-      var options = [mount.isReadOnly ? "ro" : "rw", "nosuid", "nodev", "noexec", "relatime"]
-      if let size = mount.memorySize, size > 0 { options.append("size=\((size + 1023) / 1024)k") }
-      if mount.memoryMode != 0 { options.append("mode=\(String(mount.memoryMode & 0o7777, radix: 8))") }
-      rows.append((mount.target, "tmpfs on \(mount.target) type tmpfs (\(options.joined(separator: ",")))"))
+  /// The processes that a container sees: its own, and those of all with which it shares them (`--pid container:…`).
+  private func visibleProcesses(in container: Container) -> [ProcessRow] {
+    let first = sharer(by: container.host.value.pidMode) ?? container
+    var rows = (try? processes(of: .id(first.id))) ?? []
+    for other in containers where other.id != first.id && sharer(by: other.host.value.pidMode)?.id == first.id {
+      for var row in (try? processes(of: .id(other.id))) ?? [] {
+        row.inside = max(6, rows.map(\.inside).max() ?? 0) + 1
+        rows.append(row)
+      }
     }
-    for file in memory.handedFiles[number] ?? [] {
-      rows.append((file.path, "tmpfs on \(file.path) type tmpfs (ro,relatime)"))
-    }
-    for mount in container.mounts where mount.kind != .tmpfs {
-      let options = "(\(mount.isReadOnly ? "ro" : "rw"),relatime)"
-      rows.append((mount.target, "/dev/vda1 on \(mount.target) type ext4 \(options)"))
-    }
-    for name in ["resolv.conf", "hostname", "hosts"] {
-      rows.append(("/etc/\(name)", "/dev/vda1 on /etc/\(name) type ext4 (rw,relatime)"))
-    }
-    func depth(_ path: String) -> Int { path.split(separator: "/").count }
-    let places = rows.indices.sorted { (depth(rows[$0].path), $0) < (depth(rows[$1].path), $1) }
-    return (kernels + places.map { rows[$0].text }).map { $0 + "\n" }.joined()
+    return rows
   }
 
   private func processTable(_ container: Container) -> Finished {
-    let rows = (try? processes(of: .id(container.id))) ?? []
     var text = "PID   USER     TIME  COMMAND\n"
-    for row in rows {
-      let pid = String(repeating: " ", count: max(0, 5 - String(row.inside).count)) + String(row.inside)
-      text += "\(pid) root      0:00 \(row.command)\n"
+    for row in visibleProcesses(in: container) {
+      let user = String(UserIdentity.name(of: row.user, in: container.files ?? FileTree()).prefix(8))
+      text += "\(String(row.inside).flushRight(5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
     }
     return Finished(output: text)
-  }
-
-  private func diskTable(_ container: Container, isHuman: Bool) -> String {
-    let (size, used) = (UInt64(80_000_000), UInt64(12_000_000))
-    func cell(_ blocks: UInt64) -> String { isHuman ? "\(blocks >> 20).0G" : String(blocks) }
-    var text = "Filesystem           \(isHuman ? "Size     " : "1K-blocks")      Used Available Use% Mounted on\n"
-    for (name, path) in [("overlay", "/")] + container.mounts.map({ ("/dev/vda1", $0.target) }) {
-      let cells = [size, used, size - used].map { cell($0).padded(to: 9) }.joined(separator: " ")
-      text += "\(name.padded(to: 20)) \(cells) 15% \(path)\n"
-    }
-    return text
   }
 
   private func memoryTable() -> String {

@@ -47,7 +47,9 @@ extension Engine {
       let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
       guard let first = parts.first else { continue }
       let target = disk.containers[existing: try find(.typed(first))]
-      disk.links["\(name)/\(parts.last ?? target.name)"] = target.id
+      // Clients send links back as inspect shows them: `/db:/web/db`.
+      let alias = parts.last?.split(separator: "/").last.map(String.init) ?? target.name
+      disk.links["\(name)/\(alias)"] = target.id
     }
   }
 

@@ -48,6 +48,8 @@ public struct NetworkMember: Sendable, Hashable {
   public var macAddress: String
   /// Its address.
   public var address: IPv4Address
+  /// Its IPv6 address; nil if it has none.
+  public var address6: String?
 }
 
 extension Engine {
@@ -92,7 +94,7 @@ extension Engine {
           NetworkMember(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
             endpoint: endpointID, macAddress: endpoint.macAddress(in: container.id, isOverlay: isOverlay) ?? "",
-            address: address))
+            address: address, address6: endpoint.address6?.ipv6Text))
       }
     }
     return members.sorted { $0.key < $1.key }

@@ -61,6 +61,7 @@ extension Engine {
   ) {
     guard let (number, usesFiles) = process(of: owner), let container = disk.containers[number] else { return }
     var files = usesFiles ? takeFiles(number, at: now) : Engine.noFiles
+    if usesFiles { files.kernel = kernel(of: number, at: now).files }
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
@@ -177,6 +178,10 @@ extension Engine {
     let config = container.config.value
     // Who it is was looked up when it was started; its files may have changed since.
     setting.user = (try? identity(user, of: number, at: now)) ?? UserIdentity()
+    setting.user.capabilities = capabilities(of: setting.user, in: container, setting.persona.value)
+    for limit in container.host.value.limits ?? [] {
+      setting.limits[limit.name] = ProcessLimit(soft: limit.soft, hard: limit.hard)
+    }
     setting.environment = environment(of: container, tty: tty, extra: extra, home: setting.user.home)
     setting.directory = config.workingDirectory.isEmpty ? "/" : config.workingDirectory
     setting.isTerminal = tty && config.openStdin
@@ -194,6 +199,7 @@ extension Engine {
     var setting = setting(
       for: container, of: exec.host, tty: exec.spec.tty, user: exec.spec.user, extra: exec.spec.env, at: now)
     if !exec.spec.workingDirectory.isEmpty { setting.directory = exec.spec.workingDirectory }
+    if exec.spec.isPrivileged, setting.user.userID == 0 { setting.user.capabilities = .all }
     setting.processID = 7 + number % 30_000
     (setting.isInit, setting.isMain) = (false, false)
     setting.isTerminal = exec.spec.tty && exec.spec.attachStdin

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 import Workloads
@@ -11,6 +12,28 @@ extension Engine {
     _ = try identity("", of: number, at: now)
     if let name = disk.containers[existing: number].host.value.sharedSysctl { throw .sharedSysctl(name) }
     try checkDevices(of: number)
+    let container = disk.containers[existing: number]
+    for (namespace, mode) in [("IPC", container.host.value.ipcMode), ("PID", container.host.value.pidMode)] {
+      if let other = sharer(by: mode), !other.state.isRunning {
+        throw .sharesWithStopped(namespace: namespace, other.id)
+      }
+    }
+    for mount in container.mounts where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.part) {
+      throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.part)
+    }
+  }
+
+  /// The container that a mode such as `container:web` names.
+  func sharer(by mode: String) -> Container? {
+    mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
+  }
+
+  /// What a user's processes may do in a container. Owners and modes stop nobody where the lab does not know the real ones:
+  /// in an unknown image, and in the laptop's own folders.
+  func capabilities(of user: UserIdentity, in container: Container, _ persona: Persona) -> Capabilities {
+    let own = user.userID == 0 ? container.host.value.capabilities : []
+    let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
+    return persona.knowsOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
   }
 
   private func checkDevices(of number: ContainerNumber) throws(EngineError) {

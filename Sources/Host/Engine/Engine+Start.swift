@@ -1,4 +1,5 @@
 import EngineTypes
+import Shell
 import SimBase
 import Workloads
 
@@ -53,6 +54,7 @@ extension Engine {
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     disk.containers[existing: number].state.error = ""
+    memory.seenMounts[number] = nil
     do { try checkSharedNamespace(number) } catch {
       throw refuseStart(number, error, code: 128, at: now, into: &out)
     }
@@ -194,7 +196,10 @@ extension Engine {
   mutating func persona(of number: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: number].image
     if memory.buildSteps.contains(number) { return Shared(persona(ofImage: id).value.forBuilding) }
-    return persona(ofImage: id)
+    let persona = persona(ofImage: id)
+    let files = disk.containers[existing: number].files ?? memory.freshFiles[id]
+    let packages = files.map(PackageManager.installed) ?? []
+    return packages.isEmpty ? persona : Shared(persona.value.installing(packages))
   }
 
   mutating func persona(ofImage id: ImageID) -> Shared<Persona> {

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 import Workloads
@@ -110,9 +111,12 @@ extension Engine {
       asked.append(mount)
     }
     asked += host.mounts ?? []
-    for (target, _) in host.tmpfs {
+    for (target, options) in host.tmpfs {
       if !target.hasPrefix("/") { throw .invalidConfig(.relativeTmpfsTarget(target)) }
-      asked.append(Mount(.tmpfs, target: target))
+      var mount = Mount(.tmpfs, target: target)
+      mount.details.memoryOptions = options.split(separator: ",").map(String.init)
+      mount.isReadOnly = mount.details.memoryOptions.contains("ro")
+      asked.append(mount)
     }
     for mount in asked where !mount.target.hasPrefix("/") { throw .invalidConfig(.relativeTarget(mount.target)) }
     let inherited = try inheritedMounts(host).filter { mount in !asked.contains { $0.target == mount.target } }
@@ -124,7 +128,15 @@ extension Engine {
       if FileTree.normal(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
     }
     for mount in host.mounts ?? [] where mount.kind == .bind && !disk.hasOnMachine(mount.source) {
-      throw .invalidConfig(.missingBindSource(mount.source))
+      guard mount.details.switches.contains("CreateMountpoint"), mount.source.hasPrefix("/") else {
+        throw .invalidConfig(.missingBindSource(mount.source))
+      }
+      try? disk.machineFiles.makeDirectory(mount.source, parents: true, at: now)
+    }
+    for index in asked.indices where asked[index].kind == .image {
+      let image = try image(asked[index].source)
+      memory.freshFiles[image.id] = freshFiles(of: image)
+      asked[index].isReadOnly = true
     }
     for (index, mount) in asked.enumerated() where asked[..<index].contains(where: { $0.target == mount.target }) {
       throw .duplicateMountPoint(mount.target)
@@ -170,34 +182,5 @@ extension HostConfig {
   func names(volume name: String) -> Bool {
     (binds ?? []).contains { $0.hasPrefix(name + ":") }
       || (mounts ?? []).contains { $0.kind == .volume && $0.source == name }
-  }
-}
-
-extension Mount {
-  /// How mounts below a bind show on its other side. Source: Linux `Documentation/filesystems/sharedsubtree.rst`.
-  private static let propagations = ["private", "rprivate", "rshared", "rslave", "shared", "slave"]
-
-  /// Source: moby/moby `daemon/volume/mounts/linux_parser.go`.
-  private static let modes = ["ro", "rw", "z", "Z", "nocopy", "cached", "consistent", "delegated"]
-
-  /// Reads `-v`'s form: `data:/data`, `/etc/x:/y:ro`, `/anonymous`.
-  init(bindOption text: String) throws(EngineError) {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    guard (1...3).contains(parts.count), let target = parts.count == 1 ? parts.first : parts.dropFirst().first else {
-      throw .invalidConfig(.badBind(text))
-    }
-    let source = parts.count == 1 ? "" : parts[0]
-    let mode = parts.count == 3 ? parts[2] : ""
-    let isReadOnly = mode.split(separator: ",").contains("ro")
-    let words = mode.isEmpty ? [] : mode.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    if !words.allSatisfy({ (Mount.modes + Mount.propagations).contains($0) }) { throw .invalidConfig(.badMode(mode)) }
-    if source.hasPrefix("/") {
-      let propagation = mode.split(separator: ",").map(String.init).first { Mount.propagations.contains($0) }
-      self.init(
-        .bind, source: source, target: target, isReadOnly: isReadOnly, mode: mode,
-        propagation: propagation ?? "rprivate")
-    } else {
-      self.init(.volume, source: source, target: target, isReadOnly: isReadOnly, mode: mode)
-    }
   }
 }

@@ -40,8 +40,18 @@ public struct EngineConfig: Sendable {
   /// How many bytes its containers may write into files and volumes before its disk is full.
   public var fileSpace = 256 << 20
 
+  /// The machine's own address, on which ports may be bound; nil where any will do.
+  public var address: IPv4Address?
+
   /// A small machine with the built-in images.
   public init() {}
+
+  /// Keeps the files of images as they were up to format 3: what such a lab has stored is laid over those.
+  public mutating func keepImagesSparse() {
+    var sparse = library.value
+    sparse.isFurnished = false
+    library = Shared(sparse)
+  }
 }
 
 /// Commands that are written for people's terminals, and that containers may have as well: whoever makes a lab brings them.

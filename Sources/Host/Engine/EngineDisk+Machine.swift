@@ -48,9 +48,10 @@ extension EngineDisk {
     for path in directories.split(whereSeparator: \.isWhitespace) {
       try? tree.makeDirectory(String(path), parents: true, at: .zero)
     }
+    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(path, 0o1777) }
     let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n"
     let files = [
-      ("/dev/null", ""), ("/dev/random", ""), ("/dev/urandom", ""), ("/dev/zero", ""),
+      ("/dev/kmsg", ""), ("/dev/null", ""), ("/dev/random", ""), ("/dev/urandom", ""), ("/dev/zero", ""),
       ("/etc/group", "root:x:0:\ndocker:x:999:\n"), ("/etc/hostname", ""), ("/etc/hosts", "127.0.0.1\tlocalhost\n"),
       ("/etc/localtime", ""), ("/etc/machine-id", "5f0c1a6e8d3b4c7f9a2e6b1d4c8f7a30\n"),
       ("/etc/os-release", "PRETTY_NAME=\"Debian GNU/Linux 13 (trixie)\"\n" + name),

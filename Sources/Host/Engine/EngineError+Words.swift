@@ -7,7 +7,7 @@ extension EngineError {
   public var kind: Kind {
     switch self {
     case .noSuchContainer, .noSuchImage, .noSuchExec, .noSuchVolume, .noSuchNetwork, .pullDenied, .manifestUnknown,
-      .nothingToPush,
+      .nothingToPush, .noSuchSubpath,
       .noSuchVolumeDriver:
       .notFound
     case .invalidConfig(.badBind), .invalidConfig(.relativeBindTarget): .system
@@ -17,7 +17,7 @@ extension EngineError {
       .shortVolumeName, .volumeOptions, .unknownUser, .unknownGroup, .sharedSysctl:
       .invalid
     case .containerNameInUse, .startOfPaused, .markedForRemoval, .notRunning, .cannotKill, .alreadyPaused,
-      .isRestarting,
+      .isRestarting, .sharesWithStopped,
       .cannotRemove, .execInPaused, .execHasRun, .execIsRunning, .imageNameInUse, .imageInUse, .volumeInUse:
       .conflict
     case .alreadyStarted, .alreadyStopped: .notModified
@@ -52,6 +52,9 @@ extension EngineError {
         + "You have to remove (or rename) that container to be able to reuse that name."
     case .linkToStopped(let name, let alias): "Cannot link to a non running container: /\(name) AS /\(alias)"
     case .linkOffBridge(let id): "container \(id) not attached to default bridge network"
+    case .noSuchSubpath(let path): "cannot access path \(path): lstat \(path): no such file or directory"
+    case .sharesWithStopped(let namespace, let id):
+      "failed to join \(namespace) namespace: container \(id) is not running"
     case .defaultLink: "Conflict, cannot remove the default link name of the container"
     case .noCommand: "no command specified"
     case .invalidReference(let refusal): refusal.sentence

@@ -29,6 +29,10 @@ public enum EngineError: Error, Sendable, Hashable {
   case linkToStopped(String, alias: String)
   /// A link to a container that is not on the engine's own bridge.
   case linkOffBridge(ContainerID)
+  /// The folder of a volume or an image that is to be mounted is not there.
+  case noSuchSubpath(String)
+  /// The container whose processes (`PID`) or shared memory (`IPC`) are to be shared does not run.
+  case sharesWithStopped(namespace: String, ContainerID)
   /// A link was to be removed, but the name is a container's own.
   case defaultLink
   /// Neither image nor user says what to run.

@@ -10,8 +10,10 @@ extension FileTree {
     var tree = FileTree()
     if let entry = entry(path), case .file(let bytes) = entry.content {
       try? tree.write(FileTree.lone, bytes, mode: entry.mode, at: entry.modified)
-    } else {
+      tree.take(rightsOf: entry, at: FileTree.lone)
+    } else if let entry = entry(path) {
       copy(from: path, into: &tree, at: "/")
+      tree.take(rightsOf: entry, at: "/")
     }
     return tree
   }
@@ -21,11 +23,17 @@ extension FileTree {
     if let entry = tree.entry(FileTree.lone), case .file(let bytes) = entry.content {
       makeParent(of: path, at: now)
       try? write(path, bytes, mode: entry.mode, at: entry.modified)
-      return
+      return take(rightsOf: entry, at: path)
     }
     if path != "/" { try? remove(path, recursive: true) }
     try? makeDirectory(path, parents: true, at: now)
     tree.copy(from: "/", into: &self, at: path)
+    if let root = tree.entry("/") { take(rightsOf: root, at: path) }
+  }
+
+  private mutating func take(rightsOf entry: FileEntry, at path: String) {
+    try? setMode(path, entry.mode)
+    try? setOwner(path, user: entry.user, group: entry.group)
   }
 
   /// All paths but the root's, parents before children.

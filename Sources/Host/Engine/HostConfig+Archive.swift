@@ -22,27 +22,6 @@ extension PortBinding: Archivable {
   }
 }
 
-extension Mount: Archivable {
-  /// A mount of nothing.
-  public init() { self.init(.bind, target: "") }
-  /// All fields.
-  public mutating func archive(_ a: inout Archive) {
-    a.field(&kind)
-    a.field(&source)
-    a.field(&target)
-    a.field(&isReadOnly)
-    a.field(&mode)
-    a.field(&propagation)
-    a.field(&driver)
-    a.field(&labels)
-    a.field(&options)
-    a.field(&isNotFilled)
-    a.field(&hasDriverConfig)
-    a.optional(&memorySize, 0) { $0.field(&$1) }
-    a.field(&memoryMode)
-  }
-}
-
 extension ResourceLimit: Archivable {
   /// A limit of nothing.
   public init() { self.init("", soft: 0, hard: 0) }
@@ -56,6 +35,16 @@ extension ResourceLimit: Archivable {
 
 extension Archive {
   fileprivate mutating func field(_ list: inout [String]?) { optional(&list, []) { $0.field(&$1) } }
+}
+
+extension HostConfig.Notes: Archivable {
+  /// All fields.
+  public mutating func archive(_ a: inout Archive) {
+    a.field(&annotations)
+    a.field(&idFile)
+    a.field(&maskedPaths)
+    a.field(&readonlyPaths)
+  }
 }
 
 extension HostConfig: Archivable {
@@ -86,7 +75,7 @@ extension HostConfig: Archivable {
     a.field(&cgroupnsMode)
     a.field(&isPrivileged)
     a.field(&publishesAllPorts)
-    a.field(&isReadOnly)
+    a.field(&isReadOnly, adding: &notes)
     a.field(&securityOptions)
     a.field(&shmSize)
     a.field(&runtime)

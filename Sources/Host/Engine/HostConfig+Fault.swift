@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 
 /// What a machine refuses of a container's settings before it looks at anything else.
@@ -50,11 +51,9 @@ extension HostConfig {
   /// Source: moby/moby `daemon/container.go` (`validateCapabilities`), `daemon/pkg/oci/caps/utils.go`.
   var capabilityFault: EngineError.ConfigFault? {
     for (list, names) in [("CapAdd", capAdd), ("CapDrop", capDrop)] {
-      for name in names ?? [] {
+      for name in names ?? [] where Capabilities(named: name) == nil {
         let upper = name.uppercased()
-        if upper == "ALL" { continue }
-        let full = upper.hasPrefix("CAP_") ? upper : "CAP_" + upper
-        if !HostConfig.capabilities.contains(full) { return .unknownCapability(list: list, full) }
+        return .unknownCapability(list: list, upper.hasPrefix("CAP_") ? upper : "CAP_" + upper)
       }
     }
     return nil
@@ -90,15 +89,5 @@ extension HostConfig {
   private static let messageSysctls: Set<String> = [
     "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shm_rmid_forced", "kernel.shmall",
     "kernel.shmmax", "kernel.shmmni",
-  ]
-
-  private static let capabilities: Set<String> = [
-    "CAP_AUDIT_CONTROL", "CAP_AUDIT_READ", "CAP_AUDIT_WRITE", "CAP_BLOCK_SUSPEND", "CAP_BPF", "CAP_CHECKPOINT_RESTORE",
-    "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_DAC_READ_SEARCH", "CAP_FOWNER", "CAP_FSETID", "CAP_IPC_LOCK",
-    "CAP_IPC_OWNER", "CAP_KILL", "CAP_LEASE", "CAP_LINUX_IMMUTABLE", "CAP_MAC_ADMIN", "CAP_MAC_OVERRIDE", "CAP_MKNOD",
-    "CAP_NET_ADMIN", "CAP_NET_BIND_SERVICE", "CAP_NET_BROADCAST", "CAP_NET_RAW", "CAP_PERFMON", "CAP_SETFCAP",
-    "CAP_SETGID", "CAP_SETPCAP", "CAP_SETUID", "CAP_SYSLOG", "CAP_SYS_ADMIN", "CAP_SYS_BOOT", "CAP_SYS_CHROOT",
-    "CAP_SYS_MODULE", "CAP_SYS_NICE", "CAP_SYS_PACCT", "CAP_SYS_PTRACE", "CAP_SYS_RAWIO", "CAP_SYS_RESOURCE",
-    "CAP_SYS_TIME", "CAP_SYS_TTY_CONFIG", "CAP_WAKE_ALARM",
   ]
 }

@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 import Workloads
 
@@ -62,79 +63,6 @@ public struct PortBinding: Hashable, Sendable {
     self.port = port
     self.hostAddress = hostAddress
     self.hostPort = hostPort
-  }
-}
-
-/// Something from outside that a container sees at a path.
-public struct Mount: Hashable, Sendable {
-  /// What it is.
-  public enum Kind: UInt8, Hashable, Sendable {
-    /// A path of the machine.
-    case bind
-    /// A volume.
-    case volume
-    /// Memory.
-    case tmpfs
-    /// A named pipe, which only Windows has.
-    case npipe
-
-    /// Docker's word for it.
-    public var text: String {
-      switch self {
-      case .bind: "bind"
-      case .volume: "volume"
-      case .tmpfs: "tmpfs"
-      case .npipe: "npipe"
-      }
-    }
-  }
-
-  /// What it is.
-  public var kind: Kind
-  /// A volume's name or a path of the machine; empty for memory, and for a volume without a name of its own.
-  public var source: String
-  /// Where the container sees it.
-  public var target: String
-  /// Whether it cannot be written.
-  public var isReadOnly: Bool
-  /// What follows the second colon of `-v`: `z`, `ro`.
-  public var mode: String
-  /// A bind's propagation: `rprivate`.
-  public var propagation: String
-  /// The driver of a volume that has to be made.
-  public var driver: String
-  /// The labels of a volume that has to be made.
-  public var labels: Table<String, String> = [:]
-  /// The options of a volume that has to be made.
-  public var options: Table<String, String> = [:]
-  /// Whether a fresh volume stays empty where the image has files at its place.
-  public var isNotFilled = false
-  /// Whether somebody spoke of the volume's driver, if only to say nothing.
-  public var hasDriverConfig = false
-  /// How much memory it may take, in bytes; nil where nobody said, 0 for no limit.
-  public var memorySize: Int64?
-  /// The mode of its root, where it is memory; 0 for the usual one.
-  public var memoryMode: Int64 = 0
-
-  /// A mount.
-  public init(
-    _ kind: Kind, source: String = "", target: String, isReadOnly: Bool = false, mode: String = "",
-    propagation: String = "", driver: String = ""
-  ) {
-    self.kind = kind
-    self.source = source
-    self.target = target
-    self.isReadOnly = isReadOnly
-    self.mode = mode
-    self.propagation = propagation
-    self.driver = driver
-  }
-
-  /// By all fields that tell one from another; labels and options only matter when a volume is made.
-  public func hash(into hasher: inout Hasher) {
-    hasher.combine(kind)
-    hasher.combine(source)
-    hasher.combine(target)
   }
 }
 
@@ -263,6 +191,23 @@ public struct HostConfig: Equatable, Sendable {
   public var deviceRules: [String]?
   /// Whether an init process reaps for it; nil for the engine's default.
   public var usesInit: Bool?
+  /// What is only kept, to be shown.
+  public var notes = Notes()
+
+  /// Settings that change nothing here.
+  public struct Notes: Equatable, Sendable {
+    /// For the runtime.
+    public var annotations: Table<String, String> = [:]
+    /// Where the client has written the container's ID.
+    public var idFile = ""
+    /// Paths of the kernel's that are hidden; nil for the usual ones.
+    public var maskedPaths: [String]?
+    /// Those that cannot be written; nil for the usual ones.
+    public var readonlyPaths: [String]?
+
+    /// None.
+    public init() {}
+  }
 
   /// All defaults.
   public init() {}
@@ -276,6 +221,14 @@ public struct HostConfig: Equatable, Sendable {
 }
 
 extension HostConfig {
+  /// What its superuser may do. Source: moby/moby `oci/caps/utils.go` (`TweakCapabilities`).
+  var capabilities: Capabilities {
+    if isPrivileged { return .all }
+    let added = Capabilities((capAdd ?? []).compactMap { Capabilities(named: $0) })
+    let dropped = Capabilities((capDrop ?? []).compactMap { Capabilities(named: $0) })
+    return added == .all ? added.subtracting(dropped) : Capabilities.usual.subtracting(dropped).union(added)
+  }
+
   /// The first thing about it that makes no sense on a machine of so many processors; nil if all does.
   func fault(cpus: Int) -> EngineError.ConfigFault? {
     if autoRemove && restartPolicy.name != .no { return .autoRemoveWithPolicy }

@@ -66,8 +66,8 @@ public enum NetworkFault: Sendable, Hashable {
   case badEndpoint([String], network: String?)
   /// The port is another container's.
   case portAllocated(endpoint: String, EndpointID, address: String, port: UInt16)
-  /// The port of the machine is taken by something that is no container.
-  case portTaken(endpoint: String, EndpointID, BoundPort, container: IPv4Address)
+  /// The kernel will not bind a port: the routing mesh has it, or the address is not the machine's.
+  case portNotBound(endpoint: String, EndpointID, BoundPort, container: IPv4Address, reason: String)
   /// Neither the engine nor its swarm has a network of this name.
   case couldNotAttach(String)
   /// A swarm's network has been told of the endpoint under its container's first name.
@@ -92,7 +92,7 @@ public enum NetworkFault: Sendable, Hashable {
       .forbidden
     case .nameInUse, .joinStopped: .conflict
     case .noSuchDriver, .noConfiguration: .notFound
-    case .addressesUsedUp, .notConnected, .portAllocated, .portTaken, .joinMissing, .joinSelf, .couldNotAttach,
+    case .addressesUsedUp, .notConnected, .portAllocated, .portNotBound, .joinMissing, .joinSelf, .couldNotAttach,
       .endpointAnnounced:
       .system
     }
@@ -150,9 +150,9 @@ public enum NetworkFault: Sendable, Hashable {
     case .portAllocated(let endpoint, let id, let address, let port):
       "driver failed programming external connectivity on endpoint \(endpoint) (\(id)): "
         + "Bind for \(address):\(port) failed: port is already allocated"
-    case .portTaken(let endpoint, let id, let bound, let container):
+    case .portNotBound(let endpoint, let id, let bound, let container, let reason):
       "driver failed programming external connectivity on endpoint \(endpoint) (\(id)): failed to bind host port for "
-        + "\(bound.address):\(bound.hostPort):\(container):\(bound.port): address already in use"
+        + "\(bound.address):\(bound.hostPort):\(container):\(bound.port): \(reason)"
     case .couldNotAttach(let name):
       "Could not attach to network \(name): rpc error: code = NotFound desc = network \(name) not found"
     case .endpointAnnounced(let name, let network, let id):

@@ -103,6 +103,13 @@ public struct NetworkRecord: Equatable, Sendable {
   public var gateway: IPv4Address? {
     subnets.lazy.compactMap { IPv4Address($0.gateway) }.first ?? impliedGateway
   }
+  /// Its IPv6 block with its gateway; nil where it has none.
+  public var block6: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
+    guard hasIPv6, let block = subnets.first(where: { $0.subnet.contains(":") }),
+      let subnet = NetworkPrefix(block.subnet)
+    else { return nil }
+    return (subnet, NetworkAddress(block.gateway) ?? subnet.address(at: 1))
+  }
   /// The part that is handed out freely.
   var range: IPv4Subnet? { subnets.lazy.compactMap { IPv4Subnet($0.range) }.first ?? subnet }
 

@@ -10,6 +10,8 @@ enum OfficialTags {
   /// Whether an official image of this name has this tag. A name that is not in the table has all tags.
   static func mayHave(_ tag: String, of name: String) -> Bool {
     guard let newest = newest[name] else { return true }
+    // Traefik names each release after a cheese.
+    if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }
     let hasMark = marked.contains(name) && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
     return zip(parts, 0...).allSatisfy { part, place in
@@ -44,6 +46,13 @@ enum OfficialTags {
 
   /// Those whose versions have a `v` before them.
   private static let marked = ["traefik"]
+
+  private static let cheeses = [
+    "banon", "beaufort", "brie", "cantal", "chabichou", "chaource", "chevrotin", "comte", "epoisses", "livarot",
+    "maroilles", "mimolette", "montdor", "munster", "picodon", "ramequin", "rocamadour", "saintmarcelin",
+    "saintnectaire",
+    "vacherin",
+  ]
 
   private static let variants: Set<String> = [
     "argon", "artful", "boron", "carbon", "cosmic", "disco", "dubnium", "eoan", "erbium", "fermium", "forky", "gallium",

@@ -10,9 +10,7 @@ extension Persona {
       guard let verb = words.firstIndex(where: { $0 == "install" || $0 == "add" }), verb > 0,
         words[..<verb].contains(where: Persona.managers.contains)
       else { continue }
-      for word in words[(verb + 1)...] where !word.hasPrefix("-") {
-        extraTools += [word] + (Persona.toolsOfPackages[word] ?? [])
-      }
+      self = installing(PackageManager.packages(in: words))
     }
   }
 
@@ -21,6 +19,7 @@ extension Persona {
     var persona = self
     let nothing = Program(ending: .exit(0))
     persona.stranger = Shared(nothing)
+    persona.isFurnished = knowsOwners
     persona.runsAnything = false
     persona.binaries = binaries.map { binary in
       var binary = binary
@@ -29,7 +28,7 @@ extension Persona {
     }
     if toolbox == .none { return persona }
     var builders = Binary("", program: nothing)
-    builders.names = Persona.managers.filter { $0 != "apk" || layers.first == .alpine } + Persona.builders
+    builders.names = Persona.managers.filter { $0 != "apk" || isOnAlpine || runsAnything } + Persona.builders
     persona.binaries.append(builders)
     return persona
   }
@@ -46,13 +45,4 @@ extension Persona {
     "node",
     "perl", "php", "python", "python3", "ruby", "rustup", "update-ca-certificates",
   ]
-  private static let toolsOfPackages = Table<String, [String]>([
-    ("bind-tools", ["dig", "nslookup"]), ("dnsutils", ["dig", "nslookup"]), ("iproute2", ["ip", "ss"]),
-    ("apache2-utils", ["ab"]), ("redis-tools", ["redis-cli"]),
-    ("iputils-ping", ["ping"]), ("net-tools", ["ifconfig", "netstat", "route"]), ("netcat", ["nc"]),
-    ("netcat-openbsd", ["nc"]), ("procps", ["ps", "top", "pgrep", "pkill", "uptime", "free"]),
-    ("redis", ["redis-server", "redis-cli"]), ("redis-server", ["redis-cli"]),
-    ("apache2", ["apache2ctl", "apachectl"]),
-    ("nodejs", ["node"]),
-  ])
 }

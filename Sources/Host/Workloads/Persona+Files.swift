@@ -19,13 +19,13 @@ extension Persona {
     // One file stands for all tools of this kind; it also tells what an exported file system was.
     if toolbox == .busybox { try? tree.write("/bin/busybox", [], mode: 0o755, at: .zero) }
     if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
+    if isFurnished { furnish(&tree) }
     return tree
   }
 
   private var systemFiles: [(String, String)] {
     var files = [("/etc/passwd", accounts.users), ("/etc/group", accounts.groups)]
-    let isAlpine = self.isAlpine || layers.first == .alpine
-    if isAlpine {
+    if isOnAlpine {
       files += [
         ("/etc/alpine-release", "3.22.2\n"),
         (
@@ -62,7 +62,9 @@ extension Persona {
     let extra = (["busybox", "alpine", "debian", "ubuntu"].contains(own) ? [] : [own]) + named
     let known = base.map { $0.0 } + ["root", "nobody"]
     for (index, name) in extra.enumerated() where !known.contains(name) && !extra[..<index].contains(name) {
-      add(name, 101 + index, "/var/lib/\(name)")
+      if isFurnished, name == "python" { continue }
+      let known = isFurnished ? Persona.accounts[name] : nil
+      add(name, known?.number ?? 101 + index, known?.home ?? "/var/lib/\(name)")
     }
     add("nobody", 65534, "/")
     return (users, groups)

@@ -82,6 +82,8 @@ public struct Persona: Equatable, Sendable {
   public var release: String?
   /// Whether its tag says that it is made on Alpine, whatever its layers are.
   var isAlpine = false
+  /// Whether its files have owners, and what else people look for (`furnish`).
+  var isFurnished = true
   /// The programs that it has; the first is what its default command runs.
   public var binaries: [Binary] = []
   /// Its everyday tools.
@@ -104,6 +106,11 @@ public struct Persona: Equatable, Sendable {
     self.name = name
     self.layers = layers
   }
+
+  /// Whether the owners and modes of its files are like the real image's.
+  public var knowsOwners: Bool { isFurnished && !runsAnything }
+  /// Whether it is made on Alpine.
+  var isOnAlpine: Bool { isAlpine || layers.first == .alpine }
 
   /// Its size unpacked, in bytes.
   public var size: UInt64 { layers.reduce(0) { $0 + $1.size } }

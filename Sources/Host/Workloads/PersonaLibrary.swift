@@ -22,6 +22,8 @@ public struct PersonaLibrary: Sendable {
   public var own: [Persona]
   /// Whether names that nobody defined are refused, as Docker Hub would.
   public var isStrict: Bool
+  /// Whether images have all their files, or the fewer that they had in labs made before format 4.
+  public var isFurnished = true
 
   /// The built-in personas, and perhaps others.
   public init(own: [Persona] = [], isStrict: Bool = false) {
@@ -93,9 +95,10 @@ public struct PersonaLibrary: Sendable {
   public func persona(named name: String, tag: String?) -> Persona {
     if name == PersonaLibrary.scratch.name { return PersonaLibrary.scratch }
     let known = personas(named: name)
-    let persona =
+    var persona =
       known.first { persona in tag.map { persona.tags.contains($0) } ?? false }
       ?? known.first { $0.tags.isEmpty } ?? known.first ?? PersonaLibrary.generic(name)
+    persona.isFurnished = isFurnished
     return persona.tagged(tag)
   }
 

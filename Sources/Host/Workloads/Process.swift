@@ -73,6 +73,8 @@ public struct ProcessSetting: Sendable {
   public var memory: Int64?
   /// How many processes it may have; nil for as many as there can be.
   public var processes: Int64?
+  /// Its limits, where they are not the usual ones.
+  public var limits = Table<String, ProcessLimit>()
   /// The image that it is in.
   public var persona: Shared<Persona>
 
@@ -109,12 +111,15 @@ public struct Process: Sendable {
   private let isInit: Bool
   private let isMain: Bool
   private let stopSignal: Signal
+  /// The number of its user.
+  public let user: UInt32
   private var frozenFor = Duration.zero
 
   /// A process that is about to begin; the first `step` is its first moment.
   public init(_ launch: Launch, _ setting: ProcessSetting, at now: Instant) {
     (isInit, isMain) = (setting.isInit, setting.isMain)
     stopSignal = setting.stopSignal
+    user = UInt32(clamping: setting.user.userID)
     switch launch {
     case .program(let steps): program = ProgramRun(steps, at: now)
     case .command(let words):
@@ -125,6 +130,7 @@ public struct Process: Sendable {
         user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.mortal)
       if let memory = setting.memory { configuration.memory = min(configuration.memory, Int(clamping: memory)) }
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
+      configuration.limits = setting.limits
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [Commands(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
       startAt = now
@@ -230,7 +236,7 @@ public struct Process: Sendable {
   private mutating func startProgram(
     _ id: ExternalID, _ command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
-    let persona = commands[0].persona.value
+    let persona = commands[0].persona.value.installing(PackageManager.installed(in: files))
     let words = command.arguments
     let isMain = isMain && command.isLast
     guard

@@ -10,18 +10,18 @@ extension Persona.Toolbox {
     "readlink",
     "realpath", "rev", "rm", "rmdir", "sed", "seq", "sh", "sha256sum", "sleep", "sort", "stat", "sync", "tac", "tail",
     "tar", "tee", "test", "timeout", "touch", "tr", "true", "tty", "uname", "uniq", "wc", "which", "whoami", "xargs",
-    "yes",
+    "yes", "addgroup", "adduser", "sysctl",
   ]
   static let busyboxOnly: Set<String> = [
     "arp", "ash", "busybox", "clear", "crond", "free", "httpd", "ifconfig", "ip", "less", "more", "nc", "netstat",
     "nslookup", "pgrep", "ping", "pkill", "ps", "route", "strings", "telnet", "time", "top", "traceroute", "uptime",
     "usleep", "vi", "watch", "wget",
   ]
-  static let debianOnly: Set<String> = ["bash", "dash", "getent"]
+  static let debianOnly: Set<String> = ["apt", "apt-get", "bash", "dash", "getent", "groupadd", "useradd"]
 
   /// What official images bring along for those who look after their servers.
   static let own: Table<String, [String]> = [
-    "httpd": ["ab", "apachectl"],
+    "httpd": ["ab", "apachectl", "htpasswd"],
     "mariadb": ["healthcheck.sh", "mariadb", "mariadb-admin", "mysql", "mysqladmin"], "mongo": ["mongo", "mongosh"],
     "mysql": ["mysql", "mysqladmin"], "postgres": ["pg_isready", "psql"],
     "rabbitmq": ["rabbitmq-diagnostics", "rabbitmqctl"],
@@ -29,7 +29,8 @@ extension Persona.Toolbox {
 
   /// Tools that are neither the shell's nor among its applets: whoever holds the process runs them.
   static let hosted: [String] = [
-    "ab", "apachectl", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent", "healthcheck.sh", "hostname",
+    "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",
+    "healthcheck.sh", "hostname",
     "httpd", "ifconfig", "ip", "mariadb", "mariadb-admin", "mongo", "mongosh", "mount", "mysql", "mysqladmin", "nc",
     "netstat", "node", "nslookup", "pg_isready", "pgrep", "php", "ping", "pkill", "ps", "psql", "python", "python3",
     "rabbitmq-diagnostics", "rabbitmqctl", "redis-cli", "route", "ruby", "ss", "telnet", "top", "traceroute", "uptime",
@@ -45,6 +46,7 @@ extension Persona {
   /// Whether the image has a tool of this name.
   public func has(tool name: String) -> Bool {
     if extraTools.contains(name) { return true }
+    if name == "apk" { return isOnAlpine }
     switch toolbox {
     case .none: return false
     case .busybox: return Toolbox.everywhere.contains(name) || Toolbox.busyboxOnly.contains(name)

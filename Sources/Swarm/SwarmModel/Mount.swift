@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 
 /// Something mounted into a container.
@@ -40,6 +41,8 @@ public struct Mount: Sendable, Equatable, Archivable {
   public var tmpfsSize: Int64?
   /// Mode of a temporary file system.
   public var tmpfsMode: Int64 = 0
+  /// Further options of a temporary file system.
+  public var details = MountDetails()
 
   /// A volume's options.
   public struct VolumeOptions: Sendable, Equatable, Archivable {
@@ -78,7 +81,7 @@ public struct Mount: Sendable, Equatable, Archivable {
     a.field(&consistency)
     a.field(&bindPropagation)
     a.field(&bindNonRecursive)
-    a.field(&bindCreateMountpoint)
+    a.field(&bindCreateMountpoint, adding: &details)
     a.field(&volumeOptions)
     a.field(&tmpfsSize)
     a.field(&tmpfsMode)

@@ -113,6 +113,10 @@ extension Agent {
     result.hasDriverConfig = mount.volumeOptions != nil
     result.memorySize = mount.tmpfsSize
     result.memoryMode = mount.tmpfsMode
+    result.propagation = mount.bindPropagation
+    result.details = mount.details
+    result.details.subpath = mount.volumeOptions?.subpath ?? ""
+    if mount.bindNonRecursive { result.details.switches = ["NonRecursive"] }
     return result
   }
 

@@ -149,6 +149,7 @@ public struct World: Sendable {
     var engine = plan.engine
     engine.daemon = node.daemon
     engine.reachesLab = true
+    if host != laptop { engine.address = IPv4Address(node.ip) }
     engine.surroundings = node.subnet.map { [$0] } ?? []
     if host == laptop {
       engine.hostsMachines = true

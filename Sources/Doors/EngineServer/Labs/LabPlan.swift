@@ -36,6 +36,8 @@ public struct LabPlan: Sendable, Equatable {
   public var block: Int
   /// The images that there are.
   public var shelf: PersonaShelf
+  /// The format of its folder when it was made.
+  var firstFormat = LabFormat.current
 
   /// A plan.
   public init(
@@ -79,6 +81,7 @@ extension LabPlan {
     var writer = JSONWriter()
     writer.object {
       $0.field("format", LabFormat.current)
+      $0.field("firstFormat", firstFormat)
       $0.field("name", name)
       $0.field("seed", String(seed))
       $0.field("managers", managers)
@@ -139,6 +142,7 @@ extension LabPlan {
     guard let shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
+    firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)
   }
 }
 

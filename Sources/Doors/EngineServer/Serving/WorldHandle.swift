@@ -186,6 +186,7 @@ extension WorldHandle {
     whole.authoritySeed = plan.seed
     whole.engine = plan.shelf.engine
     whole.engine.behavesAsInFormat1 = isFormat1
+    if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
     whole.engine.commands = .docker
     self.init(World(whole, from: kept), kept: kept)
   }

@@ -14,8 +14,6 @@ struct ContainerCreation {
   var spec: EngineContainerSpec
   /// What the engine will not do of it, in words.
   private(set) var warnings: [String] = []
-  /// Folders of the machine that are to be made for mounts where they are missing.
-  private(set) var mountpoints: [String] = []
   /// Options for the storage below the container's own files.
   let storage: Table<String, String>
 
@@ -34,9 +32,8 @@ struct ContainerCreation {
     if version < APIVersion("1.44") { config.healthCheck?.startInterval = .zero }
     spec = EngineContainerSpec(name: name.isEmpty ? nil : name, config: config, host: host)
     storage = try hostFields.map("StorageOpt")
-    for mount in version < APIVersion("1.42") ? [] : try hostFields.objects("Mounts", "Mount") {
-      guard try mount.object("BindOptions")?.flag("CreateMountpoint") ?? false else { continue }
-      mountpoints.append(try mount.text("Source"))
+    if host.mounts?.contains(where: { $0.kind == .image }) ?? false {
+      warnings.append("Image mount is an experimental feature")
     }
     if host.effectiveNetworkMode == "host", host.portBindings?.isEmpty == false {
       warnings.append("Published ports are discarded when using host network mode")

@@ -43,6 +43,10 @@ extension HostConfig {
     sysctls = try fields.map("Sysctls")
     deviceRules = try fields.optionalTexts("DeviceCgroupRules")
     usesInit = try fields.optionalFlag("Init")
+    if version >= APIVersion("1.43") { notes.annotations = try fields.map("Annotations") }
+    notes.idFile = try fields.text("ContainerIDFile")
+    notes.maskedPaths = try fields.optionalTexts("MaskedPaths")
+    notes.readonlyPaths = try fields.optionalTexts("ReadonlyPaths")
   }
 
   private mutating func readPorts(_ fields: JSONFields) throws(DecodingFault) {
@@ -131,73 +135,4 @@ extension HostConfig {
       DeviceRate(path: try device.text("Path"), rate: try device.uint("Rate"))
     }
   }
-}
-
-extension EngineMount {
-  /// A mount as `--mount` sends it.
-  fileprivate init(_ fields: JSONFields, for version: APIVersion) throws(DecodingFault) {
-    let word = try fields.text("Type")
-    try EngineMount.checkFields(fields, of: word, for: version)
-    guard let kind = EngineMount.kinds.first(where: { $0.text == word }) else {
-      throw .malformed("invalid mount config for type \(word.goQuoted): mount type unknown")
-    }
-    self.init(
-      kind, source: try fields.text("Source"), target: try fields.text("Target"),
-      isReadOnly: try fields.flag("ReadOnly"))
-    if kind == .bind { propagation = try fields.object("BindOptions")?.text("Propagation") ?? "" }
-    // Options of another kind are there only where an earlier version of the API passes over them.
-    if kind == .tmpfs, let options = try fields.object("TmpfsOptions") {
-      memorySize = try options.int("SizeBytes")
-      memoryMode = try options.int("Mode")
-    }
-    if kind == .volume, let options = try fields.object("VolumeOptions") {
-      labels = try options.map("Labels")
-      isNotFilled = try options.flag("NoCopy")
-      hasDriverConfig = try options.object("DriverConfig") != nil
-      driver = try options.object("DriverConfig")?.text("Name") ?? ""
-      self.options = try options.object("DriverConfig")?.map("Options") ?? [:]
-    }
-  }
-
-  /// Whether the fields are those that mounts of the kind have: options of its own kind alone, a target, and a source where
-  /// there is one.
-  ///
-  /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
-  /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).
-  private static func checkFields(
-    _ fields: JSONFields, of kind: String, for version: APIVersion
-  ) throws(DecodingFault) {
-    let isOld = version < APIVersion("1.42")
-    let others = [("VolumeOptions", "volume"), ("BindOptions", "bind"), ("TmpfsOptions", "tmpfs")]
-    for (options, own) in others where own != kind && fields.has(options) {
-      if !isOld { throw .malformed("\(options) must not be specified on mount type \(kind.goQuoted)") }
-    }
-    let bind = try fields.object("BindOptions")
-    if version < APIVersion("1.44"), kind == "bind", try bind?.flag("ReadOnlyForceRecursive") ?? false {
-      throw .malformed("BindOptions.ReadOnlyForceRecursive needs API v1.44 or newer")
-    }
-    if version < APIVersion("1.45"), try fields.object("VolumeOptions")?.text("Subpath").isEmpty == false {
-      throw .malformed("VolumeOptions.Subpath needs API v1.45 or newer")
-    }
-    if version < APIVersion("1.48"), kind == "image" {
-      throw .malformed("Mount type \"Image\" needs API v1.48 or newer")
-    }
-    let place = "invalid mount config for type \(kind.goQuoted): "
-    if !["bind", "volume", "tmpfs", "image"].contains(kind) { return }
-    if try fields.text("Target").isEmpty { throw .malformed(place + "field Target must not be empty") }
-    let isWithoutSource = try fields.text("Source").isEmpty
-    if ["bind", "image"].contains(kind) && isWithoutSource {
-      throw .malformed(place + "field Source must not be empty")
-    }
-    for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")] where own != kind && fields.has(options)
-    {
-      throw .malformed(place + "field \(options) must not be specified")
-    }
-    if kind == "tmpfs" && !isWithoutSource { throw .malformed(place + "field Source must not be specified") }
-    if kind == "volume", isWithoutSource, try fields.flag("ReadOnly") {
-      throw .malformed(place + "must not set ReadOnly mode when using anonymous volumes")
-    }
-  }
-
-  private static let kinds: [Kind] = [.bind, .volume, .tmpfs]
 }

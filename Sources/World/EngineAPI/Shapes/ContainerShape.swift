@@ -196,9 +196,10 @@ extension JSONWriter {
     field("Gateway", hasGateway ? record?.gateway?.description ?? "" : "")
     field("IPAddress", endpoint.address?.description ?? "")
     field("IPPrefixLen", endpoint.address == nil ? 0 : record?.subnet?.prefixLength ?? 0)
-    field("IPv6Gateway", "")
-    field("GlobalIPv6Address", "")
-    field("GlobalIPv6PrefixLen", 0)
+    let block6 = endpoint.address6 == nil ? nil : record?.block6
+    field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
+    field("GlobalIPv6Address", endpoint.address6?.ipv6Text ?? "")
+    field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
     orNull("DNSNames", inList ? nil : view.names(on: foothold))
   }
 
@@ -213,6 +214,9 @@ extension JSONWriter {
     if mount.kind == .volume {
       field("Name", mount.source)
       field("Source", "/var/lib/docker/volumes/\(mount.source)/_data")
+    } else if mount.kind == .image {
+      field("Name", mount.source)
+      field("Source", "/var/lib/docker/overlay2/\(SHA256.hex(mount.source))/merged")
     } else {
       field("Source", mount.source)
     }
@@ -220,6 +224,7 @@ extension JSONWriter {
     if mount.kind == .volume { field("Driver", mount.driver.isEmpty ? "local" : mount.driver) }
     field("Mode", mount.mode)
     field("RW", !mount.isReadOnly)
-    field("Propagation", mount.kind == .bind && mount.propagation.isEmpty ? "rprivate" : mount.propagation)
+    field(
+      "Propagation", [.bind, .image].contains(mount.kind) && mount.propagation.isEmpty ? "rprivate" : mount.propagation)
   }
 }

@@ -95,6 +95,7 @@ extension JSONWriter {
     ifPresent("TmpfsOptions", mount.tmpfsSize) { writer, size in
       writer.unlessZero("SizeBytes", size)
       writer.unlessZero("Mode", mount.tmpfsMode)
+      writer.memoryOptions(mount.details)
     }
   }
 }

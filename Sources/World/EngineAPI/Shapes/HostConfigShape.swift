@@ -7,7 +7,7 @@ extension JSONWriter {
   /// What a container gets from its machine. Source: moby/moby `api/types/container/hostconfig.go`; the nulls are measured.
   mutating func hostConfig(_ host: HostConfig, links: [String]) {
     orNull("Binds", host.binds)
-    field("ContainerIDFile", "")
+    field("ContainerIDFile", host.notes.idFile)
     object("LogConfig") { writer in
       writer.field("Type", host.logDriver)
       writer.field("Config", host.logOptions)
@@ -26,6 +26,7 @@ extension JSONWriter {
     field("VolumeDriver", host.volumeDriver)
     orNull("VolumesFrom", host.volumesFrom)
     field("ConsoleSize") { $0.array(host.consoleSize) { $0.int(Int64($1)) } }
+    unlessEmpty("Annotations", host.notes.annotations)
     orNull("CapAdd", host.capAdd)
     orNull("CapDrop", host.capDrop)
     // A machine with the first version of control groups.
@@ -53,8 +54,8 @@ extension JSONWriter {
     field("Isolation", host.isolation)
     resources(host)
     if let mounts = host.mounts, !mounts.isEmpty { list("Mounts", mounts) { $0.mountOption($1) } }
-    paths("MaskedPaths", HostConfigShape.maskedPaths, host)
-    paths("ReadonlyPaths", HostConfigShape.readonlyPaths, host)
+    paths("MaskedPaths", host.notes.maskedPaths ?? HostConfigShape.maskedPaths, host)
+    paths("ReadonlyPaths", host.notes.readonlyPaths ?? HostConfigShape.readonlyPaths, host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
@@ -134,24 +135,44 @@ extension JSONWriter {
     }
   }
 
+  /// The further options of a file system in memory.
+  mutating func memoryOptions(_ details: MountDetails) {
+    if details.memoryOptions.isEmpty { return }
+    field("Options") { writer in
+      writer.array(details.memoryOptions) { $0.array($1.split(separator: "=", maxSplits: 1)) { $0.string(String($1)) } }
+    }
+  }
+
   /// A mount as it was asked for.
   private mutating func mountOption(_ mount: EngineMount) {
     field("Type", mount.kind.text)
     unlessEmpty("Source", mount.source)
     unlessEmpty("Target", mount.target)
     ifTrue("ReadOnly", mount.isReadOnly)
-    if !mount.propagation.isEmpty { object("BindOptions") { $0.field("Propagation", mount.propagation) } }
+    let details = mount.details
+    unlessEmpty("Consistency", details.consistency)
+    if !mount.propagation.isEmpty || !details.switches.isEmpty {
+      object("BindOptions") { writer in
+        writer.unlessEmpty("Propagation", mount.propagation)
+        for name in details.switches { writer.field(named: name) { $0.raw("true") } }
+      }
+    }
+    if mount.kind == .image, !details.subpath.isEmpty {
+      return object("ImageOptions") { $0.field("Subpath", details.subpath) }
+    }
     if let size = mount.memorySize {
       object("TmpfsOptions") { writer in
         writer.unlessZero("SizeBytes", size)
         writer.unlessZero("Mode", mount.memoryMode)
+        writer.memoryOptions(details)
       }
     }
     let hasDriver = mount.hasDriverConfig || !mount.driver.isEmpty || !mount.options.isEmpty
-    if mount.labels.isEmpty && !hasDriver && !mount.isNotFilled { return }
+    if mount.labels.isEmpty && !hasDriver && !mount.isNotFilled && details.subpath.isEmpty { return }
     object("VolumeOptions") { writer in
       writer.ifTrue("NoCopy", mount.isNotFilled)
       writer.unlessEmpty("Labels", mount.labels)
+      writer.unlessEmpty("Subpath", details.subpath)
       if !hasDriver { return }
       writer.object("DriverConfig") { writer in
         writer.unlessEmpty("Name", mount.driver)

@@ -16,10 +16,7 @@ extension EngineAnswer {
     do { creation = try ContainerCreation(name: name, json, for: version) } catch { throw APIError(error) }
     try creation.check(on: node.engine)
     let id = try node.ask(at: now) { engine, out throws(EngineError) in
-      for path in creation.mountpoints where path.hasPrefix("/") && !engine.machineFiles.exists(path) {
-        try? engine.machineFiles.makeDirectory(path, parents: true, at: now)
-      }
-      return try engine.create(creation.spec, at: now, into: &out)
+      try engine.create(creation.spec, at: now, into: &out)
     }
     return .json(201) { writer in
       writer.object { writer in
@@ -258,7 +255,7 @@ extension JSONWriter {
   /// What `ps` says of a process in a column. What only a kernel knows is made up.
   fileprivate mutating func cell(_ column: ProcessColumn, of row: ProcessRow, under first: Int) {
     switch column {
-    case .user, .uid: string("root")
+    case .user, .uid: string(row.machineUser)
     case .pid: string(String(row.pid))
     // The first process hangs below containerd's shim.
     case .parent: string(String(row.pid == first ? first - 35 : first))

@@ -1,0 +1,98 @@
+import SimBase
+import Sockets
+import Workloads
+
+/// What containers' published ports bind on the machine.
+extension Engine {
+  /// The engine occupies the ports of the routing mesh, so that no container gets them.
+  public mutating func occupy(_ ports: [MeshPort]) {
+    memory.meshPorts = Table(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
+  }
+
+  mutating func bindPorts(_ number: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: number]
+    let records = container.endpoints.compactMap { disk.networks[$0.network] }
+    let leadsOut =
+      container.gatewayEndpoint?.isUp ?? false || records.contains { $0.driver == "bridge" && !$0.isInternal }
+    if !leadsOut { return }
+    var wanted = container.host.value.portBindings ?? []
+    if container.host.value.publishesAllPorts {
+      let asked = Set(wanted.map(\.port))
+      for port in container.config.value.exposedPorts where !asked.contains(port) {
+        wanted.append(PortBinding(port))
+      }
+    }
+    let usual = records.lazy.compactMap { $0.options["com.docker.network.bridge.host_binding_ipv4"] }.first
+    let usualAddress = usual.flatMap { IPv4Address($0) } ?? .any
+    for binding in wanted.sorted(by: { $0.port < $1.port }) {
+      let address = IPv4Address(binding.hostAddress) ?? usualAddress
+      let bound = try bind(binding, on: address, for: container, number)
+      disk.containers[existing: number].boundPorts.append(bound)
+    }
+  }
+
+  private mutating func bind(
+    _ binding: PortBinding, on address: IPv4Address, for container: Container, _ number: ContainerNumber
+  ) throws(EngineError) -> BoundPort {
+    let transport = binding.port.transport
+    let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
+    func refusal(_ reason: String) -> EngineError {
+      let bound = BoundPort(binding.port, address: address, hostPort: binding.range?.lowerBound ?? 0)
+      let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
+      return .network(.portNotBound(endpoint: container.name, endpoint, bound, container: inside, reason: reason))
+    }
+    if !isOwn(address) { throw refusal("cannot assign requested address") }
+    if let range = binding.range {
+      for candidate in range where isFree(HostPort(transport: transport, number: candidate), on: address) {
+        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
+      }
+      if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
+        throw refusal("address already in use")
+      }
+      let fault = NetworkFault.portAllocated(
+        endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
+      throw .network(fault)
+    }
+    // Ephemeral ports come in a row and do not come back before the row has wrapped.
+    while true {
+      let candidate = disk.nextHostPort
+      disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
+      if isFree(HostPort(transport: transport, number: candidate), on: address) {
+        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
+      }
+    }
+  }
+
+  private func isOwn(_ address: IPv4Address) -> Bool {
+    guard let own = config.address else { return true }
+    return address == .any || address.isLoopback || address == own || networks.contains { $0.gateway == address }
+  }
+
+  private func isFree(_ port: HostPort, on address: IPv4Address) -> Bool {
+    !memory.meshPorts.contains(port)
+      && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
+  }
+
+  private mutating func hold(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
+    let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
+    memory.hostPorts[key, default: []].append(PortHolder(container: number, address: bound.address))
+    return bound
+  }
+
+  mutating func release(_ bound: BoundPort, of number: ContainerNumber) {
+    let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
+    memory.hostPorts.update(key) { $0.removeAll { $0.container == number && $0.address == bound.address } }
+    if memory.hostPorts[key]?.isEmpty ?? false { memory.hostPorts[key] = nil }
+  }
+}
+
+extension PortBinding {
+  /// The machine's ports that will do; nil for any, and for a text that is no port.
+  var range: ClosedRange<UInt16>? {
+    let parts = hostPort.split(separator: "-", omittingEmptySubsequences: false)
+    guard (1...2).contains(parts.count), let first = UInt16(parts[0]), first > 0 else { return nil }
+    guard parts.count == 2 else { return first...first }
+    guard let last = UInt16(parts[1]), last >= first else { return nil }
+    return first...last
+  }
+}

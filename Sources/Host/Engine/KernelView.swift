@@ -1,0 +1,112 @@
+import Shell
+import SimBase
+
+/// What the kernel tells a container of itself and of its machine.
+///
+/// **Differs from Docker:** only what people look at is there, and `/proc/self` is the container's first process.
+///
+/// Source: Linux `Documentation/filesystems/proc.rst`; measured, a real 28.5.2 engine with control groups of version 1.
+struct KernelView: Sendable {
+  let id: ContainerID
+  let hostname: String
+  let config: Shared<ContainerConfig>
+  let host: Shared<HostConfig>
+  let mounts: [Mount]
+  let handedFiles: [HandedFile]
+  let cpus: Int
+  /// The machine's memory, in bytes.
+  let memory: UInt64
+  let now: Instant
+
+  /// `/proc` and `/sys`.
+  var files: KernelFiles {
+    KernelFiles(isWritable: host.value.isPrivileged) {
+      var tree = FileTree()
+      let folders = [
+        ("/proc/", machine), ("/proc/1/", process), ("/proc/self/", process), ("/proc/sys/", settings),
+        ("/sys/fs/cgroup/", controlGroups),
+      ]
+      for (folder, files) in folders {
+        for (name, text) in files {
+          try? tree.makeDirectory(FileTree.directory(of: folder + name), parents: true, at: now)
+          try? tree.write(folder + name, Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
+        }
+      }
+      return tree
+    }
+  }
+
+  private var machine: Table<String, String> {
+    let (total, seconds) = (memory >> 10, (now - Instant.zero).seconds)
+    let processors = (0..<cpus).map { "processor\t: \($0)\nmodel name\t: Virtual CPU\n" }
+    return [
+      "cpuinfo": processors.joined(separator: "\n"), "loadavg": "0.00 0.00 0.00 1/120 1",
+      "meminfo":
+        "MemTotal:       \(total) kB\nMemFree:        \(total * 7 / 10) kB\nMemAvailable:   \(total * 4 / 5) kB",
+      "mounts": MountTable(self).procText, "uptime": "\(seconds).00 \(seconds * Int64(cpus)).00",
+    ]
+  }
+
+  private var process: Table<String, String> {
+    let words = (host.value.usesInit == true ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
+    let name = String(words.first?.split(separator: "/").last?.prefix(15) ?? "")
+    let bound = host.value.capabilities
+    let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
+    let sets: [(String, Capabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
+    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).flushRight(16, with: "0") }
+    return [
+      "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
+      "cmdline": words.map { $0 + "\0" }.joined(), "comm": name,
+      "environ": (["HOSTNAME=\(hostname)"] + config.value.env).map { $0 + "\0" }.joined(),
+      "mounts": MountTable(self).procText,
+      "status": "Name:\t\(name)\nState:\tS (sleeping)\nPid:\t1\nPPid:\t0" + powers.joined(),
+    ]
+  }
+
+  private var settings: Table<String, String> {
+    var settings: Table<String, String> = [
+      "fs/file-max": "9223372036854775807", "kernel/hostname": hostname, "kernel/ostype": "Linux",
+      "kernel/pid_max": "4194304", "net/core/somaxconn": "4096", "net/ipv4/ip_forward": "1",
+      "net/ipv4/ip_local_port_range": "32768\t60999", "net/ipv4/ip_nonlocal_bind": "0",
+      "net/ipv4/ip_unprivileged_port_start": "0", "net/ipv4/ping_group_range": "0\t2147483647",
+      "net/ipv4/tcp_keepalive_intvl": "75", "net/ipv4/tcp_keepalive_probes": "9", "net/ipv4/tcp_keepalive_time": "7200",
+      "net/ipv4/tcp_syncookies": "1", "vm/max_map_count": "65530", "vm/overcommit_memory": "0", "vm/swappiness": "60",
+    ]
+    for (name, value) in host.value.sysctls { settings[name.replacing(".", with: "/")] = value }
+    return settings
+  }
+
+  private var controlGroups: Table<String, String> {
+    let host = host.value
+    func limit(_ asked: Int64, else usual: Int64 = 9_223_372_036_854_771_712) -> String {
+      String(asked > 0 ? asked : usual)
+    }
+    return [
+      "cpu/cpu.cfs_period_us": limit(host.cpuPeriod, else: 100_000),
+      "cpu/cpu.cfs_quota_us": limit(max(host.cpuQuota, host.nanoCPUs / 10_000), else: -1),
+      "cpu/cpu.shares": limit(host.cpuShares, else: 1_024),
+      "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
+      "memory/memory.limit_in_bytes": limit(host.memory), "memory/memory.memsw.limit_in_bytes": limit(host.memorySwap),
+      "memory/memory.soft_limit_in_bytes": limit(host.memoryReservation),
+      "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
+    ]
+  }
+}
+
+extension Engine {
+  /// The kernel as a container sees it.
+  func kernel(of number: ContainerNumber, at now: Instant) -> KernelView {
+    let container = disk.containers[existing: number]
+    return KernelView(
+      id: container.id, hostname: container.hostname, config: container.config, host: container.host,
+      mounts: container.mounts, handedFiles: memory.handedFiles[number] ?? [], cpus: config.cpus, memory: config.memory,
+      now: now)
+  }
+}
+
+extension String {
+  /// The text at the right edge of a column.
+  func flushRight(_ width: Int, with filler: Character = " ") -> String {
+    String(repeating: filler, count: Swift.max(0, width - count)) + self
+  }
+}

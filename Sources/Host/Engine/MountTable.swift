@@ -1,0 +1,103 @@
+import EngineTypes
+import Shell
+import SimBase
+
+/// What is mounted in a container, in the order of a real one: the kernel's file systems, then by depth.
+///
+/// **Differs from Docker:** the sizes of file systems in memory are shown, and what is in them is not counted.
+///
+/// Source: measured, a real 28.5.2 engine.
+struct MountTable {
+  private struct Row {
+    let source: String
+    let path: String
+    let type: String
+    let options: String
+    /// Its size in KiB; 0 for one that holds no files of its own.
+    let size: Int64
+
+    init(_ source: String, _ path: String, _ type: String, _ options: String, size: Int64 = 0) {
+      (self.source, self.path, self.type, self.options, self.size) = (source, path, type, options, size)
+    }
+
+    var used: Int64 { type == "tmpfs" ? 0 : size * 15 / 100 }
+    var depth: Int { path.split(separator: "/").count }
+  }
+
+  private var rows: [Row]
+  private static let diskSize: Int64 = 80_000_000
+
+  init(_ kernel: KernelView) {
+    let (host, disk, half) = (kernel.host.value, MountTable.diskSize, Int64(kernel.memory >> 11))
+    let shared = host.shmSize > 0 ? host.shmSize >> 10 : 65_536
+    rows = [
+      Row("overlay", "/", "overlay", host.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk),
+      Row("proc", "/proc", "proc", "rw,nosuid,nodev,noexec,relatime"),
+      Row("tmpfs", "/dev", "tmpfs", "rw,nosuid,size=65536k,mode=755", size: 65_536),
+      Row("devpts", "/dev/pts", "devpts", "rw,nosuid,noexec,relatime,gid=5,mode=620,ptmxmode=666"),
+      Row("sysfs", "/sys", "sysfs", "ro,nosuid,nodev,noexec,relatime"),
+      Row("mqueue", "/dev/mqueue", "mqueue", "rw,nosuid,nodev,noexec,relatime"),
+      Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
+    ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
+    var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.row(ofMemory: $0, usualSize: half) }
+    own += kernel.handedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
+    for mount in kernel.mounts where mount.kind != .tmpfs {
+      own.append(Row("/dev/vda1", mount.target, "ext4", mount.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk))
+    }
+    own += ["resolv.conf", "hostname", "hosts"].map {
+      Row("/dev/vda1", "/etc/\($0)", "ext4", "rw,relatime", size: disk)
+    }
+    rows += own.indices.sorted { (own[$0].depth, $0) < (own[$1].depth, $1) }.map { own[$0] }
+  }
+
+  private static func row(ofMemory mount: Mount, usualSize: Int64) -> Row {
+    var options = [mount.isReadOnly ? "ro" : "rw"]
+    for power in ["suid", "dev", "exec"] where !mount.details.memoryOptions.contains(power) {
+      options.append("no" + power)
+    }
+    options.append("relatime")
+    let bytes = mount.memorySize ?? mount.memoryOption("size").flatMap(size) ?? 0
+    let size = bytes > 0 ? (bytes - 1) / 1_024 + 1 : usualSize
+    if bytes > 0 { options.append("size=\(size)k") }
+    if mount.memoryMode != 0 { options.append("mode=\(String(mount.memoryMode & 0o7777, radix: 8))") }
+    options += ["mode", "uid", "gid"].compactMap { name in mount.memoryOption(name).map { "\(name)=\($0)" } }
+    return Row("tmpfs", mount.target, "tmpfs", options.joined(separator: ","), size: size)
+  }
+
+  /// The bytes of `10m`.
+  private static func size(_ text: Substring) -> Int64? {
+    let digits = text.prefix(while: \.isNumber)
+    guard let power = ["", "k", "m", "g"].firstIndex(of: text.dropFirst(digits.count).lowercased()) else { return nil }
+    return Int64(digits).map { $0 << (10 * power) }
+  }
+
+  /// What `mount` prints.
+  var text: String { rows.map { "\($0.source) on \($0.path) type \($0.type) (\($0.options))\n" }.joined() }
+
+  /// What `/proc/mounts` says.
+  var procText: String { rows.map { "\($0.source) \($0.path) \($0.type) \($0.options) 0 0" }.joined(separator: "\n") }
+
+  /// What busybox's `df` prints.
+  func usage(_ command: ExternalCommand) -> String {
+    let words = command.arguments.dropFirst()
+    let letters = words.filter { $0.hasPrefix("-") }.joined()
+    let asked = words.filter { !$0.hasPrefix("-") }.map { word in
+      let path = FileTree.absolute(word, from: command.directory) + "/"
+      return rows.last { path.hasPrefix($0.path + "/") } ?? rows[0]
+    }
+    func cell(_ size: Int64) -> String {
+      guard letters.contains("h"), size > 0 else { return String(letters.contains("m") ? size >> 10 : size) }
+      let power = size >= 1 << 20 ? 2 : size >= 1 << 10 ? 1 : 0
+      let tenths = (size * 10) >> (10 * power)
+      return "\(tenths / 10).\(tenths % 10)\(["K", "M", "G"][power])"
+    }
+    let unit = letters.contains("h") ? "Size" : letters.contains("m") ? "1M-blocks" : "1K-blocks"
+    var text = "Filesystem           \(unit.flushRight(9))      Used Available Use% Mounted on\n"
+    for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
+      let cells = [row.size, row.used, row.size - row.used].map { cell($0).flushRight(10) }.joined()
+      text +=
+        "\(row.source.padded(to: 20))\(cells)\(String(row.used * 100 / max(1, row.size)).flushRight(4))% \(row.path)\n"
+    }
+    return text
+  }
+}

@@ -1,0 +1,61 @@
+import Shell
+import SimBase
+
+/// `apk` and `apt-get` in a running container: from then on it has the tools of the packages that it asked for.
+///
+/// **Differs from Docker:** every package exists and comes at once, without what it depends on, and none is ever removed.
+public enum PackageManager {
+  /// Where a container's packages are listed, a line each.
+  public static let listPath = "/var/lib/packages"
+
+  /// The packages that have been installed in a container.
+  public static func installed(in files: FileTree) -> [String] {
+    (files.text(listPath) ?? "").split(separator: "\n").map(String.init)
+  }
+
+  /// The packages that a command asks for.
+  static func packages(in words: [String]) -> [String] {
+    words.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
+      .map { String($0.prefix { $0 != "=" }) }
+  }
+
+  /// Does what a command says, and gives what it prints.
+  public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
+    let (before, isAlpines) = (installed(in: files), words.first.map(MadeImage.baseName) == "apk")
+    let new = packages(in: words).filter { !before.contains($0) }
+    var text = isAlpines ? "" : "Reading package lists...\n"
+    for (place, name) in new.enumerated() {
+      for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, parents: true, at: now) }
+      try files.append(listPath, Array((name + "\n").utf8), at: now)
+      // An empty file stands for each tool, so that shells which run already find it.
+      for tool in tools(of: name) where Persona.Toolbox.hosted.contains(tool) {
+        try files.write("/usr/bin/" + tool, [], mode: 0o755, at: now)
+      }
+      text += isAlpines ? "(\(place + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
+    }
+    if isAlpines { text += "OK: \(before.count + new.count) packages added\n" }
+    return words.contains { ["-q", "-qq", "--quiet"].contains($0) } ? "" : text
+  }
+
+  /// The tools that come with a package.
+  static func tools(of package: String) -> [String] { [package] + (toolsOfPackages[package] ?? []) }
+
+  private static let toolsOfPackages = Table<String, [String]>([
+    ("bind-tools", ["dig", "nslookup"]), ("dnsutils", ["dig", "nslookup"]), ("iproute2", ["ip", "ss"]),
+    ("apache2-utils", ["ab", "htpasswd"]), ("redis-tools", ["redis-cli"]),
+    ("iputils-ping", ["ping"]), ("net-tools", ["ifconfig", "netstat", "route"]), ("netcat", ["nc"]),
+    ("netcat-openbsd", ["nc"]), ("procps", ["ps", "top", "pgrep", "pkill", "uptime", "free"]),
+    ("redis", ["redis-server", "redis-cli"]), ("redis-server", ["redis-cli"]),
+    ("apache2", ["apache2ctl", "apachectl"]),
+    ("bind9-dnsutils", ["dig", "nslookup"]), ("inetutils-ping", ["ping"]), ("nodejs", ["node"]),
+  ])
+}
+
+extension Persona {
+  /// The same with the tools of these packages.
+  public func installing(_ packages: [String]) -> Persona {
+    var persona = self
+    persona.extraTools += packages.flatMap(PackageManager.tools)
+    return persona
+  }
+}

@@ -1,0 +1,69 @@
+import Shell
+import SimBase
+
+extension Persona {
+  /// The accounts that official images have for their programs. Source: their Dockerfiles.
+  static let accounts: Table<String, (number: Int, home: String)> = [
+    "mysql": (999, "/var/lib/mysql"), "nginx": (101, "/var/cache/nginx"), "node": (1_000, "/home/node"),
+    "postgres": (999, "/var/lib/postgresql"), "rabbitmq": (999, "/var/lib/rabbitmq"), "redis": (999, "/data"),
+  ]
+
+  /// Gives fresh files their owners and modes, the groups of their base, and a server's configuration.
+  func furnish(_ tree: inout FileTree) {
+    for path in ["/dev/shm", "/mnt", "/opt", "/srv", "/var/cache", "/var/run"] {
+      try? tree.makeDirectory(path, parents: true, at: .zero)
+    }
+    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(path, 0o1777) }
+    try? tree.setMode("/root", 0o700)
+    let groups = toolbox == .debian ? "sudo:x:27:\nnogroup:x:65534:\n" : "wheel:x:10:\n"
+    let common = "audio:x:29:\nvideo:x:44:\nstaff:x:50:\nusers:x:100:\n"
+    try? tree.append("/etc/group", Array((groups + common).utf8), at: .zero)
+    if let own = try? UserIdentity(config.user.isEmpty ? MadeImage.baseName(name) : config.user, in: tree) {
+      for path in config.volumes + [own.home] + (config.user.isEmpty ? [] : [config.workingDirectory])
+      where path.count > 1 {
+        try? tree.makeDirectory(path, parents: true, at: .zero)
+        try? tree.setOwner(path, user: UInt32(clamping: own.userID), group: UInt32(clamping: own.groupID))
+      }
+    }
+    if name != "nginx" { return }
+    for path in ["/etc/nginx/conf.d", "/var/log/nginx"] { try? tree.makeDirectory(path, parents: true, at: .zero) }
+    for file in Persona.nginxFiles where !tree.exists(file.path) {
+      try? tree.write(file.path, Array(file.text.utf8), at: .zero)
+    }
+  }
+
+  private static let nginxFiles = [
+    File(
+      "/etc/nginx/nginx.conf",
+      """
+      user  nginx;
+      worker_processes  auto;
+
+      events {
+          worker_connections  1024;
+      }
+
+      http {
+          access_log  /var/log/nginx/access.log;
+          keepalive_timeout  65;
+
+          include /etc/nginx/conf.d/*.conf;
+      }
+
+      """),
+    File(
+      "/etc/nginx/conf.d/default.conf",
+      """
+      server {
+          listen       80;
+          server_name  localhost;
+
+          location / {
+              root   /usr/share/nginx/html;
+              index  index.html index.htm;
+          }
+      }
+
+      """),
+  ]
+}
