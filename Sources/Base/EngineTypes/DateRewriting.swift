@@ -30,9 +30,8 @@ public enum DateRewriting {
     let value = part[part.index(after: equals)...]
     switch name {
     case "since", "until":
-      // A `since` before the world began is its beginning.
-      let instant = unixSeconds(String(value)).map(epoch.instant)
-      let moved = name == "since" ? instant.map { max($0, .zero) } : instant
+      // A moment before the world began is its beginning.
+      let moved = unixSeconds(String(value)).map { max(epoch.instant($0), .zero) }
       return "\(name)=\(moved.map(text) ?? String(value))"
     case "filters":
       return "\(name)=\(filters(String(value), epoch) ?? String(value))"

@@ -137,7 +137,7 @@ extension Engine {
         out.post(.execStarted(exec.id))
       } catch {
         let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
-        if !exec.isDetached { out.post(.execOutput(exec.id, .output, Array(text.utf8))) }
+        out.post(.execOutput(exec.id, .output, Array(text.utf8)))
         endExec(number, code: error.exitCode, at: now, into: &out)
         return
       }

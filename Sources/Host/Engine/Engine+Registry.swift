@@ -17,15 +17,12 @@ public struct RegistryCallID: Hashable, Comparable, Sendable {
 public struct RegistryCall: Sendable {
   /// Its number.
   public let id: RegistryCallID
-  /// The image's name, with the registry's address.
+  /// The image's name, with the registry's address. Without tag and digest it asks for all tags.
   public let reference: ImageReference
   /// The image that is to be stored; nil to get one.
   public let image: Image?
   /// The credentials that come with it, as `X-Registry-Auth` has them.
   public let login: String
-
-  /// Whether somebody has logged in: without that a client sends an empty object.
-  var hasLogin: Bool { login.utf8.count > 8 }
 
   /// The registry's address: `localhost:5000`, `docker.io`.
   public var address: String { reference.domain }
@@ -43,6 +40,8 @@ public enum RegistryReply: Sendable, Equatable {
   case stored(known: [String])
   /// The image.
   case found(Image)
+  /// The tags of a repository.
+  case tags([String])
   /// There is no such image.
   case absent
   /// The registry asks for a login.
@@ -73,6 +72,10 @@ public struct RegistryShelf: Equatable, Sendable {
   /// Stores an image, or finds one.
   public mutating func answer(_ call: RegistryCall) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
+    if call.reference.tag == nil, call.reference.digest == nil {
+      let tags = images.keys.filter { $0.hasPrefix(path + ":") }.map { String($0.dropFirst(path.count + 1)) }
+      return tags.isEmpty ? .absent : .tags(tags)
+    }
     let tagged = "\(path):\(call.reference.tag ?? "latest")"
     guard let image = call.image else {
       return images[call.reference.digest.map { "\(path)@\($0)" } ?? tagged].map { .found($0) } ?? .absent
@@ -114,7 +117,7 @@ extension Engine {
   ) -> RegistryCallID {
     memory.nextRegistryCall += 1
     let id = RegistryCallID(number: memory.nextRegistryCall)
-    memory.registryCalls.append(RegistryCall(id: id, reference: reference.withDefaultTag, image: image, login: login))
+    memory.registryCalls.append(RegistryCall(id: id, reference: reference, image: image, login: login))
     return id
   }
 
@@ -143,7 +146,7 @@ extension Engine {
       // What is wrong with the outside is wrong with what was pushed there.
       if config.registry.fault != nil && !reference.isInLab { return try resolve(reference) }
       return image
-    case .elsewhere, .stored: return try resolve(reference)
+    case .elsewhere, .stored, .tags: return try resolve(reference)
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)
     case .absent: throw .manifestUnknown(reference.withDefaultTag.familiar)
     case .unauthorized:
@@ -171,9 +174,20 @@ extension Engine {
   /// What a registry that runs in a container answers; nil if none does.
   public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
-    let asksForLogin = container(id)?.config.value.env.contains { $0.hasPrefix("REGISTRY_AUTH=") } ?? false
-    if asksForLogin, !call.hasLogin { return .unauthorized }
+    if let number = disk.numbers[id], !admits(RegistryLogin(header: call.login), to: number) { return .unauthorized }
     return disk.shelves[id, default: RegistryShelf()].answer(call)
+  }
+
+  /// Whether a registry's variables and its file of passwords let somebody in. Without that file, any login will do.
+  private func admits(_ login: RegistryLogin?, to number: ContainerNumber) -> Bool {
+    let variables = disk.containers[existing: number].config.value.env
+    if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
+    let name = "REGISTRY_AUTH_HTPASSWD_PATH="
+    let file = variables.last { $0.hasPrefix(name) }.flatMap {
+      contents(of: String($0.dropFirst(name.count)), in: number)
+    }
+    guard let login, let file else { return login != nil }
+    return login.isListed(in: file)
   }
 
   /// Whether the engine asks a registry in the clear, should it not speak TLS.

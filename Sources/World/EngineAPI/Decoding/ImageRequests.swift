@@ -7,7 +7,7 @@ import Workloads
 public struct ImagePull: Sendable, Equatable {
   /// The name without tag: `nginx`, `registry:5000/team/app`.
   public var name: String
-  /// The tag or digest; empty for `latest`.
+  /// The tag or digest; empty for all tags, unless the name has one.
   public var tag: String
   /// `os/arch`; empty for the engine's.
   public var platform: String

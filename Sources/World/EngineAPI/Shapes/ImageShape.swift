@@ -40,6 +40,13 @@ struct ImageView {
 }
 
 extension Image {
+  /// When another engine has made it, as its document says: that date does not move with the lab's clock.
+  fileprivate var foreignDate: String? {
+    guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes), ImageDocument.Mark(json) == nil
+    else { return nil }
+    return json["created"].string
+  }
+
   /// The ID of the image that it was made on top of, as clients see it.
   fileprivate var parentText: String { parent.map { "sha256:\($0)" } ?? "" }
 }
@@ -49,7 +56,11 @@ extension JSONWriter {
   mutating func imageSummary(_ view: ImageView, sharedSize: Int64, _ version: APIVersion) {
     object { writer in
       writer.field("Containers", view.containers)
-      writer.field("Created") { $0.date(view.image.created, as: .unixSeconds) }
+      if let date = view.image.foreignDate.flatMap({ Timestamp(rfc3339: $0) }) {
+        writer.field("Created", date.unixNanoseconds / 1_000_000_000)
+      } else {
+        writer.field("Created") { $0.date(view.image.created, as: .unixSeconds) }
+      }
       writer.field("Id", "sha256:\(view.image.id)")
       if view.labels.isEmpty { writer.null("Labels") } else { writer.field("Labels", view.labels) }
       writer.field("ParentId", view.image.parentText)
@@ -71,7 +82,7 @@ extension JSONWriter {
       writer.field("RepoDigests", view.digests)
       writer.field("Parent", image.parentText)
       writer.field("Comment", image.comment)
-      writer.field("Created", image.created)
+      if let date = image.foreignDate { writer.field("Created", date) } else { writer.field("Created", image.created) }
       if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.blankContainerConfig() } }
       writer.field("DockerVersion", image.dockerVersion)
       writer.field("Author", image.author)

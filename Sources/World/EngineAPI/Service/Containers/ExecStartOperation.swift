@@ -73,7 +73,10 @@ struct ExecStartOperation: EngineOperation {
         if takesInput { try? engine.closeInput(ofExec: text, at: now, into: &out) }
       }
     case .notice(.execStarted(exec)): if isDetached { turn.answer(.empty()) }
-    case .notice(.execOutput(exec, let stream, let bytes)): if !isDetached { turn.send(framing.frame(bytes, stream)) }
+    case .notice(.execOutput(exec, _, let bytes)) where isDetached:
+      // Of a detached one nothing is heard but why it could not start.
+      turn.answer(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
+    case .notice(.execOutput(exec, let stream, let bytes)): turn.send(framing.frame(bytes, stream))
     case .notice(.execEnded(exec, _)): if isDetached { turn.answer(.empty()) } else { turn.finish() }
     default: break
     }

@@ -14,6 +14,9 @@ struct ImageArchive {
     var image: Image
     var document: [UInt8]
     var names: [ImageReference]
+
+    /// Where the document is. Clients read an image's ID off this name, and that of a pulled one is not its document's digest.
+    var documentPath: String { image.isOwn ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
   private var entries: [Entry] = []
@@ -73,6 +76,7 @@ struct ImageArchive {
       archive.add(TapeArchive.Item(path: name, kind: .file(bytes), mode: 0o644))
     }
     for (digest, bytes) in blobs { add("blobs/sha256/\(digest)", bytes) }
+    for entry in entries where !entry.image.isOwn { add(entry.documentPath, entry.document) }
     add("index.json", index)
     add("manifest.json", manifest)
     add("oci-layout", Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))
@@ -138,7 +142,7 @@ struct ImageArchive {
       writer.array(entries) { writer, entry in
         writer.object { writer in
           let layers = entry.image.layers.compactMap(\.content)
-          writer.field("Config", "blobs/sha256/\(hexText(SHA256.digest(entry.document)))")
+          writer.field("Config", entry.documentPath)
           writer.orNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in

@@ -21,7 +21,7 @@ extension ImageCall {
     case .pull(let pull):
       _ = try ImagePlatform.parse(pull.platform)
       return .operation(
-        PullOperation(try ImageReference(pull.name, tag: pull.tag).withDefaultTag, login: pull.registryAuth))
+        PullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth))
     case .push(let name, let tag, let login):
       return .operation(PushOperation(try ImageReference(name, tag: tag), login: login))
     case .distribution(let name, let login):
@@ -49,7 +49,7 @@ extension ImageCall {
     case .build(let wish): return .operation(BuildOperation(wish, try BuildContext(wish)))
     case .commit(let wish): return .answer(try wish.answer(on: &node, at: now))
     case .save(let names): return .answer(try .saved(names, on: &node, at: now))
-    case .load(let bytes): return .answer(.loaded(bytes, on: &node, at: now))
+    case .load(let bytes): return .operation(LoadOperation(archive: bytes))
     case .search(let search):
       if node.engine.config.registry.fault == .down { throw APIError(.registryUnreachable("index.docker.io")) }
       return .answer(search.answer())
@@ -110,28 +110,6 @@ extension EngineAnswer {
     }
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
     return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.packed()))
-  }
-
-  /// What was loaded, line by line; a failure is a line as well.
-  static func loaded(
-    _ bytes: [UInt8], on node: inout SwarmNode, at now: Instant
-  ) -> EngineAnswer {
-    let headers = [HTTPHeader("Content-Type", "application/json")]
-    let loading: ImageLoading
-    do throws(ImageLoading.Fault) { loading = try ImageLoading(bytes, for: node.engine) } catch {
-      return EngineAnswer(status: 200, headers: headers, body: ProgressLine.failure(error.sentence))
-    }
-    var body = DatedBytes()
-    for (image, names) in loading.images {
-      node.tellEngine(at: now) { engine, out in
-        engine.keep(image)
-        for name in names { engine.name(image.id, name, at: now) }
-        engine.tell("load", ofImage: image.id, at: now, into: &out)
-      }
-      for name in names { body.append(ProgressLine.said("Loaded image: \(name.familiar)\n")) }
-      if names.isEmpty { body.append(ProgressLine.said("Loaded image ID: sha256:\(image.id)\n")) }
-    }
-    return EngineAnswer(status: 200, headers: headers, body: body)
   }
 
   static func prunedImages(

@@ -27,10 +27,18 @@ struct ImageLoading {
     guard let plain, let archive = plain.isEmpty ? TapeArchive() : TapeArchive(plain) else {
       throw Fault(sentence: "unexpected EOF")
     }
-    files = Table(
-      archive.items.compactMap { item in
-        if case .file(let bytes) = item.kind { (item.path, bytes) } else { nil }
-      })
+    var files = Table<String, [UInt8]>()
+    for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
+    // A layer that several images have is there once, and linked to.
+    for item in archive.items {
+      switch item.kind {
+      case .link(let target):
+        files[item.path] = files[FileTree.absolute(target, from: FileTree.directory(of: item.path))]
+      case .hardLink(let target): files[item.path] = files[FileTree.normal(target)]
+      case .file, .directory: break
+      }
+    }
+    self.files = files
     // Without a list it can only be an archive of long ago.
     guard let manifest = files["/manifest.json"] else { throw missing("repositories") }
     let list: JSON

@@ -4,25 +4,41 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `docker pull`: fetches an image, and tells how far it is.
+/// `docker pull`: fetches an image, or without a tag all of a repository, and tells how far it is.
 ///
 /// A registry that refuses before the first line has an ordinary error for an answer. A client that hangs up takes its wish
 /// back.
 ///
+/// **Differs from Docker:** a repository out in the world lists what was pushed there, else `latest` alone.
+///
 /// Source: moby/moby `distribution/pull_v2.go`, `daemon/images/image_pull.go`.
 struct PullOperation: EngineOperation {
+  private let asked: ImageReference
+  private let login: String
+  /// The question for the repository's tags.
+  private var call: RegistryCallID?
+  private var waiting: [ImageReference]
   private var pull: PullID?
   private var story: PullStory
   private var hasBegun = false
-  private let login: String
+  private var hasBroughtNew = false
 
   init(_ reference: ImageReference, login: String) {
+    (asked, self.login, waiting) = (reference, login, [reference.withDefaultTag])
     story = PullStory(reference, known: nil)
-    self.login = login
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let (now, reference, login) = (turn.now, story.reference, login)
+    if asked.tag != nil || asked.digest != nil { return pullNext(&turn, on: &node) }
+    call = node.changeEngine(at: turn.now) { [asked, login] engine, _ in engine.callRegistry(asked, login: login) }
+  }
+
+  private mutating func pullNext(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    if waiting.isEmpty {
+      tell([PullStory.outcome(for: asked, isNew: hasBroughtNew)], &turn)
+      return turn.finish()
+    }
+    let (now, reference, login) = (turn.now, waiting.removeFirst(), login)
     story = PullStory(reference, known: (try? node.engine.image(reference.familiar))?.id)
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
@@ -30,19 +46,23 @@ struct PullOperation: EngineOperation {
   mutating func hear(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    guard let pull else { return }
     switch news {
-    case .notice(.pullProgressed(pull)):
-      guard let state = node.engine.pull(pull), state.image != nil else { return }
+    case .notice(.registryReplied(let id, let reply)) where id == call:
+      // Whatever else the registry has said, it will say to the pull as well.
+      if case .tags(let tags) = reply { waiting = tags.compactMap { try? ImageReference(asked.familiarName, tag: $0) } }
+      pullNext(&turn, on: &node)
+    case .notice(.pullProgressed(let id)) where id == pull:
+      guard let state = node.engine.pull(id), state.image != nil else { return }
       tell(story.progress(state, at: turn.now), &turn)
-    case .notice(.pulled(pull, let error)):
-      self.pull = nil
+    case .notice(.pulled(let id, let error)) where id == pull:
+      pull = nil
       if let error { return fail(APIError(error), &turn) }
       guard let image = try? node.engine.image(story.reference.familiar) else {
         return fail(APIError(.noSuchImage(story.reference.familiar)), &turn)
       }
-      tell(story.success(image), &turn)
-      turn.finish()
+      if story.isNew(image) { hasBroughtNew = true }
+      tell(story.arrival(of: image), &turn)
+      pullNext(&turn, on: &node)
     default: break
     }
   }

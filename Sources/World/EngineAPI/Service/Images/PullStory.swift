@@ -26,14 +26,26 @@ struct PullStory: Sendable {
 
   /// What is left to be told once the image is here.
   mutating func success(_ image: Image) -> [DatedBytes] {
+    arrival(of: image) + [PullStory.outcome(for: reference, isNew: isNew(image))]
+  }
+
+  /// Whether the name meant another image before, or none.
+  func isNew(_ image: Image) -> Bool { known != image.id }
+
+  /// The last line of a pull, of one tag or of all.
+  static func outcome(for reference: ImageReference, isNew: Bool) -> DatedBytes {
+    ProgressLine(
+      status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
+    ).bytes
+  }
+
+  /// What comes before that line.
+  mutating func arrival(of image: Image) -> [DatedBytes] {
     var lines = opening()
-    let isNew = known != image.id
     // Without any progress on the way all layers were here.
     let state: Pull.LayerState = layers.isEmpty ? .alreadyExists : .complete
-    if isNew { for layer in image.layers { lines += tell(layer, state) } }
+    if isNew(image) { for layer in image.layers { lines += tell(layer, state) } }
     lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
-    let outcome = isNew ? "Downloaded newer image" : "Image is up to date"
-    lines.append(ProgressLine(status: "Status: \(outcome) for \(reference.familiar)").bytes)
     return lines
   }
 

@@ -6,28 +6,12 @@ import SwarmNode
 extension SystemCall {
   /// Carries the call out, or finds the operation that does.
   ///
-  /// **Differs from Docker:** any credentials are good enough for any registry that answers.
-  ///
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
   func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> Resolution {
     switch self {
     case .events(let query): return .operation(EventsOperation(query))
     case .diskUsage(let kinds): return .answer(.diskUsage(kinds, node.engine, at: now, for: version))
-    case .login(let user, _, let server):
-      let isHub = server.isEmpty || server.hasPrefix("https://index.docker.io")
-      let host = isHub ? "registry-1.docker.io" : server
-      let fault = node.engine.config.registry.fault
-      if fault == .down { throw APIError(.registryUnreachable(host)) }
-      if user.isEmpty || fault == .unauthorized {
-        throw APIError(.unauthorized, "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password")
-      }
-      return .answer(
-        .json { writer in
-          writer.object { writer in
-            writer.field("IdentityToken", "")
-            writer.field("Status", "Login Succeeded")
-          }
-        })
+    case .login(let user, let password, let server): return .operation(LoginOperation(user, password, at: server))
     case .showFiles(let path, let archive):
       guard node.engine.config.hostsMachines, let archive = TapeArchive(archive) else {
         throw APIError(.notFound, "page not found")

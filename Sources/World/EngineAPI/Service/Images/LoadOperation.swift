@@ -1,0 +1,30 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// `docker load`: says what was loaded, and a failure as well. Clients take each piece of the stream for one line.
+struct LoadOperation: EngineOperation {
+  let archive: [UInt8]
+
+  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    let now = turn.now
+    do throws(ImageLoading.Fault) {
+      for (image, names) in try ImageLoading(archive, for: node.engine).images {
+        node.tellEngine(at: now) { engine, out in
+          engine.keep(image)
+          for name in names { engine.name(image.id, name, at: now) }
+          engine.tell("load", ofImage: image.id, at: now, into: &out)
+        }
+        for name in names { turn.send(ProgressLine.said("Loaded image: \(name.familiar)\n")) }
+        if names.isEmpty { turn.send(ProgressLine.said("Loaded image ID: sha256:\(image.id)\n")) }
+      }
+    } catch {
+      turn.send(ProgressLine.failure(error.sentence))
+    }
+    turn.finish()
+  }
+
+  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {}
+}

@@ -1,0 +1,54 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// `docker login`: asks a registry something, and sees whether it answers.
+///
+/// **Differs from Docker:** any credentials are good enough for a registry out in the world.
+///
+/// Source: moby/moby `registry/auth.go` (`loginV2`).
+struct LoginOperation: EngineOperation {
+  private let login: RegistryLogin?
+  private let host: String
+  private var call: RegistryCallID?
+
+  init(_ user: String, _ password: String, at server: String) {
+    login = user.isEmpty ? nil : RegistryLogin(user: user, password: password)
+    let name = String(server.replacing("https://", with: "").replacing("http://", with: "").prefix { $0 != "/" })
+    host = ["", "index.docker.io"].contains(name) ? "registry-1.docker.io" : name
+  }
+
+  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    let fault = node.engine.config.registry.fault
+    guard fault != .down, !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
+      return turn.answer(answer(to: .unknownHost))
+    }
+    guard let login, fault != .unauthorized else {
+      let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
+      return turn.answer(.refusal(APIError(.unauthorized, text)))
+    }
+    call = node.changeEngine(at: turn.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
+  }
+
+  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = news, id == call { turn.answer(answer(to: reply)) }
+  }
+
+  private func answer(to reply: RegistryReply) -> EngineAnswer {
+    switch reply {
+    case .unknownHost: .refusal(APIError(.registryUnreachable(host)))
+    case .refused: .refusal(APIError(.registryRefused(host)))
+    case .plainText: .refusal(APIError(.registrySpeaksNoTLS(host)))
+    case .unauthorized:
+      .refusal(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
+    case .elsewhere, .absent, .tags, .found, .stored:
+      .json { writer in
+        writer.object { writer in
+          writer.field("IdentityToken", "")
+          writer.field("Status", "Login Succeeded")
+        }
+      }
+    }
+  }
+}
