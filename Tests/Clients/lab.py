@@ -28,10 +28,15 @@ class Lab:
             raise SystemExit(f"{' '.join(words)}: {done.stderr}")
         return done.stdout
 
+    @property
+    def pid(self):
+        """The ID of its server's process."""
+        with open(self.root + "/labs/own/pid") as file:
+            return int(file.read())
+
     def kill(self):
         """The server dies at once, as by `kill -9`."""
-        with open(self.root + "/labs/own/pid") as file:
-            os.kill(int(file.read()), signal.SIGKILL)
+        os.kill(self.pid, signal.SIGKILL)
 
     def resume(self):
         """Starts it again, and gives the seconds that this took."""

@@ -17,7 +17,18 @@ extension Rows {
         key: "mesh100", what: "the same, 100 nodes with a task each", reference: "none", referenceValue: nil,
         hold: "20,000 a second", unit: .perSecond
       ) { try requests(workers: 99) },
+      published("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`", hold: "half of the next row"),
+      published("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
+      published("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
+      published("real memory", "memory (PSS) of the real nginx and haproxy after that"),
     ]
+  }
+
+  private static func published(_ words: String, _ what: String, hold: String = "none") -> Table.Row {
+    .init(
+      key: words.replacing(" ", with: "-"), what: what, reference: "none", referenceValue: nil, hold: hold,
+      unit: words.hasSuffix("rate") ? .perSecond : .bytes
+    ) { try figure(of: "published.py", words) }
   }
 
   /// How many whole requests the world carries in a second of the laptop's: each opens a connection, and is answered on it.

@@ -311,16 +311,21 @@ enum Rows {
 
   /// The whole way of a person: the command, its server, and clients served again.
   private static func resume(_ life: String) throws -> Double {
+    try figure(of: "resume.py", life)
+  }
+
+  /// What a script prints that measures a served lab from outside.
+  static func figure(of script: String, _ words: String) throws -> Double {
     let folder = CommandLine.arguments[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
     let binary = folder.joined(separator: "/") + "/swarmlab"
-    guard let child = popen("python3 Tests/Clients/resume.py '\(binary)' \(life)", "r") else {
+    guard let child = popen("python3 Tests/Clients/\(script) '\(binary)' \(words)", "r") else {
       throw Unreached(what: "python3 could not be started")
     }
     var bytes = [CChar](repeating: 0, count: 64)
     let text = fgets(&bytes, 64, child).map { String(cString: $0) } ?? ""
-    guard pclose(child) == 0, let seconds = Double(text.prefix { $0 != "\n" }) else {
-      throw Unreached(what: "resume.py \(life) gave no figure")
+    guard pclose(child) == 0, let figure = Double(text.prefix { $0 != "\n" }) else {
+      throw Unreached(what: "\(script) \(words) gave no figure")
     }
-    return seconds
+    return figure
   }
 }

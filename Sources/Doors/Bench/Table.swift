@@ -35,7 +35,9 @@ enum Table {
       case .seconds:
         if value < 0.001 { return "\(rounded(value * 1e6)) µs" }
         return value < 1 ? "\(rounded(value * 1e3)) ms" : "\(rounded(value)) s"
-      case .bytes: return value < 10_000 ? "\(Int(value)) B" : "\(rounded(value / 1_024)) KiB"
+      case .bytes:
+        if value > 1e6 { return "\(rounded(value / 1_048_576)) MiB" }
+        return value < 10_000 ? "\(Int(value)) B" : "\(rounded(value / 1_024)) KiB"
       case .nanoseconds: return "\(rounded(value)) ns"
       case .times: return "\(rounded(value))×"
       case .perSecond: return "\(rounded(value)) a second"
