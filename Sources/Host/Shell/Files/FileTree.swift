@@ -279,11 +279,23 @@ public struct FileTree: Sendable, Equatable {
 
   /// The path without doubled slashes, `.` and `..`: links are not looked at.
   public static func normal(_ path: String) -> String {
+    if isNormal(path) { return path }
     var parts: [Substring] = []
     for part in path.split(separator: "/") {
       if part == ".." { _ = parts.popLast() } else if part != "." { parts.append(part) }
     }
     return "/" + parts.joined(separator: "/")
+  }
+
+  /// Whether a path surely is so already, as most are: to take one apart costs more than to find its file.
+  private static func isNormal(_ path: String) -> Bool {
+    let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
+    var last: UInt8 = 0
+    for byte in path.utf8 {
+      if last == slash, byte == slash || byte == dot { return false }
+      last = byte
+    }
+    return path.utf8.first == slash && last != slash
   }
 
   /// The directory that a path is in.
