@@ -47,6 +47,9 @@ extension Engine {
     }
   }
 
+  /// What a health check ends with whose program the lab does not understand: it is taken to ask whether the server is up.
+  func checkCode(of number: ContainerNumber) -> Int32 { memory.running[number]?.process?.isServing ?? false ? 0 : 1 }
+
   /// Whether a check names no other machine than its own.
   private static func asksItself(_ words: [String]) -> Bool {
     var host: String?
@@ -55,6 +58,6 @@ extension Engine {
       if word.hasPrefix("--host=") { host = String(word.dropFirst(7)) }
       if word.hasPrefix("-h"), word.count > 2 { host = String(word.dropFirst(2)) }
     }
-    return host.map { ["localhost", "127.0.0.1", "::1"].contains($0) || $0.hasPrefix("/") } ?? true
+    return host.map { ["localhost", "127.0.0.1", "::1", "0.0.0.0"].contains($0) || $0.hasPrefix("/") } ?? true
   }
 }

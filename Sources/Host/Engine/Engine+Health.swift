@@ -73,7 +73,13 @@ extension Engine {
   ) {
     do {
       var setting = setting(for: disk.containers[existing: number], of: number, tty: false, at: now)
-      let launch = try launch(probe.command, in: number, directory: setting.directory, at: now)
+      var launch = try launch(probe.command, in: number, directory: setting.directory, at: now)
+      if !config.behavesAsInFormat1 {
+        // A server's own program, `traefik healthcheck`, is here to ask and not to serve.
+        let verdict = Shared(Program(ending: .exit(checkCode(of: number))))
+        if case .program(let program) = launch, setting.persona.value.serves(by: program) { launch = .program(verdict) }
+        setting.persona = Shared(setting.persona.value.insteadOfServing(verdict))
+      }
       (setting.isInit, setting.isMain) = (false, false)
       setting.processID = 7
       memory.running[existing: number].probe?.process = Process(launch, setting, at: now)

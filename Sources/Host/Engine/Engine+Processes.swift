@@ -134,6 +134,7 @@ extension Engine {
       return done.isOver ? inputs + [.ended(external, done.code)] : inputs
     }
     if let inputs = startTool(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
+    if case .probe = owner { return [.ended(external, checkCode(of: number))] }
     // An interpreter without a program reads one from its standard input, which is empty where nobody types.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
     let text = "\(name): the lab knows this program by its name only, and cannot do what it does\n"

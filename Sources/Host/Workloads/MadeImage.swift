@@ -68,7 +68,8 @@ public struct MadeImage: Sendable {
 
   /// The file that a word of its command names.
   func file(_ word: String) -> (path: String, text: String)? {
-    let path = path(word)
+    let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
+    let path = files.exists(path(word)) ? path(word) : files.program(named: word, on: search) ?? path(word)
     return files.isDirectory(path) ? nil : files.text(path).map { (path, $0) }
   }
 }

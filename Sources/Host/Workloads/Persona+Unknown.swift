@@ -31,6 +31,27 @@ extension Persona {
     return Shared(Program(prologue: [.complain(text)], ending: .exit(2), onStop: .none))
   }
 
+  /// What a script does that a shell gives to an interpreter: the last thing that a container does is taken to serve.
+  func program(ofScriptIn command: ExternalCommand, _ files: FileTree, isMain: Bool) -> Shared<Program>? {
+    guard let script = script(in: command.arguments) else { return nil }
+    let path = FileTree.absolute(script, from: command.directory)
+    if !isMain, files.exists(path) { return Shared(Program(ending: .exit(0), onStop: .none)) }
+    return program(ofScript: path, isThere: files.exists(path))
+  }
+
+  /// Whether a program is one of the image's own that go on until they are stopped.
+  public func serves(by program: Shared<Program>) -> Bool {
+    program.value.ending == .serve && (program == stranger || binaries.contains { $0.program == program })
+  }
+
+  /// The same image, in which all such programs do something else.
+  public func insteadOfServing(_ other: Shared<Program>) -> Persona {
+    var persona = self
+    persona.stranger = other
+    for index in binaries.indices where serves(by: binaries[index].program) { persona.binaries[index].program = other }
+    return persona
+  }
+
   /// What a program does that has come into an image as a file, and is called by its path.
   func program(inFile command: ExternalCommand, _ files: FileTree) -> Shared<Program>? {
     guard let word = command.arguments.first, word.includes("/"),

@@ -242,7 +242,8 @@ public struct Process: Sendable {
     guard
       let program = persona.program(for: words)
         ?? (persona.canStart(words)
-          ? nil : persona.program(inFile: command, files) ?? persona.unknownProgram(words, isMain: isMain))
+          ? persona.program(ofScriptIn: command, files, isMain: isMain)
+          : persona.program(inFile: command, files) ?? persona.unknownProgram(words, isMain: isMain))
     else { return false }
     commands[0].programs[id] = ProgramRun(program, at: now)
     return true

@@ -48,6 +48,8 @@ struct SwarmMember: Sendable {
   var raftJoin: RaftJoin?
 
   var agentChannel: AgentChannel?
+  /// How often the agent has looked for a manager since the node's start.
+  var agentAttempts = 0
   var agentCalls = Table<UInt64, AgentSession.Activity>()
   /// What requests here asked a manager over the agent's connection, by the calls' numbers.
   var requestCalls = Table<UInt64, RequestID>()

@@ -56,13 +56,18 @@ extension SwarmNode {
   private mutating func connectAgent(
     at now: Instant, into orders: inout Outbox<AgentOrder>
   ) {
-    if swarm?.manager != nil {
+    swarm?.agentAttempts += 1
+    // A manager that has just started and gets no session of its own asks another: it may have been demoted meanwhile.
+    let asksAround = swarm?.startsUntil != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
+    let own = swarm?.identity?.advertiseAddr
+    let other = asksAround && swarm?.manager != nil ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
+    if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
       swarm?.agent?.connected(at: now, into: &orders)
       return
     }
     let chosen =
-      swarm?.remotes.select(dice: &dice) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
+      other ?? swarm?.remotes.select(dice: &dice) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
       return

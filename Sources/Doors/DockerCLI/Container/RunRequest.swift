@@ -161,7 +161,13 @@ struct RunRequest {
     config["Privileged"] = .bool(flags.isOn("privileged"))
     config["PublishAllPorts"] = .bool(flags.isOn("publish-all"))
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
-    list("SecurityOpt", "security-opt")
+    // This one is the command line's own word for two settings.
+    let unconfined = "systempaths=unconfined"
+    config["SecurityOpt"] = optional(flags.list("security-opt").filter { $0 != unconfined })
+    if flags.list("security-opt").contains(unconfined) {
+      for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .strings([]) }
+    }
+    text("ContainerIDFile", "cidfile")
     config["StorageOpt"] = .strings(flags.map("storage-opt"))
     config["Tmpfs"] = .strings(Table(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
     size("ShmSize", "shm-size")
