@@ -50,6 +50,8 @@ struct SwarmMember: Sendable {
   var agentChannel: AgentChannel?
   /// How often the agent has looked for a manager since the node's start.
   var agentAttempts = 0
+  /// Whether it has started as a manager, got no session of its own and asks another: it may have been demoted meanwhile.
+  var asksAround = false
   var agentCalls = Table<UInt64, AgentSession.Activity>()
   /// What requests here asked a manager over the agent's connection, by the calls' numbers.
   var requestCalls = Table<UInt64, RequestID>()

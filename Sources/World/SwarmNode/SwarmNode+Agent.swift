@@ -57,10 +57,11 @@ extension SwarmNode {
     at now: Instant, into orders: inout Outbox<AgentOrder>
   ) {
     swarm?.agentAttempts += 1
-    // A manager that has just started and gets no session of its own asks another: it may have been demoted meanwhile.
-    let asksAround = swarm?.startsUntil != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
+    let asksAround =
+      isStarting && swarm?.manager != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
+    swarm?.asksAround = asksAround
     let own = swarm?.identity?.advertiseAddr
-    let other = asksAround && swarm?.manager != nil ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
+    let other = asksAround ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
     if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
       swarm?.agent?.connected(at: now, into: &orders)

@@ -69,12 +69,15 @@ extension SwarmNode {
     at now: Instant, into orders: inout Outbox<CertificateRequest.Order>
   ) {
     disconnectCertificate(at: now)
-    if swarm?.manager != nil {
+    // A manager whose agent has had to turn to another one asks there, too.
+    let other: String? =
+      if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.asksAround == true { peer.addr } else { nil }
+    if swarm?.manager != nil, other == nil {
       swarm?.certificateChannel = .local
       swarm?.certificate?.connected(at: now, into: &orders)
       return
     }
-    let chosen = swarm?.joinAddr ?? swarm?.remotes.select(dice: &dice)?.addr
+    let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(dice: &dice)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.certificate?.disconnected(.managerGone, at: now, into: &orders)
       return
