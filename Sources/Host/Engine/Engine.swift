@@ -161,6 +161,8 @@ struct EngineMemory: Sendable {
   var personas: Table<ImageID, Shared<Persona>> = [:]
   /// Containers in which a build carries out a step.
   var buildSteps: Table<ContainerNumber, Bool> = [:]
+  /// What BuildKit's builds have made.
+  var buildCache = BuildCache()
   /// The files of fresh containers, by image.
   var freshFiles: Table<ImageID, FileTree> = [:]
   /// How much containers have written to the disk, or a little more; nil where that has to be counted.

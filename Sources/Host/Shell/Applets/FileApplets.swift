@@ -165,7 +165,7 @@ enum FileApplets {
   }
 
   /// A mode after `644`, `+x`, `u+rw,go-w`; nil for nonsense.
-  private static func changed(_ mode: UInt16, _ text: String) -> UInt16? {
+  fileprivate static func changed(_ mode: UInt16, _ text: String) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
     for clause in text.split(separator: ",") {
@@ -289,4 +289,9 @@ enum FileApplets {
     }
     return .done(status)
   }
+}
+
+extension FileEntry {
+  /// What `chmod` makes of permission bits; nil where the text is nonsense to it.
+  public static func mode(_ text: String, from mode: UInt16) -> UInt16? { FileApplets.changed(mode, text) }
 }
