@@ -40,6 +40,11 @@ public struct BuildPlan: Sendable {
     do throws(DockerfileFault) { dockerfile = try Dockerfile(text) } catch {
       throw Fault(sentence: error.sentence(of: file))
     }
+    // Only a frontend that BuildKit fetches knows this flag.
+    if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
+      let fault = DockerfileFault("unknown flag: --parents", line: dockerfile.lines[place].number)
+      throw Fault(sentence: fault.sentence(of: file))
+    }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
     guard let first = steps.firstIndex(where: \.isStage), steps[..<first].allSatisfy(\.isArgument) else {

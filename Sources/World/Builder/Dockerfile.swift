@@ -13,6 +13,8 @@ public struct Dockerfile: Sendable {
   public struct Line: Sendable, Hashable {
     /// The number of its first line.
     public var number: Int
+    /// The number of its last line, or that of its here-documents.
+    public var lastNumber: Int
     /// All of its lines as one.
     public var text: String
   }
@@ -21,6 +23,8 @@ public struct Dockerfile: Sendable {
   public private(set) var lines: [Line] = []
   /// What they say.
   public private(set) var instructions: [Instruction] = []
+  /// The frontend that it asks for with `# syntax=`.
+  private(set) var syntax: String?
   /// Warnings about their form.
   public private(set) var warnings: [String] = []
 
@@ -34,6 +38,7 @@ public struct Dockerfile: Sendable {
     }
     var directives = DockerfileDirectives()
     let words = try read(text, &directives)
+    syntax = directives.syntax
     for (line, words) in zip(lines, words) {
       do throws(DockerfileFault) { instructions.append(try Instruction(words)) } catch {
         throw DockerfileFault(error.reason, line: line.number)
@@ -76,13 +81,14 @@ public struct Dockerfile: Sendable {
       whole = whole.trimmed()
       if hasEmptyContinuation { warnings.append("[WARNING]: Empty continuation line found in: \(whole)\n") }
       if whole.isEmpty { continue }
-      let words = try InstructionWords(whole, escape: directives.escape)
-      for document in words.documents {
+      var words = try InstructionWords(whole, escape: directives.escape)
+      for var document in words.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = next() { isOpen = !document.ends(at: line) }
+        while isOpen, let line = next() { isOpen = document.take(line) }
         if isOpen { throw DockerfileFault("unterminated heredoc") }
+        words.documents.append(document)
       }
-      lines.append(Line(number: number, text: whole))
+      lines.append(Line(number: number, lastNumber: count - rest.count, text: whole))
       found.append(words)
     }
     if lines.isEmpty { throw DockerfileFault("file with no instructions") }

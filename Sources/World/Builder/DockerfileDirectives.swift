@@ -6,6 +6,8 @@ import SimBase
 struct DockerfileDirectives {
   /// What takes the sense from the character after it, and ends a line that goes on in the next.
   private(set) var escape: Character = "\\"
+  /// The image that is to read the file.
+  private(set) var syntax: String?
   private var seen: Set<String> = []
   private var isOver = false
 
@@ -19,6 +21,7 @@ struct DockerfileDirectives {
     if !seen.insert(name).inserted {
       throw DockerfileFault("only one \(name) parser directive can be used")
     }
+    if name == "syntax" { syntax = value }
     if name != "escape" { return }
     guard value == "`" || value == "\\" else {
       throw DockerfileFault("invalid escape token '\(value)' does not match ` or \\")

@@ -21,6 +21,12 @@ public struct FileCopy: Sendable {
   public var isAddition: Bool
   /// Whose they become; nil for the superuser's.
   public var owner: UserIdentity?
+  /// Whether they stay whose they are where no owner is named.
+  public var keepsOwners = false
+  /// What becomes of their permissions, as `chmod` takes it.
+  public var mode: String?
+  /// What is left out.
+  public var excluded = IgnoreFile("")
 
   /// A copy out of a tree.
   public init(from source: FileTree, isFromContext: Bool, isAddition: Bool, owner: UserIdentity?) {
@@ -53,6 +59,28 @@ public struct FileCopy: Sendable {
     return digests.count == 1 ? digests[0] : "multi:" + SHA256.hex(digests.joined(separator: ","))
   }
 
+  /// Puts one path at an absolute target, in BuildKit's words if that fails; a digest of it comes back.
+  public func copy(
+    _ path: String, to target: String, into tree: inout FileTree, at now: Instant
+  ) throws(SolveFault) -> String {
+    guard source.exists(path) else {
+      throw SolveFault("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
+    }
+    let place = FileTree.normal(target)
+    do throws(FileError) {
+      try put(path, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree, now)
+    } catch {
+      throw SolveFault("cannot write \(place): \(error.sentence.lowercased())")
+    }
+    return digest(of: path)
+  }
+
+  /// The paths that a pattern matches; a plain path stands for itself, whether it is there or not.
+  public func matches(of pattern: String) -> [String] {
+    let path = FileTree.normal("/" + pattern)
+    return PathPattern.isPattern(pattern) ? source.everything.filter(PathPattern(path).matches) : [path]
+  }
+
   private func found(_ patterns: [String]) throws(Fault) -> [String] {
     var paths: [String] = []
     for pattern in patterns {
@@ -61,8 +89,7 @@ public struct FileCopy: Sendable {
       }
       let path = FileTree.normal("/" + pattern)
       if PathPattern.isPattern(pattern) {
-        let matcher = PathPattern(path)
-        paths += source.everything.filter(matcher.matches)
+        paths += matches(of: pattern)
       } else if source.exists(path) {
         paths.append(path)
       } else {
@@ -94,6 +121,7 @@ public struct FileCopy: Sendable {
       if !tree.isDirectory(place) { try make(place, &tree, now) }
       for below in source.everything where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
+        if excluded.excludes(rest) { continue }
         try write(source.linkEntry(below), at: FileTree.normal(place + rest), &tree, now)
       }
     case .file(let bytes):
@@ -106,6 +134,7 @@ public struct FileCopy: Sendable {
         return
       }
       let last = path.split(separator: "/").last.map(String.init) ?? ""
+      if excluded.excludes(last) { return }
       let target = isDirectory ? FileTree.normal(place + "/" + last) : place
       try write(entry, at: target, &tree, now)
     case .link: break
@@ -133,7 +162,8 @@ public struct FileCopy: Sendable {
   private func write(
     _ entry: FileEntry?, at path: String, _ tree: inout FileTree, _ now: Instant
   ) throws(FileError) {
-    guard let entry else { return }
+    guard var entry else { return }
+    if let mode { entry.mode = FileEntry.mode(mode, from: entry.mode) ?? entry.mode }
     let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
     if !tree.isDirectory(parent) { try make(parent, &tree, now) }
     switch entry.content {
@@ -147,6 +177,7 @@ public struct FileCopy: Sendable {
       if tree.linkEntry(path) != nil { try tree.remove(path, recursive: true) }
       try tree.link(path, to: goal, at: entry.modified)
     }
+    if keepsOwners, owner == nil { return try tree.setOwner(path, user: entry.user, group: entry.group) }
     try own(path, &tree)
   }
 
@@ -164,6 +195,7 @@ public struct FileCopy: Sendable {
     for path in [real] + below {
       guard let entry = source.linkEntry(path) else { continue }
       sha.update("\(path.dropFirst(isDirectory ? real.count : 0)) \(entry.mode) ".utf8)
+      if keepsOwners { sha.update("\(entry.user):\(entry.group) ".utf8) }
       switch entry.content {
       case .directory: sha.update("directory\n".utf8)
       case .link(let goal): sha.update("link \(goal)\n".utf8)

@@ -2,11 +2,16 @@ import SimBase
 
 /// Lines that belong to an instruction: `RUN <<EOF` and all up to `EOF`.
 ///
-/// **Differs from Docker:** none. The classic builder reads over them, as does this one.
+/// The classic builder reads over them; BuildKit makes scripts and files of them.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go` (`heredocsFromLine`, `heredocFromMatch`).
-struct HereDocument {
-  private let name: String
+public struct HereDocument: Sendable, Hashable {
+  /// The word that ends it.
+  public let name: String
+  /// Its lines.
+  private(set) var content = ""
+  /// Whether its name stands in quotes, which keep variables from being expanded.
+  let isLiteral: Bool
   /// Whether tabs before a line count for nothing: `<<-EOF`.
   private let isIndented: Bool
 
@@ -22,16 +27,21 @@ struct HereDocument {
       let words = try? WordExpansion.words(name, [:], escape: "\\", manner: .init(keepsUnset: true)), words.count == 1
     else { return nil }
     self.name = words[0]
+    isLiteral = name != words[0]
   }
 
-  /// Whether it ends at a line.
-  func ends(at line: String) -> Bool { isIndented ? line.drop { $0 == "\t" } == name : line == name }
+  /// Takes the next line; whether more will follow.
+  mutating func take(_ line: String) -> Bool {
+    let line = line.drop { isIndented && $0 == "\t" }
+    if line != name { content += line + "\n" }
+    return line != name
+  }
 }
 
 extension InstructionWords {
-  /// The documents that follow the instruction, in their order.
-  var documents: [HereDocument] {
-    if name == "ONBUILD" { return (try? InstructionWords(rest, escape: escape))?.documents ?? [] }
+  /// The documents that the instruction announces, in their order.
+  var announcedDocuments: [HereDocument] {
+    if name == "ONBUILD" { return (try? InstructionWords(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }
     let manner = WordExpansion.Manner(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
     let words = (try? WordExpansion.words(text, [:], escape: "\\", manner: manner)) ?? []

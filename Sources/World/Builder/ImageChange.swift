@@ -165,7 +165,8 @@ public struct ImageChange: Sendable {
     return set
   }
 
-  private mutating func label(_ key: String, _ value: String) -> String {
+  /// Gives a label; how the history has it comes back.
+  public mutating func label(_ key: String, _ value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))
     config.labels.sort { $0.key < $1.key }

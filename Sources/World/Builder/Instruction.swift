@@ -68,6 +68,12 @@ public struct Instruction: Sendable, Hashable {
   public private(set) var modernFlag: String?
   /// What takes the sense from the character after it.
   let escape: Character
+  /// The here-documents that follow it.
+  public private(set) var documents: [HereDocument] = []
+  private var flags: [Pair] = []
+
+  /// The values of a flag, as often as it is given.
+  public func values(of flag: String) -> [String] { flags.filter { $0.name == flag }.compactMap(\.value) }
 
   /// Whether there is an instruction of this name, in capitals.
   public static func isKnown(_ name: String) -> Bool { names.contains(name) }
@@ -95,7 +101,7 @@ public struct Instruction: Sendable, Hashable {
       throw DockerfileFault("unknown instruction: \(words.writtenName)\(hint)")
     }
     let flags = try InstructionFlags(words)
-    modernFlag = flags.modern
+    (modernFlag, self.flags, documents) = (flags.modern, flags.all, words.documents)
     kind = try Instruction.kind(words, flags)
   }
 

@@ -6,6 +6,8 @@ import Workloads
 ///
 /// Source: moby/buildkit `frontend/dockerfile/instructions/bflag.go`, `parse.go`.
 struct InstructionFlags {
+  /// All of them.
+  private(set) var all: [Instruction.Pair] = []
   private(set) var from: String?
   private(set) var owner: String?
   private(set) var platform: String?
@@ -41,6 +43,7 @@ struct InstructionFlags {
       if form == .flag, let value, !["true", "false"].contains(value.lowercased()) {
         throw DockerfileFault("expecting boolean value for flag \(written), not: \(value)")
       }
+      all.append(Instruction.Pair(name: name, value: value ?? "true"))
       try take(name, value ?? "true", of: line)
     }
   }
@@ -82,7 +85,7 @@ struct InstructionFlags {
       "chown": .text, "chmod": .text, "link": .flag, "keep-git-dir": .flag, "checksum": .text, "unpack": .flag,
       "exclude": .list,
     ],
-    "COPY": ["from": .text, "chown": .text, "chmod": .text, "link": .flag, "exclude": .list],
+    "COPY": ["from": .text, "chown": .text, "chmod": .text, "link": .flag, "exclude": .list, "parents": .flag],
     "FROM": ["platform": .text],
     "RUN": ["device": .list, "mount": .list, "network": .text],
     "HEALTHCHECK": [

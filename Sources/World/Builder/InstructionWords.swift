@@ -17,6 +17,8 @@ struct InstructionWords: Hashable {
   private(set) var words: [String] = []
   /// Whether the words stood in a JSON list.
   private(set) var isList = false
+  /// The here-documents that follow it.
+  var documents: [HereDocument] = []
   /// The whole instruction.
   let text: String
   /// What takes the sense from the character after it.

@@ -23,6 +23,8 @@ struct WordExpansion {
     var keepsEscapes = false
     /// What stands for a variable that is not set stays.
     var keepsUnset = false
+    /// Quotes are characters like others, as in a here-document.
+    var ignoresQuotes = false
   }
 
   /// What has been read: as one text, and as the words that its blanks make of it.
@@ -61,9 +63,9 @@ struct WordExpansion {
 
   /// One word as one text.
   static func text(
-    _ word: String, _ variables: Table<String, String>, escape: Character
+    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Manner = Manner()
   ) throws(Fault) -> String {
-    String(try reading(word, variables, escape, Manner()).text)
+    String(try reading(word, variables, escape, manner).text)
   }
 
   /// One word that may turn out to be several: what a variable holds is split at its blanks.
@@ -90,8 +92,8 @@ struct WordExpansion {
         return reading
       }
       switch next {
-      case "'": reading.add(try single(), isLiteral: true)
-      case "\"": reading.add(try double(keepsEscapes), isLiteral: true)
+      case "'" where !manner.ignoresQuotes: reading.add(try single(), isLiteral: true)
+      case "\"" where !manner.ignoresQuotes: reading.add(try double(keepsEscapes), isLiteral: true)
       case "$": reading.add(try variable(), isLiteral: false)
       case "<" where rest.first == "<":
         // The name of a here-document may stand behind blanks.

@@ -327,7 +327,8 @@ struct BuildOperation: EngineOperation {
     let now = turn.now
     var container = ContainerID(hashOf: "\(begun) \(words.joined(separator: " "))")
     if let image {
-      let spec = wish.container(of: image, words, environment)
+      let spec = EngineContainerSpec(
+        step: words, on: image, environment, network: wish.networkMode, hosts: wish.extraHosts)
       do throws(APIError) {
         container = try node.ask(at: now) { engine, out throws(EngineError) in
           try engine.createBuildStep(spec, at: now, into: &out)
@@ -478,5 +479,5 @@ struct BuildOperation: EngineOperation {
 
   private static func red(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
 
-  private static let usualPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+  static let usualPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }

@@ -115,26 +115,29 @@ struct BuildCopy {
     }
   }
 
+  /// Whom a `--chown` names.
+  static func owner(_ owner: String, in tree: FileTree) throws(BuildFault) -> UserIdentity {
+    do throws(UserIdentity.Unknown) {
+      var identity = try UserIdentity(owner, in: tree)
+      // One number stands for both.
+      if !owner.contains(":"), let number = Int(owner) { identity.groupID = number }
+      return identity
+    } catch {
+      let reason =
+        switch error {
+        case .user(let name): "can't find uid for user \(name): no such user: \(name)"
+        case .group(let name): "can't find gid for group \(name): no such group: \(name)"
+        }
+      throw BuildFault("unable to convert uid/gid chown string to host mapping: \(reason)")
+    }
+  }
+
   /// Copies; a digest of what was copied comes back.
   func make(
     from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
   ) throws(BuildFault) -> String {
     var user: UserIdentity?
-    if let owner {
-      do throws(UserIdentity.Unknown) {
-        var identity = try UserIdentity(owner, in: tree)
-        // One number stands for both.
-        if !owner.contains(":"), let number = Int(owner) { identity.groupID = number }
-        user = identity
-      } catch {
-        let reason =
-          switch error {
-          case .user(let name): "can't find uid for user \(name): no such user: \(name)"
-          case .group(let name): "can't find gid for group \(name): no such group: \(name)"
-          }
-        throw BuildFault("unable to convert uid/gid chown string to host mapping: \(reason)")
-      }
-    }
+    if let owner { user = try BuildCopy.owner(owner, in: tree) }
     let copy = FileCopy(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
     do throws(FileCopy.Fault) {
       let directory = directory.isEmpty ? "/" : directory
@@ -152,21 +155,27 @@ extension ImageChange {
   }
 }
 
-extension ImageBuild {
+extension EngineContainerSpec {
   /// The container of a step on top of an image.
-  func container(of image: Image, _ words: [String], _ environment: [String]) -> EngineContainerSpec {
+  init(
+    step words: [String], on image: Image, _ environment: [String], network: String, hosts: [String],
+    hostname: String = ""
+  ) {
     var config = ContainerConfig()
     config.image = "sha256:\(image.id)"
+    config.hostname = hostname
     config.command = words
     config.entrypoint = []
     config.env = environment
     config.healthCheck = HealthCheck(test: ["NONE"])
     var host = HostConfig()
-    host.networkMode = networkMode == "default" ? "" : networkMode
-    host.extraHosts = extraHosts.isEmpty ? nil : extraHosts
-    return EngineContainerSpec(config: config, host: host)
+    host.networkMode = network == "default" ? "" : network
+    host.extraHosts = hosts.isEmpty ? nil : hosts
+    self.init(config: config, host: host)
   }
+}
 
+extension ImageBuild {
   /// Whether an image of an earlier build may stand for a step: any, unless the client names those that may.
   func mayUse(_ image: Image, _ engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }

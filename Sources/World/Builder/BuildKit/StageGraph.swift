@@ -1,0 +1,212 @@
+import EngineTypes
+import SimBase
+import Workloads
+
+/// A Dockerfile as BuildKit reads it: stages that need each other, of which only those are built that the target needs.
+///
+/// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
+public struct StageGraph: Sendable {
+  /// What a name in `FROM` or `--from` stands for.
+  public enum Source: Sendable, Hashable {
+    /// Nothing.
+    case scratch
+    /// A stage, by its number.
+    case stage(Int)
+    /// An image of the engine's or of a registry's.
+    case image(ImageReference)
+    /// A folder of the client's.
+    case folder(String)
+    /// What another build has come to, by its ID: a target of `bake`.
+    case result(String)
+  }
+
+  /// An instruction and the lines that it stands on.
+  public typealias Step = (instruction: Instruction, lines: [Int])
+
+  /// A `FROM` and what follows it.
+  public struct Stage: Sendable {
+    /// Its name, or `stage-1`.
+    public let name: String
+    /// What it begins with.
+    public let base: Source
+    /// For which platform; empty for that of the build.
+    public let platform: String
+    /// Where that is said.
+    public let lines: [Int]
+    /// What follows.
+    public fileprivate(set) var steps: [Step] = []
+  }
+
+  /// All stages of the file.
+  public private(set) var stages: [Stage] = []
+  /// The numbers of those that are built, in order; the last is the target.
+  public private(set) var needed: [Int] = []
+  /// The variables as they are before the first stage.
+  public private(set) var arguments: BuildArguments
+  /// The images that are needed, each with lines that name it.
+  public private(set) var images: [(reference: ImageReference, lines: [Int])] = []
+  /// The paths that are needed of the client's folders, as they are written.
+  public private(set) var paths = Table<String, [String]>()
+  /// The names of the secrets that are mounted.
+  public private(set) var secrets: [String] = []
+  /// Whether steps are announced with their stage's name. BuildKit counts as a stage whatever is mounted or copied from.
+  public private(set) var showsNames = false
+  private let contexts: Table<String, String>
+
+  /// The platform of a lab's machines.
+  public static let platform = "linux/amd64"
+
+  /// Reads an order's Dockerfile.
+  public init(_ order: BuildOrder) throws(SolveFault) {
+    arguments = BuildArguments(order.options("build-arg"))
+    contexts = order.options("context")
+    let target = order.options["target"] ?? ""
+    declare("BUILD", StageGraph.platform)
+    declare("TARGET", order.options["platform"] ?? StageGraph.platform)
+    arguments.declare("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
+    for step in try StageGraph.steps(of: order.dockerfile) {
+      do throws(SolveFault) { try add(step) } catch { throw SolveFault(error.sentence, lines: step.lines) }
+    }
+    if stages.isEmpty { throw SolveFault("dockerfile contains no stages to build") }
+    guard let last = stages.lastIndex(where: { target.isEmpty || $0.name == target.lowercased() }) else {
+      let hint = DockerfileFault.suggestion(for: target, among: stages.map(\.name))
+      throw SolveFault("target stage \(target.goQuoted) could not be found\(hint)")
+    }
+    showsNames = stages.count > 1
+    needed = [last]
+    // A stage needs only those before it.
+    for number in (0...last).reversed() where needed.contains(number) {
+      need(stages[number].base, ["."], stages[number].lines)
+      for step in stages[number].steps {
+        do throws(SolveFault) { try need(step, of: number) } catch {
+          throw SolveFault(error.sentence, lines: step.lines)
+        }
+      }
+    }
+    needed.sort()
+  }
+
+  private static func steps(of text: String) throws(SolveFault) -> [Step] {
+    if text.isEmpty { throw SolveFault("the Dockerfile cannot be empty") }
+    let file: Dockerfile
+    do throws(DockerfileFault) { file = try Dockerfile(text) } catch {
+      guard let line = error.line else { throw SolveFault(error.reason) }
+      throw SolveFault(error.sentence(of: "Dockerfile"), lines: [line])
+    }
+    if let syntax = file.syntax, !syntax.includes("docker/dockerfile") {
+      throw SolveFault(
+        "a lab cannot run the frontend \(syntax): it reads Docker's own language, `# syntax=docker/dockerfile:1`",
+        lines: [1])
+    }
+    return zip(file.instructions, file.lines).map { ($0, Array($1.number...$1.lastNumber)) }
+  }
+
+  private mutating func declare(_ side: String, _ platform: String) {
+    let values = [platform] + platform.split(separator: "/").map(String.init) + ["", ""]
+    for (name, value) in zip(["PLATFORM", "OS", "ARCH", "VARIANT"], values) {
+      arguments.declare(side + name, value, isGlobal: true)
+    }
+  }
+
+  private mutating func add(_ step: Step) throws(SolveFault) {
+    var scope = ImageChange(ImageConfig())
+    scope.arguments = arguments.globals
+    switch step.instruction.kind {
+    case .from(let written, let name, let platform):
+      let image = try scope.meaning(of: written, step.instruction)
+      if image.isEmpty { throw SolveFault("base name (\(written)) should not be blank") }
+      let platform = try scope.meaning(of: platform ?? "", step.instruction)
+      stages.append(
+        Stage(name: name ?? "stage-\(stages.count)", base: try source(image), platform: platform, lines: step.lines))
+    case .arg(let pairs) where stages.isEmpty:
+      for pair in pairs {
+        // Without a value it leaves that of a platform's variable alone.
+        var value = scope.variables[pair.name]
+        if let written = pair.value { value = try scope.meaning(of: written, step.instruction) }
+        arguments.declare(pair.name, value, isGlobal: true)
+        scope.arguments = arguments.globals
+      }
+    default:
+      if stages.isEmpty { throw SolveFault("no build stage in current context") }
+      stages[stages.count - 1].steps.append(step)
+    }
+  }
+
+  // MARK: Names
+
+  /// What an instruction of a stage copies from or mounts.
+  public func sources(of instruction: Instruction, in stage: Int) throws(SolveFault) -> [Source] {
+    var sources: [Source] = []
+    for name in instruction.values(of: "from") + instruction.values(of: "mount").compactMap({ try? RunMount($0).from })
+    {
+      sources.append(try source(from: name, in: stage))
+    }
+    return sources
+  }
+
+  /// What a `--from` stands for in a stage; without one it is the context.
+  public func source(from name: String?, in stage: Int) throws(SolveFault) -> Source {
+    guard let name, !name.isEmpty else { return .folder(BuildOrder.context) }
+    if name.contains("$") {
+      throw SolveFault(
+        "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a "
+          + "workaround")
+    }
+    let found = if let number = Int(name) { Source.stage(number) } else { try source(name) }
+    guard case .stage(let number) = found, !(0..<stage).contains(number) else { return found }
+    if number == stage { throw SolveFault("circular dependency detected on stage: \(stages[stage].name)") }
+    if !stages.indices.contains(number) { throw SolveFault("invalid stage index \(number)") }
+    throw SolveFault(
+      "cannot copy from stage \(name.goQuoted), it needs to be defined before current stage \(stages[stage].name.goQuoted)"
+    )
+  }
+
+  private func source(_ name: String) throws(SolveFault) -> Source {
+    let short = (try? ImageReference(name)).map { $0.tag == "latest" ? $0.familiarName : $0.familiar }
+    guard let given = contexts[short ?? name] else {
+      if let number = stages.lastIndex(where: { $0.name == name.lowercased() }) { return .stage(number) }
+      return try image(name)
+    }
+    let scheme = given.prefix { $0 != ":" }
+    let rest = String(given.dropFirst(scheme.count + 1))
+    switch scheme {
+    case "local": return .folder(rest)
+    case "docker-image": return try image(String(rest.dropFirst(2)))
+    case "sha256": return .result(given)
+    default:
+      throw SolveFault("a lab cannot fetch the context \(name) from \(given): give a folder or a docker-image://")
+    }
+  }
+
+  private func image(_ name: String) throws(SolveFault) -> Source {
+    if name == "scratch" { return .scratch }
+    do throws(ImageReference.Refusal) { return .image(try ImageReference(name).withDefaultTag) } catch {
+      throw SolveFault("failed to parse stage name \(name.goQuoted): \(error.sentence)")
+    }
+  }
+
+  // MARK: Needs
+
+  private mutating func need(_ step: Step, of stage: Int) throws(SolveFault) {
+    if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
+      need(try source(from: from, in: stage), sources, step.lines)
+      if from != nil { showsNames = true }
+    }
+    for text in step.instruction.values(of: "mount") {
+      let mount = try RunMount(text)
+      showsNames = true
+      if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
+      if mount.kind == .bind { need(try source(from: mount.from, in: stage), [mount.source], step.lines) }
+    }
+  }
+
+  private mutating func need(_ source: Source, _ wanted: [String], _ lines: [Int]) {
+    switch source {
+    case .stage(let number): if !needed.contains(number) { needed.append(number) }
+    case .image(let reference):
+      if !images.contains(where: { $0.reference == reference }) { images.append((reference, lines)) }
+    case .folder(let name): paths[name, default: []] += wanted
+    case .scratch, .result: break
+    }
+  }
+}

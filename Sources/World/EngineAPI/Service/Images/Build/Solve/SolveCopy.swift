@@ -1,0 +1,76 @@
+import Builder
+import Shell
+import SimBase
+
+/// A `COPY` or an `ADD` as BuildKit does it: with here-documents, `--chmod`, `--exclude` and `--parents`. Files of another
+/// stage keep their owners, and a pattern need not match anything.
+///
+/// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchCopy`).
+struct SolveCopy {
+  /// What is to be copied.
+  private(set) var paths: [String] = []
+  /// The files of the stage.
+  private(set) var files: FileTree
+  /// All that the result depends on.
+  private(set) var facts: [String]
+  /// What the image's history says of it.
+  let history: String
+
+  private var copy: FileCopy
+  private let target: String
+  private let keepsParents: Bool
+  private var documents: [(name: String, text: String)] = []
+
+  init(
+    _ instruction: Instruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
+    _ change: ImageChange, _ files: FileTree
+  ) throws(SolveFault) {
+    self.files = files
+    let place = try change.meaning(of: place, instruction)
+    let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
+    target = change.directory(place) + (saysDirectory ? "/" : "")
+    keepsParents = instruction.values(of: "parents") == ["true"]
+    for path in written { paths.append(try change.meaning(of: path, instruction)) }
+    for document in instruction.documents { documents.append((document.name, try change.content(of: document))) }
+    let words = paths + documents.map { "<<" + $0.name } + [place]
+    history = "\(isAddition ? "ADD" : "COPY") \(words.joined(separator: " ")) # buildkit"
+    facts = [change.title(of: instruction), target]
+
+    copy = FileCopy(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)
+    copy.keepsOwners = true
+    copy.excluded = IgnoreFile(instruction.values(of: "exclude").joined(separator: "\n"))
+    if let owner {
+      let name = try change.meaning(of: owner, instruction)
+      do throws(BuildFault) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
+        throw SolveFault(error.sentence)
+      }
+    }
+    for written in instruction.values(of: "chmod") where !written.isEmpty {
+      let mode = try change.meaning(of: written, instruction)
+      if FileEntry.mode(mode, from: 0) == nil {
+        throw SolveFault("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
+      }
+      copy.mode = mode
+    }
+  }
+
+  mutating func make(from source: FileTree, at now: Instant) throws(SolveFault) {
+    copy.source = source
+    for pattern in paths {
+      if ["http://", "https://", "git@"].contains(where: pattern.hasPrefix) {
+        throw SolveFault("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
+      }
+      // Of `a/./b/c` only the parents after the dot are kept.
+      let dropped = pattern.firstRange(of: "/./").map { FileTree.normal("/" + pattern[..<$0.lowerBound]) } ?? ""
+      for path in copy.matches(of: pattern) {
+        let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
+        facts += [path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now)]
+      }
+    }
+    for (name, text) in documents {
+      copy.source = FileTree()
+      try? copy.source.write("/" + name, Array(text.utf8), mode: 0o644, at: now)
+      facts.append(try copy.copy("/" + name, to: target, into: &files, at: now))
+    }
+  }
+}

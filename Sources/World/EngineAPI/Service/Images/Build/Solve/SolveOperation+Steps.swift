@@ -1,0 +1,121 @@
+import Builder
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import SwarmNode
+import Workloads
+
+extension SolveOperation {
+  /// Carries out an instruction of the stage under way, or starts its command.
+  mutating func take(
+    _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) throws(SolveFault) {
+    switch instruction.kind {
+    case .run(let command): try run(command, of: instruction, &turn, on: &node)
+    case .copy(let paths, let target, let from, let owner, let isAddition):
+      let before = stage.files
+      var copy = try SolveCopy(
+        instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
+      let source = try sources.files(of: try graph.source(from: from, in: number), with: copy.paths, node.engine)
+      try copy.make(from: source, at: turn.now)
+      let key = stage.key(after: copy.facts)
+      if isCached(key, copy.history, &turn, on: &node) { return }
+      commit(Image.Layer(from: before, to: copy.files), key, copy.history, &turn, on: &node)
+    case .arg(let pairs):
+      for pair in pairs {
+        var value = stage.change.arguments.first { $0.name == pair.name }?.value
+        if let written = pair.value { value = try stage.change.meaning(of: written, instruction) }
+        arguments.declare(pair.name, value, isGlobal: false)
+        stage.change.arguments = arguments.locals
+        stage.note("ARG \(pair.name)" + (stage.change.variables[pair.name].map { "=" + $0 } ?? ""))
+      }
+    default:
+      let history: String
+      do throws(ImageChange.Fault) { history = try stage.change.make(instruction) ?? "" } catch {
+        throw SolveFault(error.sentence)
+      }
+      if case .expose = instruction.kind {
+        let ports = history.split(separator: " ").dropFirst().map { $0.contains("/") ? $0 : $0 + "/tcp" }
+        return stage.note("EXPOSE [\(ports.joined(separator: " "))]")
+      }
+      guard case .workdir = instruction.kind else { return stage.note(history) }
+      try makeWorkingDirectory(history, &turn, on: &node)
+    }
+  }
+
+  private mutating func makeWorkingDirectory(
+    _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) throws(SolveFault) {
+    let config = stage.change.config
+    let key = stage.key(after: [history, config.user])
+    if isCached(key, history, &turn, on: &node) { return }
+    let before = stage.files
+    var after = before
+    let owner = try? UserIdentity(config.user, in: before)
+    let nothing = FileCopy(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
+    _ = try nothing.copy("/", to: config.workingDirectory, into: &after, at: turn.now)
+    commit(Image.Layer(from: before, to: after), key, history, &turn, on: &node)
+  }
+
+  // MARK: Commands
+
+  private mutating func run(
+    _ command: Instruction.Command, of instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) throws(SolveFault) {
+    var run = SolveRun(command, of: instruction, on: stage, arguments, at: turn.now)
+    for text in instruction.values(of: "mount") {
+      let mount = try RunMount(try stage.change.meaning(of: text, instruction))
+      var files = FileTree()
+      if mount.kind == .bind {
+        files = try sources.files(of: try graph.source(from: mount.from, in: number), with: [mount.source], node.engine)
+      } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
+        case .folder(let kept) = record.content, !ignoresCache || record.created > begunAt
+      {
+        files = kept
+      }
+      try run.mount(mount, files, secret: order.secrets[mount.id], at: turn.now)
+    }
+    if isCached(run.key, run.history, &turn, on: &node) { return }
+    // Also one that cannot start has something to be cleared away.
+    defer { running = run }
+    try run.start(order.options, at: turn.now, on: &node)
+  }
+
+  /// Takes the result of the command that ran, if it has ended.
+  mutating func finishRun(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
+    guard let run = running, let layer = try run.result(at: turn.now, on: &node) else { return }
+    run.clearAway(at: turn.now, on: &node)
+    running = nil
+    commit(layer, run.key, run.history, &turn, on: &node)
+  }
+
+  // MARK: The cache
+
+  /// Whether `--no-cache` or `--no-cache-filter` holds for this stage.
+  private var ignoresCache: Bool {
+    guard let names = order.options["no-cache"] else { return false }
+    return names.isEmpty || names.lowercased().split(separator: ",").contains(graph.stages[number].name[...])
+  }
+
+  private mutating func isCached(
+    _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) -> Bool {
+    let now = turn.now
+    guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.use(key, at: now) }),
+      case .layer(let layer) = record.content
+    else { return false }
+    stage.add(layer, key: key, history, madeAt: record.created)
+    turn.tell(.done(isCached: true))
+    return true
+  }
+
+  private mutating func commit(
+    _ layer: Image.Layer, _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) {
+    let now = turn.now
+    node.tellEngine(at: now) { engine, _ in engine.buildCache.keep(.layer(layer), as: key, history, at: now) }
+    stage.add(layer, key: key, history, madeAt: now)
+    turn.tell(.done())
+  }
+}

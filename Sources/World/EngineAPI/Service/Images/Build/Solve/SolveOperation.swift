@@ -1,0 +1,274 @@
+import Builder
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import SwarmNode
+import Workloads
+
+/// `POST /lab/build`: an image by a Dockerfile, as BuildKit makes it. BuildKit calls that to *solve*.
+///
+/// It works off a list of chores, and waits where one needs an image that is on its way or a command that runs. Steps
+/// leave no images behind: their layers go into the engine's `BuildCache`.
+///
+/// **Differs from Docker:** stages are built one after the other. Images that are pulled stay among the engine's, and a
+/// command runs in a container that `docker ps` shows. Whatever the platform, the image is one for the lab's machines.
+///
+/// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`; moby/moby
+/// `builder/builder-next/exporter/mobyexporter/export.go`.
+struct SolveOperation: EngineOperation {
+  private enum Chore: Sendable {
+    case tell([BuildNews])
+    /// Waits for the registry's word about an image.
+    case resolve(ImageReference)
+    /// Waits for its layers, of which so many are told to be here.
+    case fetch(ImageReference, told: Int)
+    case beginStage(Int)
+    /// Takes over the stage's base, which is here by now.
+    case enterStage
+    case step(Instruction, isTrigger: Bool)
+    case endStage
+    case export
+
+    static func transfer(_ title: String, of folder: String, _ bytes: Int) -> Chore {
+      // To say that there is nothing takes a client two bytes.
+      .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
+    }
+  }
+
+  let order: BuildOrder
+  let graph: StageGraph
+  var sources: SolveSources
+  var arguments: BuildArguments
+  /// The stage under way, and its number.
+  var stage = SolveStage(on: .scratch(at: .zero))
+  private(set) var number = 0
+  /// The command that runs.
+  var running: SolveRun?
+  private(set) var begunAt = Instant.zero
+
+  private var chores: [(chore: Chore, lines: [Int])] = []
+  /// The lines of the Dockerfile that are being worked on.
+  private var lines: [Int] = []
+  private var count = (begun: 0, total: 0)
+  private var announced: [StageGraph.Source] = []
+
+  init(_ body: [UInt8]) throws(APIError) {
+    guard let order = BuildOrder(body) else {
+      throw APIError(.invalidParameter, "the body is no order for a build: clients build by POST /build or /grpc")
+    }
+    do throws(SolveFault) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
+    (self.order, sources, arguments) = (order, SolveSources(order.folders), graph.arguments)
+  }
+
+  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    begunAt = turn.now
+    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    for (reference, lines) in graph.images {
+      sources.ask(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: turn.now, on: &node)
+      chores.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
+      chores.append((.resolve(reference), lines))
+    }
+    chores.append((.transfer("[internal] load .dockerignore", of: BuildOrder.context, order.ignoreFileBytes), []))
+    chores += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
+    chores.append((.export, []))
+    goOn(&turn, on: &node)
+  }
+
+  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+    guard case .notice(let notice) = news else { return }
+    if sources.hear(notice) || running?.hear(notice, &turn) == true { goOn(&turn, on: &node) }
+  }
+
+  mutating func abandon(at now: Instant, on node: inout SwarmNode) {
+    sources.cancelPulls(at: now, on: &node)
+    running?.clearAway(at: now, on: &node)
+  }
+
+  private mutating func goOn(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    do throws(SolveFault) {
+      try finishRun(&turn, on: &node)
+      while running == nil, !turn.isFinished {
+        let next = chores.removeFirst()
+        lines = next.lines
+        if let rest = try carryOut(next.chore, &turn, on: &node) { return doNext(rest) }
+      }
+    } catch {
+      end(.failed(SolveFault(error.sentence, lines: lines)), &turn, on: &node)
+    }
+  }
+
+  private mutating func doNext(_ chore: Chore) { chores.insert((chore, lines), at: 0) }
+
+  /// Does a chore; what is left of it comes back, if it has to wait.
+  private mutating func carryOut(
+    _ chore: Chore, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) throws(SolveFault) -> Chore? {
+    switch chore {
+    case .tell(let news): for news in news { turn.tell(news) }
+    case .resolve(let reference):
+      if try sources.isOnItsWay(reference), sources.pull(of: reference, node.engine)?.image == nil { return chore }
+      turn.tell(.done())
+    case .fetch(let reference, let told): return try fetch(reference, told: told, &turn, node.engine)
+    case .beginStage(let number): try beginStage(number, &turn, node.engine)
+    case .enterStage: try enterStage(&turn, on: &node)
+    case .step(let instruction, let isTrigger):
+      if let missing = try graph.sources(of: instruction, in: number).first(where: isUnannounced) {
+        doNext(chore)
+        announce(missing, as: "FROM", &turn, node.engine)
+        break
+      }
+      if instruction.changesFiles {
+        turn.tell(.step(numbered((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
+      }
+      try take(instruction, &turn, on: &node)
+    case .endStage: sources.stages[number] = stage
+    case .export: end(.built(try export(&turn, on: &node)), &turn, on: &node)
+    }
+    return nil
+  }
+
+  private mutating func end(_ news: BuildNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+    abandon(at: turn.now, on: &node)
+    turn.tell(news)
+    turn.finish()
+  }
+
+  // MARK: Stages
+
+  private mutating func beginStage(_ number: Int, _ turn: inout OperationTurn, _ engine: Engine) throws(SolveFault) {
+    let plan = graph.stages[number]
+    do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
+      throw SolveFault("failed to parse platform \(plan.platform): \(error.message)")
+    }
+    self.number = number
+    count = (0, plan.steps.count(where: \.instruction.changesFiles))
+    doNext(.endStage)
+    chores.insert(contentsOf: plan.steps.map { (.step($0.instruction, isTrigger: false), $0.lines) }, at: 0)
+    doNext(.enterStage)
+    for (name, files) in sources.folders where number == graph.needed.first {
+      let title = name == BuildOrder.context ? "[internal] load build context" : "[context \(name)] load from client"
+      doNext(.transfer(title, of: name, files.size()))
+    }
+    guard case .image = plan.base else { return }
+    count.total += 1
+    let title = numbered("FROM")
+    if isUnannounced(plan.base) { announce(plan.base, as: title, &turn, engine) }
+  }
+
+  private mutating func enterStage(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
+    stage = try sources.stage(graph.stages[number].base, node.engine)
+    // A stage has the variables of the one that it begins with.
+    arguments.beginStage()
+    for pair in stage.change.arguments { arguments.declare(pair.name, pair.value, isGlobal: false) }
+    stage.change.arguments = arguments.locals
+    stage.change.hasCommand = false
+    let triggers = stage.change.config.triggers
+    stage.change.config.triggers = []
+    if !triggers.isEmpty, order.isPartial { return end(.needsWholeContext, &turn, on: &node) }
+    for text in triggers.reversed() {
+      let instruction: Instruction
+      do throws(DockerfileFault) { instruction = try Instruction(text) } catch { throw SolveFault(error.reason) }
+      if instruction.changesFiles { count.total += 1 }
+      doNext(.step(instruction, isTrigger: true))
+    }
+  }
+
+  /// The title of the next step: `[build  2/12] RUN make`.
+  private mutating func numbered(_ title: String) -> String {
+    count.begun += 1
+    let blanks = String(repeating: " ", count: "\(count.total)".count - "\(count.begun)".count)
+    return "[\(graph.showsNames ? graph.stages[number].name + " " : "")\(blanks)\(count.begun)/\(count.total)] \(title)"
+  }
+
+  // MARK: Images
+
+  private func isUnannounced(_ source: StageGraph.Source) -> Bool {
+    if case .image = source { !announced.contains(source) } else { false }
+  }
+
+  /// Begins the step in which an image comes.
+  private mutating func announce(
+    _ source: StageGraph.Source, as title: String, _ turn: inout OperationTurn, _ engine: Engine
+  ) {
+    guard case .image(var reference) = source else { return }
+    announced.append(source)
+    let coming = sources.pull(of: reference, engine)?.image
+    doNext(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
+    reference.digest = reference.digest ?? coming?.digest
+    turn.tell(.step("\(title) \(reference.canonical)"))
+  }
+
+  private func fetch(
+    _ reference: ImageReference, told: Int, _ turn: inout OperationTurn, _ engine: Engine
+  ) throws(SolveFault) -> Chore? {
+    let isOnItsWay = try sources.isOnItsWay(reference)
+    let layers =
+      sources.pull(of: reference, engine)?.progress(at: turn.now)
+      ?? ((try? engine.image(reference.familiar))?.layers ?? []).map { ($0, .complete) }
+    var told = told
+    for (layer, state) in layers.dropFirst(told) {
+      let (name, size) = ("sha256:" + layer.digest, Int(layer.downloadSize))
+      if case .downloading(let bytes) = state {
+        turn.tell(.progress(name, current: Int(bytes), total: size, isDone: false))
+      }
+      guard state == .complete || state == .alreadyExists else { break }
+      told += 1
+      if state == .complete { turn.tell(.progress(name, current: size, total: size), .progress("extracting " + name)) }
+    }
+    if isOnItsWay { return .fetch(reference, told: told) }
+    turn.tell(.done())
+    return nil
+  }
+
+  /// Hands the result to the engine; its ID comes back.
+  private mutating func export(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) -> String {
+    for (key, value) in order.options("label") { _ = stage.change.label(key, value) }
+    let (image, now) = (stage.image, turn.now)
+    let id = "sha256:\(image.id)"
+    guard let written = order.names else {
+      node.tellEngine(at: now) { engine, _ in engine.buildCache.keep(.image(image), as: id, "result \(id)", at: now) }
+      return id
+    }
+    turn.tell(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
+    node.tellEngine(at: now) { engine, out in
+      if (try? engine.image(id)) == nil { engine.keep(image) }
+      engine.tell("create", ofImage: image.id, at: now, into: &out)
+    }
+    for name in written {
+      do throws(APIError) {
+        let reference = try ImageReference(name, tag: "")
+        try node.ask(at: now) { engine, out throws(EngineError) in
+          try engine.tag(id, as: reference, at: now, into: &out)
+        }
+        turn.tell(.progress("naming to \(reference.canonical)"))
+      } catch {
+        throw SolveFault(error.message)
+      }
+    }
+    // BuildKit has no such lines. They are parts of the step, for a terminal wipes a step's output when it is done.
+    if let platform = order.options["platform"], !ImagePlatform.isOwn(platform) {
+      turn.tell(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
+    }
+    if let behaviour = node.engine.behaviour(of: image, named: []) { turn.tell(.progress(behaviour.sentence)) }
+    turn.tell(.done())
+    return id
+  }
+}
+
+extension OperationTurn {
+  /// Tells how a build goes.
+  mutating func tell(_ news: BuildNews...) {
+    for news in news { send(DatedBytes(news.json.text + "\n")) }
+  }
+}
+
+extension Instruction {
+  /// Whether it is a step with a number.
+  fileprivate var changesFiles: Bool {
+    switch kind {
+    case .run, .copy, .workdir: true
+    default: false
+    }
+  }
+}
