@@ -194,6 +194,8 @@ public enum ImageCall: Sendable {
   case distribution(String, registryAuth: String)
   /// Builds one from the body.
   case build(ImageBuild)
+  /// Builds one as BuildKit does, by the order in the body.
+  case solve([UInt8])
   /// Makes one from a container.
   case commit(ImageCommit)
   /// Gives some as an archive.

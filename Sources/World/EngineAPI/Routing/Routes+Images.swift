@@ -1,3 +1,4 @@
+import Builder
 import EngineTypes
 import SimBase
 import SwarmModel
@@ -52,6 +53,7 @@ extension EngineRouter {
     Route("POST", "/build") { input throws(RouteFault) in
       .image(.build(try input.checked { () throws(APIError) in try ImageBuild(input.query, input.request) }))
     },
+    Route("POST", BuildOrder.route) { input throws(RouteFault) in .image(.solve(input.request.body)) },
     Route("POST", "/commit") { input throws(RouteFault) in
       .image(.commit(ImageCommit(input.query, changes: input.changes, config: try input.json())))
     },
@@ -112,7 +114,7 @@ extension RouteInput {
     query.all("changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
-  /// What BuildKit's routes answer: nothing here speaks its protocol.
+  /// What BuildKit's routes answer inside of a lab: its protocol is spoken at the lab's sockets alone.
   fileprivate func buildKitRefusal(_ plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")

@@ -47,6 +47,7 @@ extension ImageCall {
     case .prune(let filters): return .answer(try .prunedImages(filters, on: &node, at: now))
     case .importArchive(let wish): return .answer(try wish.answer(on: &node, at: now))
     case .build(let wish): return .operation(BuildOperation(wish, try BuildContext(wish)))
+    case .solve(let order): return .operation(try SolveOperation(order))
     case .commit(let wish): return .answer(try wish.answer(on: &node, at: now))
     case .save(let names): return .answer(try .saved(names, on: &node, at: now))
     case .load(let bytes): return .answer(.loaded(bytes, on: &node, at: now))

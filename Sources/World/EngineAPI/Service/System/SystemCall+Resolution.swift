@@ -34,14 +34,7 @@ extension SystemCall {
       }
       node.changeEngine(at: now) { engine, _ in engine.showFiles(archive, at: path, now) }
       return .answer(.empty())
-    case .pruneBuilds:
-      return .answer(
-        .json { writer in
-          writer.object { writer in
-            writer.null("CachesDeleted")
-            writer.field("SpaceReclaimed", 0)
-          }
-        })
+    case .pruneBuilds(let filters): return .answer(try .prunedBuilds(filters, on: &node, at: now))
     }
   }
 }
@@ -72,7 +65,7 @@ extension EngineAnswer {
             }
           }
         }
-        if kinds.contains(.buildCache) { writer.field("BuildCache", [String]()) }
+        if kinds.contains(.buildCache) { writer.field("BuildCache") { $0.buildCache(engine.buildCache) } }
       }
     }
   }
