@@ -80,6 +80,8 @@ extension LabServer {
 
 /// The answer to a request of this process itself.
 final class LocalAnswer {
-  var response = EngineResponse(status: 0)
-  var isWhole = false
+  var response = EngineResponse(status: 0) { didSet { changed(self) } }
+  var isWhole = false { didSet { changed(self) } }
+  /// For whoever follows it as it comes.
+  var changed: (LocalAnswer) -> Void = { _ in }
 }
