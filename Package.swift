@@ -96,7 +96,8 @@ let package = Package(
         "Aboard", "Compose", "DockerCLI", "Machines", "Personas", "Lab", "World", "NetTools", "Workloads", "Shell",
       ],
       settings: unhurried),
-    room("Doors", "EngineServer", node + ["Aboard", "Personas", "Lab", "World", "EngineAPI"] + nio),
+    room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"], settings: unhurried),
+    room("Doors", "EngineServer", node + ["Aboard", "BuildKit", "Personas", "Lab", "World", "EngineAPI"] + nio),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
@@ -153,6 +154,7 @@ let package = Package(
     tests("PersonasTests", ["Servers", "Engine", "EngineTypes", "Personas", "Workloads", "SimBase"]),
     tests("LabBookTests", ["LabBook", "Personas", "EngineTypes", "Shell", "SimBase"]),
     tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
+    tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
     tests("SwarmlabTests", ["swarmlab"]),
     tests("TidyTests", []),
   ],

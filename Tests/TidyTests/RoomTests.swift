@@ -20,7 +20,8 @@ enum Rooms {
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "EngineServer": ["Aboard", "Personas", "Lab"],
+    "BuildKit": ["Builder"],
+    "EngineServer": ["Aboard", "BuildKit", "Personas", "Lab"],
     "Bench": ["Chaos"],
     "swarmlab": ["LabBook", "EngineServer", "Machines", "Chaos"],
   ]

@@ -1,3 +1,4 @@
+import BuildKit
 import EngineTypes
 import NIOCore
 import NIOHTTP1
@@ -29,6 +30,8 @@ final class HTTPConnection: ChannelInboundHandler {
   let door: Door
   /// The request that is being answered, as the service numbered it.
   var request: RequestID?
+  /// Who has its bytes instead, once it speaks BuildKit's protocol.
+  var link: Link?
 
   private let service: any HTTPService
   private let gate: EarlyBytesGate

@@ -1,3 +1,4 @@
+import BuildKit
 import EngineAPI
 import EngineTypes
 import NIOCore
@@ -12,6 +13,7 @@ extension LabServer: HTTPService {
       control(request, connection)
       return
     }
+    if takeForBuildKit(request, from: connection, on: node) { return }
     storing(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // It has hung up meanwhile.
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
@@ -33,7 +35,7 @@ extension LabServer: HTTPService {
 
   /// Goes on once a large body is on the disk. Other threads see to that, so that nobody waits for somebody else's: a request
   /// has come in when its body is there, and those that were complete before it go first.
-  private func storing(_ body: [UInt8], then goOn: @escaping (DoorError?) -> Void) {
+  func storing(_ body: [UInt8], then goOn: @escaping (DoorError?) -> Void) {
     guard let ledger, body.count >= StoredBody.leastSize else { return goOn(nil) }
     StoredBody.store(body, in: ledger.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
@@ -46,14 +48,17 @@ extension LabServer: HTTPService {
   }
 
   func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+    connection.link?.receive(bytes)
     if let id = connection.request { submit(.bytes(id, bytes)) }
   }
 
   func closedWriting(_ connection: HTTPConnection) {
+    connection.link?.close()
     if let id = connection.request { submit(.closeWriting(id)) }
   }
 
   func hungUp(_ connection: HTTPConnection) {
+    connection.link?.close()
     waiting.removeAll { $0.connection === connection }
     if jump?.connection === connection { endJump() }  // ^C ends an `advance` where it has got to.
     guard let id = connection.request else { return }

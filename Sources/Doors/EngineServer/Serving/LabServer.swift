@@ -1,3 +1,4 @@
+import BuildKit
 import EngineAPI
 import EngineTypes
 import NIOCore
@@ -23,6 +24,8 @@ final class LabServer {
   private(set) lazy var laptopFiles = LaptopFiles { [unowned self] in log($0) }
   /// The nodes' doors; set once they are bound.
   var doors: NodeDoors?
+  /// The BuildKit of each node that has been asked for it.
+  var buildDoors: [Int: BuildDoor] = [:]
   /// The published ports on the laptop; set with the doors.
   var ports: PublishedPorts?
   /// Writes a line about a fault of swarmlab's into the server's log.
