@@ -59,9 +59,7 @@ private struct ShellPlace {
 
   private var variables: [(String, String)] {
     let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
-    // A lab's engines build with the classic builder; docker and compose would ask for BuildKit without a word.
     var variables = [
-      ("DOCKER_BUILDKIT", "0"),
       ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab), ("PATH", "\(folder.shellPath)/bin:\(path)"),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
     ]
