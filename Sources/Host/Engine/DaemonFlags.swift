@@ -33,6 +33,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var labels: [String] = []
   /// What tasks may reserve, by kind.
   public private(set) var resources: [Resource] = []
+  /// What else it knows as a process of the user's machine; nil on a machine of a lab.
+  public var hosted: HostedDaemon?
 
   /// No flags.
   public init() {}

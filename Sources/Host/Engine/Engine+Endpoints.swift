@@ -198,6 +198,7 @@ extension Engine {
       return
     }
     var endpoint = Endpoint(record.id, settings: settings.map { Shared($0) })
+    try checkInterfaceName(of: endpoint, in: number)
     endpoint.isNamed = true
     disk.containers[existing: number].endpoints.append(endpoint)
     if !memory.running.contains(number) { return }

@@ -128,7 +128,7 @@ extension Engine {
     if wasWaiting {
       memory.execs[existing: number].beginsAt = nil
       memory.nextPID += 37
-      memory.execs[existing: number].pid = memory.nextPID
+      memory.execs[existing: number].pid = memory.nextPID + pidOffset
       memory.execs[existing: number].startedAt = now
       do {
         let setting = setting(for: exec, number: number, at: now)

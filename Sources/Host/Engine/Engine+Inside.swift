@@ -41,18 +41,20 @@ extension Engine {
     let own = run.process?.processes ?? []
     let title = container.config.value.commandLine.joined(separator: " ")
     // An init process comes first, and the container's own after it.
-    let hasInit = container.host.value.usesInit ?? false
+    let hasInit = hasInit(container)
     let shift = hasInit ? 6 : 0
     var rows: [ProcessRow] = []
     if hasInit {
       rows.append(ProcessRow(inside: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
     }
     if own.isEmpty {
-      rows.append(ProcessRow(inside: 1 + shift, pid: base + shift, command: title, started: started))
+      rows.append(
+        ProcessRow(inside: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
       let inside = process.processID + shift
-      rows.append(ProcessRow(inside: inside, pid: base + inside - 1, command: process.command, started: started))
+      rows.append(
+        ProcessRow(inside: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started))
     }
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
@@ -94,6 +96,7 @@ extension Engine {
     case "mount":
       return Finished(output: mountTable(container, number))
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
+      if let refusal = missingDevice(words, of: number) { return Finished(code: 1, error: refusal) }
       return Finished(output: networkListing(words, of: number) ?? "")
     default: return checkServer(words, of: number)
     }

@@ -35,8 +35,9 @@ extension Engine {
       if "route".hasPrefix(object) { return routes(interfaces) }
       if "neighbour".hasPrefix(object) || "neighbor".hasPrefix(object) { return "" }
       let hasAddresses = !"link".hasPrefix(object)
-      let isBusybox = (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox
-      return addresses(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
+      let isBusybox = hasBusybox(container)
+      let text = addresses(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
+      return words.contains("-o") || words.contains("-oneline") ? oneLineEach(text, ofAddresses: hasAddresses) : text
     case "ifconfig": return configuration(shown, hasLoopback: hasLoopback)
     case "route": return routingTable(interfaces)
     case "arp": return ""
@@ -45,8 +46,44 @@ extension Engine {
     }
   }
 
+  /// What `ip link show` and `ip address show` say of a device that is not there; nil for any other command.
+  func missingDevice(_ words: [String], of number: ContainerNumber) -> String? {
+    let plain = words.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
+    guard words.first?.split(separator: "/").last == "ip", plain.count == 3,
+      "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
+    else { return nil }
+    let (container, name) = (disk.containers[existing: number], plain[2])
+    if (interfaces(of: container, number).map(\.name) + ["lo", "up"]).contains(name) { return nil }
+    return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
+  }
+
+  /// Refuses one more endpoint that asks for the name of an interface that is there.
+  func checkInterfaceName(of endpoint: Endpoint, in number: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: number]
+    guard let name = endpoint.interfaceName, interfaces(of: container, number).contains(where: { $0.name == name })
+    else { return }
+    throw .network(.interfaceExists(name, link: "veth" + SHA256.hex("\(container.id) \(name)").prefix(7)))
+  }
+
+  private func hasBusybox(_ container: Container) -> Bool {
+    (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox
+  }
+
+  /// A listing as `ip -o` has it: a line for each link or for each address, with a backslash where it would break.
+  private func oneLineEach(_ listing: String, ofAddresses: Bool) -> String {
+    if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
+    var (text, device) = ("", "")
+    for line in listing.replacing("\n       ", with: "\\       ").split(separator: "\n") {
+      if line.hasPrefix("    inet") { text += "\(device)\(line)\n" }
+      if line.first != " " { device = line.split { $0 == ":" || $0 == "@" }.prefix(2).joined(separator: ":") }
+    }
+    return text
+  }
+
   private func interfaces(of container: Container, _ number: ContainerNumber) -> [Interface] {
     var found: [Interface] = []
+    let chosen = container.endpoints.compactMap(\.interfaceName)
+    var free = (0...).lazy.map { "eth\($0)" }.filter { !chosen.contains($0) }.makeIterator()
     func add(_ endpoint: Endpoint) {
       guard let address = endpoint.address, let record = disk.networks[endpoint.network] else { return }
       let place = found.count
@@ -54,7 +91,8 @@ extension Engine {
       // Numbers go in pairs: one end is in the container, the other on the machine.
       found.append(
         Interface(
-          name: "eth\(place)", number: 7 + 4 * number.raw + 2 * place, mac: mac, address: address, record: record))
+          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * number.raw + 2 * place, mac: mac,
+          address: address, record: record))
     }
     for endpoint in container.endpoints {
       add(endpoint)
@@ -163,4 +201,9 @@ extension Engine {
     return "Active Internet connections (only servers)\n"
       + "Proto Recv-Q Send-Q Local Address           Foreign Address         State       \n" + rows.joined()
   }
+}
+
+extension Endpoint {
+  /// What its interface is to be called; nil for the first `eth` that is free.
+  fileprivate var interfaceName: String? { settings?.value.driverOptions["com.docker.network.endpoint.ifname"] }
 }

@@ -182,7 +182,7 @@ extension Engine {
     setting.isTerminal = tty && config.openStdin
     setting.hasTerminal = tty
     // Docker's own init process passes signals on, and shields nobody.
-    setting.isInit = !(container.host.value.usesInit ?? false)
+    setting.isInit = !hasInit(container)
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate

@@ -90,11 +90,12 @@ extension Engine {
   /// The container's process begins.
   mutating func becomeRunning(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.nextPID += 37
+    let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
     let container = disk.containers[existing: number]
     let setting = setting(for: container, of: number, tty: container.config.value.tty, at: now)
     disk.containers.update(number) { container in
       container.state.status = .running
-      container.state.pid = memory.nextPID
+      container.state.pid = pid
       container.state.exitCode = 0
       container.state.isOOMKilled = false
       container.state.startedAt = now

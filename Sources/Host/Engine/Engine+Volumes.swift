@@ -28,7 +28,8 @@ extension Engine {
     _ name: String, driver: String = "local", labels: Table<String, String>? = nil,
     options: Table<String, String>? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> Volume {
-    if !["", "local"].contains(driver) { throw .noSuchVolumeDriver(driver, volume: name) }
+    let driver = driver.isEmpty ? "local" : driver
+    if !volumeDrivers.contains(driver) { throw .noSuchVolumeDriver(driver, volume: name) }
     if let known = disk.volumes[name] { return known }
     var labels = labels
     var name = name
@@ -44,12 +45,13 @@ extension Engine {
     } else if name.utf8.count > 255 {
       throw .longVolumeName(name)
     }
-    if let fault = Volume.fault(of: options ?? [:]) { throw .volumeOptions(fault, volume: name) }
+    if driver == "local", let fault = Volume.fault(of: options ?? [:]) { throw .volumeOptions(fault, volume: name) }
     var volume = Volume(name, created: now)
+    volume.driver = driver
     volume.labels = labels
     volume.options = options
     disk.volumes[name] = volume
-    post(EngineEvent(.volume, "create", actor: name, attributes: [("driver", "local")], at: now), into: &out)
+    post(EngineEvent(.volume, "create", actor: name, attributes: [("driver", driver)], at: now), into: &out)
     return volume
   }
 
@@ -57,7 +59,7 @@ extension Engine {
   public mutating func removeVolume(
     _ name: String, force: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    guard disk.volumes.contains(name) else {
+    guard let driver = disk.volumes[name]?.driver else {
       if force { return }
       throw .noSuchVolume(name)
     }
@@ -65,7 +67,7 @@ extension Engine {
     if !holders.isEmpty { throw .volumeInUse(name, by: holders) }
     disk.volumes[name] = nil
     forgetFileUse()
-    post(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", "local")], at: now), into: &out)
+    post(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
   }
 
   /// Removes volumes that no container uses: anonymous ones, or all.

@@ -146,6 +146,8 @@ struct EngineMemory: Sendable {
   /// What the last container got from its machine: the same goes for it.
   var lastHost: Shared<HostConfig>?
   var nextPID = 2_000
+  var sparePID: Int?
+  var plugins: [LegacyPlugin] = []
   /// Programs that talk over the network, what they want of it, and what is new of their containers' places on it.
   var programs: Table<ProgramID, RunningProgram> = [:]
   var nextProgram = 0

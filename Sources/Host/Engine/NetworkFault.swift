@@ -48,6 +48,8 @@ public enum NetworkFault: Sendable, Hashable {
   case addressesUsedUp(name: String, id: String)
   /// The address asked for is taken.
   case addressInUse
+  /// The container has an interface of the name that is asked for; `link` is what the new one is called until then.
+  case interfaceExists(String, link: String)
   /// A container is on it already.
   case endpointExists(container: String, network: String)
   /// A container is not on it.
@@ -93,7 +95,7 @@ public enum NetworkFault: Sendable, Hashable {
     case .nameInUse, .joinStopped: .conflict
     case .noSuchDriver, .noConfiguration: .notFound
     case .addressesUsedUp, .notConnected, .portAllocated, .portTaken, .joinMissing, .joinSelf, .couldNotAttach,
-      .endpointAnnounced:
+      .endpointAnnounced, .interfaceExists:
       .system
     }
   }
@@ -131,6 +133,8 @@ public enum NetworkFault: Sendable, Hashable {
     case .addressesUsedUp(let name, let id):
       "no available IPv4 addresses on this network's address pools: \(name) (\(id))"
     case .addressInUse: "Address already in use"
+    case .interfaceExists(let name, let link):
+      "failed to add interface \(link) to sandbox: error renaming interface \"\(link)\" to \"\(name)\": file exists"
     case .endpointExists(let container, let network):
       "endpoint with name \(container) already exists in network \(network)"
     case .notConnected(let id, let network, true): "container \(id) is not connected to network \(network)"

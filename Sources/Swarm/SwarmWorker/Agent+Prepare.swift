@@ -36,6 +36,9 @@ extension Agent {
       fail(id, "invalid reference format", at: now, engine: engine, into: &out)
       return
     }
+    if engine.config.daemon.hosted?.prefersOfflineImages == true {
+      return create(id, at: now, engine: &engine, into: &out)
+    }
     let pull = engine.beginPull(reference, login: spec.registryAuth, at: now)
     byPull[pull] = id
     tasks.update(id) { $0.work = .pulling(pull) }

@@ -27,7 +27,7 @@ extension RootCA {
   }
 
   /// What it signs with; nil for a key that is not one of P-256.
-  var signer: P256.PrivateKey? {
+  public var signer: P256.PrivateKey? {
     P256.PrivateKey(key) ?? AuthorityKey(pem: String(decoding: key, as: UTF8.self))?.signer
   }
 
