@@ -22,10 +22,15 @@ public struct ConnectionID: Hashable, Comparable, BitwiseCopyable, Sendable {
 
 /// Where something listens: an address and a port. Two hosts may share an address and differ by port.
 public struct NetAddress: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// `10.99.0.11`.
+  /// `10.99.0.11`, `[::1]`.
   public var ip: String
   /// 1 to 65535.
   public var port: UInt16
+
+  /// What stands for all addresses of a machine.
+  public static let anyIP = "0.0.0.0"
+  /// What a machine calls itself.
+  public static let loopbackIP = "127.0.0.1"
 
   /// An address and a port.
   public init(ip: String, port: UInt16) {
@@ -42,6 +47,9 @@ public struct NetAddress: Hashable, Comparable, Sendable, CustomStringConvertibl
     guard let port = UInt16(text[text.index(after: colon)...]) else { return nil }
     self.init(ip: String(text[..<colon]), port: port)
   }
+
+  /// Whether it means the machine of whoever says it.
+  public var isLocal: Bool { ip == NetAddress.anyIP || ip.hasPrefix("127.") || ip == "[::1]" }
 
   /// `10.99.0.11:2377`.
   public var description: String { "\(ip):\(port)" }

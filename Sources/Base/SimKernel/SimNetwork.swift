@@ -40,6 +40,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var lastConnection: UInt64 = 0
   var cables = Cables()
   var wires: Wires
+  /// Where all hosts are processes of one machine, its addresses; nil where each is a machine.
+  public var sharedAddresses: [String]?
 
   /// What to schedule; the kernel looks after each call, and then says `forgetSchedule`.
   public var schedule: [Schedule] { _read { yield wires.schedule } }
@@ -69,8 +71,10 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Takes an address from a host that is gone for good.
   public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
-  /// Opens a port of an address; a host that had it loses it.
-  public mutating func listen(_ host: HostID, at address: NetAddress) { listeners[address] = host }
+  /// Opens a port of an address; a host that had it loses it, unless they share a machine.
+  public mutating func listen(_ host: HostID, at address: NetAddress) {
+    if sharedAddresses == nil || !listeners.contains(address) { listeners[address] = host }
+  }
 
   /// Closes a port; its connections stay.
   public mutating func unlisten(_ host: HostID, at address: NetAddress) {
@@ -82,6 +86,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   public mutating func dial(from: HostID, to address: NetAddress, at now: Instant) -> ConnectionID {
     lastConnection += 1
     let id = ConnectionID(number: lastConnection)
+    let address = listenAddress(for: address)
     guard let to = listeners[address] ?? hosts[address.ip] else {
       connections[id] = Connection(
         dialler: Side(host: from), acceptor: Side(host: from), address: address, isRoutable: false)
@@ -99,6 +104,13 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     wires.startTimer(id, &connection, at: now)
     connections[id] = connection
     return id
+  }
+
+  /// On a shared machine an address leads to whoever listens on it, else to whoever listens on all.
+  private func listenAddress(for address: NetAddress) -> NetAddress {
+    guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
+    let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address
+    return listeners.contains(meant) ? meant : NetAddress(ip: NetAddress.anyIP, port: address.port)
   }
 
   /// Sends a message from one side of a connection; it is dropped if the connection is gone.

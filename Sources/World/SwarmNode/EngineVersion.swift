@@ -9,7 +9,12 @@ public enum EngineVersion {
   /// Network drivers.
   public static let networkDrivers = ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"]
 
-  /// The plugins of an engine without any installed, sorted as it reports them.
+  /// The plugins of an engine with these drivers of volumes, sorted as it reports them.
+  public static func plugins(withVolumes drivers: [String]) -> [EnginePlugin] {
+    drivers.count == 1 ? plugins : plugins.dropLast() + drivers.map { EnginePlugin(type: "Volume", name: $0) }
+  }
+
+  /// The plugins of an engine without any installed; most nodes share this list.
   public static let plugins: [EnginePlugin] =
     Engine.logDrivers.map { EnginePlugin(type: "Log", name: $0) }
     + networkDrivers.map { EnginePlugin(type: "Network", name: $0) }

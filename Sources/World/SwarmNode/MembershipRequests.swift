@@ -6,6 +6,8 @@ import SwarmModel
 public struct InitRequest: Sendable {
   /// Where this manager listens; the port counts.
   public var listenPort = SwarmNode.managerPort
+  /// On which address, where nodes share a machine; nil for the node's own.
+  public var listenIP: String?
   /// The address that others are told; nil for the node's own.
   public var advertiseAddr: NetAddress?
   /// The cluster's spec.
@@ -33,6 +35,8 @@ public struct JoinRequest: Sendable {
   public var token: String
   /// Where this node listens if it becomes a manager.
   public var listenPort = SwarmNode.managerPort
+  /// On which address, where nodes share a machine; nil for the node's own.
+  public var listenIP: String?
   /// The address that others are told; nil for the node's own.
   public var advertiseAddr: NetAddress?
   /// Whether this node takes tasks.

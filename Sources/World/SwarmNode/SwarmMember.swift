@@ -83,6 +83,8 @@ struct SwarmMember: Sendable {
   var joinAdvertise = ""
   var joinListen = ""
   var advertisedIP = ""
+  /// Whether it was in the swarm before its engine started.
+  var isFromDisk = false
   var wantsSync = false
   /// What only this node knows; blank while it is locked.
   var secrets = NodeSecrets()

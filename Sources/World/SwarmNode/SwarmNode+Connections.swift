@@ -13,6 +13,12 @@ extension SwarmNode {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
+  /// Closes them all, and tells nobody here.
+  mutating func closeConnections() {
+    for connection in uses.keys { uplink.close(connection) }
+    uses.removeAll()
+  }
+
   mutating func connected(_ connection: ConnectionID, at now: Instant) {
     if hasExpired(at: now) {
       // The other side takes no certificate that is past its time.

@@ -24,7 +24,7 @@ extension SwarmNode {
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
     description.engineVersion = EngineVersion.current
-    description.plugins = EngineVersion.plugins
+    description.plugins = EngineVersion.plugins(withVolumes: engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? TrustInfo()
     return description
   }

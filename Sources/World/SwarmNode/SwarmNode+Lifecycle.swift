@@ -36,7 +36,7 @@ extension SwarmNode {
     identity.node = NodeID(drawnFrom: &dice)
     identity.certificate = Certificate(node: identity.node, role: .manager, cluster: cluster, at: now)
     identity.trust = TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.rootCA)
-    identity.listenAddr = NetAddress(ip: ip, port: request.listenPort).description
+    identity.listenAddr = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     identity.advertiseAddr = advertise.description
     identity.availability = request.availability
     var member = SwarmMember()
@@ -84,7 +84,7 @@ extension SwarmNode {
     member.joinAddr = request.remote.description
     let advertise = request.advertiseAddr ?? NetAddress(ip: ip, port: request.listenPort)
     member.joinAdvertise = advertise.description
-    member.joinListen = NetAddress(ip: ip, port: request.listenPort).description
+    member.joinListen = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     member.advertisedIP = advertise.ip
     member.waiting = id
     member.waitDeadline = now + SwarmMember.joinPatience
@@ -155,8 +155,7 @@ extension SwarmNode {
 
   /// Everything of the swarm goes: connections, containers of tasks, files.
   mutating func endSwarm(_ left: Departure, at now: Instant) {
-    for connection in uses.keys { uplink.close(connection) }
-    uses.removeAll()
+    closeConnections()
     if let address = swarm?.identity.flatMap({ NetAddress($0.listenAddr, defaultPort: SwarmNode.managerPort) }) {
       uplink.unlisten(at: address)
     }
@@ -191,8 +190,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(SwarmStanding.worker.managerRefusal ?? .notInSwarm))))
       return
     }
-    for connection in uses.keys { uplink.close(connection) }
-    uses.removeAll()
+    closeConnections()
     failRequests(.managerStarting)
     let entry = ManagerEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
     guard var durable = readWAL() else { return }
@@ -226,6 +224,7 @@ extension SwarmNode {
     }
     var member = SwarmMember()
     member.identity = identity
+    member.isFromDisk = true
     member.remotes = identity.remotes
     member.knownManagers = identity.remotes.peers
     member.advertisedIP = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort)?.ip ?? ip
@@ -290,6 +289,7 @@ extension SwarmNode {
       let address = NetAddress(identity.listenAddr, defaultPort: SwarmNode.managerPort)
     else { return }
     uplink.listen(at: address)
+    if hosted != nil { return }
     // Another address than the machine's own is taken for one that a router translates.
     if let advertised = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort), advertised.ip != ip {
       uplink.listen(at: advertised)

@@ -188,7 +188,7 @@ public struct SwarmNode: Sendable {
     switch notice {
     case .accepted(let connection, let from):
       if swarm?.isServing == true {
-        uses[connection] = .inbound(ip: ips(from))
+        uses[connection] = .inbound(ip: hosted == nil ? ips(from) : ip)
       } else {
         uplink.close(connection)
       }

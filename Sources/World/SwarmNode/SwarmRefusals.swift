@@ -1,4 +1,5 @@
 import EngineTypes
+import SimKernel
 import SwarmManager
 import SwarmModel
 
@@ -78,6 +79,10 @@ extension APIError {
   /// A text that is no join token.
   public static let malformedJoinToken = APIError(.system, "invalid join token")
 
+  /// Init or join on a daemon whose containers outlive it.
+  public static let restoresLive = APIError(
+    .system, "--live-restore daemon configuration is incompatible with swarm mode")
+
   /// Leaving a locked swarm.
   public static let leaveLocked = APIError(
     .unavailable,
@@ -116,6 +121,13 @@ extension APIError {
   /// An advertised address that is neither.
   public static let badAdvertiseAddress = address(
     "advertise address must be a non-zero IP address or network interface (with optional port number)")
+  /// The same for what the daemon was started with.
+  public static let badDefaultAdvertiseAddress = address(
+    "default advertise address must be a non-zero IP address or network interface (without a port number)")
+  /// A listen address that the machine does not give, and its reason.
+  public static func cannotListen(on address: NetAddress, _ reason: String) -> APIError {
+    APIError(.system, "manager stopped: failed to listen on remote API address: listen tcp \(address): bind: \(reason)")
+  }
   /// A data path address that is neither.
   public static let badDataPathAddress = address(
     "data path address must be a non-zero IP address or network interface (without a port number)")

@@ -20,6 +20,8 @@ public enum Input: Sendable {
   case run(RequestID, at: Origin, [String])
   /// Something breaks, or is mended; what lasts is mended by itself after the time that is given.
   case fault(Fault, for: Duration? = nil)
+  /// Something becomes of a node that is a `dockerd` of the user's machine.
+  case daemon(HostID, DaemonEvent)
 
   /// The node that a new request is for.
   var host: HostID? { if case .request(_, let node, _) = self { node } else { nil } }
@@ -27,14 +29,14 @@ public enum Input: Sendable {
   public var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _, _, _), .run(let id, _, _): id
-    case .bytes, .closeWriting, .hangUp, .fault: nil
+    case .bytes, .closeWriting, .hangUp, .fault, .daemon: nil
     }
   }
   /// The request that it goes on with.
   var request: RequestID? {
     switch self {
     case .bytes(let id, _), .closeWriting(let id), .hangUp(let id): id
-    case .request, .connect, .run, .fault: nil
+    case .request, .connect, .run, .fault, .daemon: nil
     }
   }
 }

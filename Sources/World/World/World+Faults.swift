@@ -172,15 +172,18 @@ extension World {
   /// that they take, at most `patience`. Whoever has asked something finds the connection gone.
   public mutating func shutDown(patience: Duration = .seconds(15)) {
     isShuttingDown = true
-    for host in hosts where sites[host].node.isUp && !sites[host].isFrozen {
-      sites[host].service = EngineService()
-      touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
-      closeRequests(at: host)
-    }
+    for host in hosts where sites[host].node.isUp && !sites[host].isFrozen { beginShutDown(of: host) }
     let limit = now + patience
     while let next = nextEventAt, next <= limit, hosts.contains(where: { self[$0].engine.hasRunningContainers }) {
       run(until: next, atMost: 1)
     }
+  }
+
+  /// A machine answers no more, and asks its containers to stop.
+  mutating func beginShutDown(of host: HostID) {
+    sites[host].service = EngineService()
+    touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
+    closeRequests(at: host)
   }
 
   /// A machine is switched on, and its container on the laptop's Docker with it.

@@ -107,8 +107,19 @@ extension World {
     if machineNews.isEmpty { return }
     let news = machineNews.removeFirst()
     if isShuttingDown { return }
+    changeFleet { $0.handle(news) }
+  }
+
+  /// Changes which machines run, and lets the others find out.
+  mutating func changeFleet(_ change: (inout World) -> Void) {
     fleetMark += 1
     noteClusters()
+    change(&self)
+    gossipChanged()
+    scheduleNetwork(cause: 0)
+  }
+
+  private mutating func handle(_ news: MachineNews) {
     switch news {
     case .on(let container): switchOn(container)
     case .off(let container, let inGoodOrder):
@@ -117,16 +128,17 @@ extension World {
       switchOff(host, inGoodOrder: inGoodOrder)
     case .halted(let container): if let host = fleet.machines[container] { halt(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
-    case .gone(let container):
-      guard let host = fleet.machines.removeValue(container) else { break }
-      switchOff(host, inGoodOrder: false)
-      sites[host].node.wipe()
-      network.detach(host, ip: plan.nodes[host.index].ip)
-      hosts.removeAll { $0 == host }
-      fleet.gone.append(host)
+    case .gone(let container): if let host = fleet.machines.removeValue(container) { remove(host) }
     }
-    gossipChanged()
-    scheduleNetwork(cause: 0)
+  }
+
+  /// Takes a machine out of the world, with all that it has.
+  mutating func remove(_ host: HostID) {
+    switchOff(host, inGoodOrder: false)
+    sites[host].node.wipe()
+    network.detach(host, ip: plan.nodes[host.index].ip)
+    hosts.removeAll { $0 == host }
+    fleet.gone.append(host)
   }
 
   private mutating func switchOn(_ container: ContainerID) {

@@ -146,6 +146,20 @@ public struct World: Sendable {
   /// Puts a machine in its place, and on the network.
   mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?) {
     addresses.append(IPv4Address(node.ip) ?? .any)
+    let machine = machine(of: node, as: host, kept: kept, dice: "node/\(host.number)")
+    sites.append(Site(node: machine, service: EngineService()))
+    if !fleet.gone.contains(host) { plugIn(host) }
+  }
+
+  /// Puts a machine on the network.
+  mutating func plugIn(_ host: HostID) {
+    network.attach(host, ip: plan.nodes[host.index].ip)
+    hosts.append(host)
+    fleetMark += 1
+  }
+
+  /// The machine that a plan asks for, with the dice of this label.
+  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, dice label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
     engine.reachesLab = true
@@ -155,14 +169,9 @@ public struct World: Sendable {
       engine.machineAuthority = plan.authoritySeed ?? plan.seed
       engine.imagesAtHand += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
     }
-    let machine = SwarmNode(
-      host: host, hostname: node.hostname ?? node.name, ip: node.ip, kept: kept, syncTime: plan.diskSync,
-      dice: Dice(seed: plan.seed, label: "world").forked("node/\(host.number)"), engine: engine)
-    sites.append(Site(node: machine, service: EngineService()))
-    if fleet.gone.contains(host) { return }
-    network.attach(host, ip: node.ip)
-    hosts.append(host)
-    fleetMark += 1
+    return SwarmNode(
+      host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
+      kept: kept, syncTime: plan.diskSync, dice: Dice(seed: plan.seed, label: "world").forked(label), engine: engine)
   }
 
   // MARK: Looking
@@ -213,7 +222,7 @@ public struct World: Sendable {
     case .bytes(_, let bytes): hasher.mix(bytes)
     case .connect(_, _, let target, _): hasher.mix(UInt64(target.ip.raw) << 16 | UInt64(target.port))
     case .run(_, _, let words): for word in words { hasher.mix(word.utf8) }
-    case .closeWriting, .hangUp, .fault: break
+    case .closeWriting, .hangUp, .fault, .daemon: break
     }
     if !hasLaptop, input.host == laptop { raiseLaptop() }
     perform(input)
@@ -257,6 +266,7 @@ public struct World: Sendable {
         site.service.hangUp(id, on: &site.node, at: now)
       }
     case .fault(let fault, let span): befall(fault, for: span)
+    case .daemon(let host, let event): befall(event, host)
     }
   }
 

@@ -127,7 +127,7 @@ enum NodeAddress {
     switch address.filter({ $0 == ":" }).count {
     case 0: return "\(address):\(defaultPort)"
     case 1: return address.hasSuffix(":") ? address + defaultPort : address
-    default: return address
+    default: return NetworkAddress(address) == nil ? address : "[\(address)]:\(defaultPort)"
     }
   }
 

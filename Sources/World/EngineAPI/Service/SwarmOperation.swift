@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import SimBase
 import SimKernel
@@ -28,10 +29,12 @@ struct SwarmOperation: EngineOperation {
         let wants = try? parameters.get()
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
         let request = try InitRequest(try parameters.get(), node)
+        if node.hosted?.restoresLive == true { throw .restoresLive }
         node.initSwarm(request, for: turn.id, at: turn.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
         let request = try JoinRequest(try parameters.get(), node)
+        if node.hosted?.restoresLive == true { throw .restoresLive }
         node.joinSwarm(request, for: turn.id, at: turn.now)
       case .leave(let force): node.leaveSwarm(force: force, for: turn.id, at: turn.now)
       case .unlock(let key): node.unlock(key, for: turn.id, at: turn.now)
@@ -76,14 +79,10 @@ extension InitRequest {
     self.init()
     let listen = try NodeInterfaces(node).listen(parameters.listenAddress)
     listenPort = listen.port
-    if !NodeInterfaces(node).canBind(listen) {
-      throw APIError(
-        .system,
-        "manager stopped: failed to listen on remote API address: listen tcp \(listen): "
-          + "bind: cannot assign requested address")
-    }
+    if node.hosted != nil { listenIP = listen.ip }
+    if !NodeInterfaces(node).canBind(listen) { throw .cannotListen(on: listen, "cannot assign requested address") }
     advertiseAddr = try NodeInterfaces(node).advertise(parameters.advertiseAddress, port: listen.port)
-    _ = try NodeInterfaces(node).dataPath(parameters.dataPathAddress)
+    try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
     try parameters.checkNumbers()
     availability = parameters.availability
     addressPool = parameters.defaultAddressPool
@@ -100,63 +99,21 @@ extension JoinRequest {
     // One that cannot be resolved is left to the leader, which sees where the joiner calls from.
     let given = parameters.advertiseAddress
     let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).advertise(given, port: listen.port)
-    _ = try NodeInterfaces(node).dataPath(parameters.dataPathAddress)
+    try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
     guard let first = parameters.remoteAddresses.first,
-      let remote = NetAddress(first, defaultPort: SwarmNode.managerPort)
+      var remote = NetAddress(first, defaultPort: SwarmNode.managerPort)
     else { throw APIError(.invalidParameter, "at least 1 RemoteAddr is required to join") }
-    if advertise == nil && IPv4Address(remote.ip) == nil {
+    if node.hosted != nil, ["localhost", node.hostname].contains(remote.ip) { remote.ip = NetAddress.loopbackIP }
+    if advertise == nil && IPv4Address(remote.ip) == nil && !remote.ip.hasPrefix("[") {
       throw APIError(.system, "could not find local IP address: dial udp: lookup \(remote.ip): no such host")
     }
     self.init(remote: remote, token: parameters.token)
     listenPort = listen.port
     advertiseAddr = advertise
+    if node.hosted != nil {
+      listenIP = listen.ip
+      if advertise == nil && listen.ip != NetAddress.anyIP { advertiseAddr = listen }
+    }
     availability = parameters.availability
-  }
-}
-
-/// The addresses of a virtual machine: one interface beside the loopback one.
-///
-/// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`, `resolveDataPathAddr`).
-struct NodeInterfaces {
-  private let ip: String
-  private static let interface = "eth0"
-
-  init(_ node: SwarmNode) { ip = node.ip }
-
-  func listen(_ text: String) throws(APIError) -> NetAddress {
-    guard let address = NetAddress(text, defaultPort: SwarmNode.managerPort) else {
-      let port = text.split(separator: ":").last.flatMap { Int($0) } ?? 0
-      if port > 65535 {
-        throw APIError(
-          .system, "manager stopped: failed to listen on remote API address: listen tcp: address \(port): invalid port")
-      }
-      throw .unparsableListenAddress(text)
-    }
-    if address.ip == NodeInterfaces.interface { return NetAddress(ip: ip, port: address.port) }
-    if IPv4Address(address.ip) == nil {
-      throw .badListenAddress
-    }
-    return address
-  }
-
-  /// Whether a socket of this machine can have the address.
-  func canBind(_ address: NetAddress) -> Bool {
-    address.ip == ip || IPv4Address(address.ip) == .any || address.ip.hasPrefix("127.")
-  }
-
-  func advertise(_ text: String, port: UInt16) throws(APIError) -> NetAddress {
-    if text.isEmpty { return NetAddress(ip: ip, port: port) }
-    guard let address = NetAddress(text, defaultPort: port) else { throw .badAdvertiseAddress }
-    if address.ip == NodeInterfaces.interface { return NetAddress(ip: ip, port: address.port) }
-    guard let parsed = IPv4Address(address.ip), parsed != .any else { throw .badAdvertiseAddress }
-    return address
-  }
-
-  func dataPath(_ text: String) throws(APIError) -> String {
-    if text.isEmpty || text == NodeInterfaces.interface { return ip }
-    guard let parsed = IPv4Address(text), parsed != .any else {
-      throw .badDataPathAddress
-    }
-    return text
   }
 }

@@ -36,6 +36,10 @@ public struct EngineInfo: Sendable, Equatable {
   public var registry = ""
   /// What tasks may reserve beside processors and memory.
   public var genericResources: [GenericResource] = []
+  /// Its drivers of volumes.
+  public var volumeDrivers = ["local"]
+  /// What it knows as a process of the user's machine; nil on a machine of a lab.
+  public var hosted: HostedDaemon?
   /// Clients that follow events.
   public var eventListeners = 0
   /// The engine's clock.
@@ -194,7 +198,7 @@ extension JSONWriter {
 
   fileprivate mutating func info(_ info: EngineInfo, _ version: APIVersion) {
     object { writer in
-      writer.field("ID", info.id)
+      writer.field("ID", info.hosted?.id ?? info.id)
       writer.field("Containers", info.containersRunning + info.containersPaused + info.containersStopped)
       writer.field("ContainersRunning", info.containersRunning)
       writer.field("ContainersPaused", info.containersPaused)
@@ -202,12 +206,12 @@ extension JSONWriter {
       writer.field("Images", info.images)
       writer.storage()
       writer.object("Plugins") { writer in
-        writer.field("Volume", ["local"])
+        writer.field("Volume", info.volumeDrivers)
         writer.field("Network", EngineVersion.networkDrivers)
         writer.null("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.kernel(version)
+      writer.kernel(version, isDebugging: info.hosted?.isDebugging ?? false)
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", "json-file")
       writer.field("CgroupDriver", "cgroupfs")
@@ -226,14 +230,15 @@ extension JSONWriter {
       } else {
         writer.genericResources(info.genericResources)
       }
-      writer.field("DockerRootDir", "/var/lib/docker")
+      writer.field("DockerRootDir", info.hosted?.dataRoot ?? "/var/lib/docker")
       for key in ["HttpProxy", "HttpsProxy", "NoProxy"] as [StaticString] { writer.field(key, "") }
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
-      writer.field("ExperimentalBuild", false)
+      writer.field("ExperimentalBuild", info.hosted?.isExperimental ?? false)
       writer.field("ServerVersion", EngineBuild.version)
       writer.runtimes(version)
       writer.object("Swarm") { $0.swarmInfo(info.swarm) }
+      writer.field("LiveRestoreEnabled", info.hosted?.restoresLive ?? false)
       writer.components(version)
       if info.swarm.warnings.isEmpty {
         writer.null("Warnings")
@@ -254,7 +259,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func kernel(_ version: APIVersion) {
+  private mutating func kernel(_ version: APIVersion, isDebugging: Bool) {
     let abilities: [StaticString] = [
       "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
@@ -265,7 +270,7 @@ extension JSONWriter {
       field("BridgeNfIptables", false)
       field("BridgeNfIp6tables", false)
     }
-    field("Debug", false)
+    field("Debug", isDebugging)
     field("NFd", 24)
     field("OomKillDisable", true)
     field("NGoroutines", 48)
@@ -321,7 +326,6 @@ extension JSONWriter {
   }
 
   private mutating func components(_ version: APIVersion) {
-    field("LiveRestoreEnabled", false)
     field("Isolation", "")
     field("InitBinary", "docker-init")
     commit("ContainerdCommit", EngineBuild.containerd.commit, version)

@@ -45,6 +45,10 @@ struct NetworkCreateOperation: EngineOperation {
       if creation.driver == "overlay" && node.standing != .manager {
         throw APIError(.forbidden, SwarmStanding.inactive.managerRefusal?.message ?? "")
       }
+      if node.engine.plugins.contains(.globalNetworks(creation.driver)) {
+        let text = "legacy plugin \(creation.driver) of type NetworkDriver is not supported in swarm mode"
+        throw node.standing.managerRefusal ?? APIError(ControlError(.invalidArgument, text))
+      }
       let (spec, now) = (EngineNetworkSpec(creation), turn.now)
       if creation.isSwarmScoped {
         try asked { () throws(EngineError) in try node.engine.check(spec) }

@@ -1,0 +1,58 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// The addresses of a node's machine: a virtual one has one interface beside the loopback one, a `dockerd` has the user's.
+///
+/// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`, `resolveDataPathAddr`).
+struct NodeInterfaces {
+  private let interfaces: Table<String, String>
+  private let defaultAdvertised: String
+
+  init(_ node: SwarmNode) {
+    interfaces = node.hosted?.interfaces ?? ["eth0": node.ip, "lo": NetAddress.loopbackIP]
+    defaultAdvertised = node.hosted?.defaultAdvertiseAddress ?? "eth0"
+  }
+
+  /// The address that an interface's name or an address stands for, as a `NetAddress` has it; nil for anything else.
+  private func ip(of text: String) -> String? {
+    if let ip = interfaces[text] { return ip }
+    if IPv4Address(text) != nil { return text }
+    let bare = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
+    guard let address = NetworkAddress(bare), !address.isDotted else { return nil }
+    return address.bits == 0 ? NetAddress.anyIP : "[\(bare)]"
+  }
+
+  func listen(_ text: String) throws(APIError) -> NetAddress {
+    guard let address = NetAddress(text, defaultPort: SwarmNode.managerPort) else {
+      let port = text.split(separator: ":").last.flatMap { Int($0) } ?? 0
+      if port > 65535 {
+        throw APIError(
+          .system, "manager stopped: failed to listen on remote API address: listen tcp: address \(port): invalid port")
+      }
+      throw .unparsableListenAddress(text)
+    }
+    guard let ip = ip(of: address.ip) else { throw .badListenAddress }
+    return NetAddress(ip: ip, port: address.port)
+  }
+
+  /// Whether a socket of this machine can have the address.
+  func canBind(_ address: NetAddress) -> Bool { address.isLocal || interfaces.values.contains(address.ip) }
+
+  func advertise(_ text: String, port: UInt16) throws(APIError) -> NetAddress {
+    if let ip = reachableIP(of: text.isEmpty ? defaultAdvertised : text) { return NetAddress(ip: ip, port: port) }
+    if text.isEmpty { throw .badDefaultAdvertiseAddress }
+    guard let address = NetAddress(text, defaultPort: port), let ip = reachableIP(of: address.ip) else {
+      throw .badAdvertiseAddress
+    }
+    return NetAddress(ip: ip, port: address.port)
+  }
+
+  func checkDataPath(_ text: String) throws(APIError) {
+    if !text.isEmpty && reachableIP(of: text) == nil { throw .badDataPathAddress }
+  }
+
+  private func reachableIP(of text: String) -> String? { ip(of: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 } }
+}
