@@ -287,6 +287,12 @@ final class LabServer {
   /// Standard output is 1, standard error 2, as everywhere.
   private static func number<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
 
+  /// Refuses a request that the world has not heard of.
+  func refuse(_ id: RequestID, _ status: Int, _ message: String) {
+    replies[id]?.refuse(status, message)
+    forget(id)
+  }
+
   func forget(_ id: RequestID) {
     replies[id] = nil
     changes.remove(id)
