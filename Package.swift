@@ -96,7 +96,7 @@ let package = Package(
         "Aboard", "Compose", "DockerCLI", "Machines", "Personas", "Lab", "World", "NetTools", "Workloads", "Shell",
       ],
       settings: unhurried),
-    room("Doors", "EngineServer", node + ["Aboard", "Personas", "Lab", "World", "EngineAPI"] + nio),
+    room("Doors", "EngineServer", node + swarm + ["Aboard", "Personas", "Lab", "World", "EngineAPI"] + nio),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
@@ -153,7 +153,7 @@ let package = Package(
     tests("PersonasTests", ["Servers", "Engine", "EngineTypes", "Personas", "Workloads", "SimBase"]),
     tests("LabBookTests", ["LabBook", "Personas", "EngineTypes", "Shell", "SimBase"]),
     tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
-    tests("SwarmlabTests", ["swarmlab"]),
+    tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
     tests("TidyTests", []),
   ],
   swiftLanguageModes: [.v6]

@@ -8,6 +8,7 @@ import Machines
 /// The programs that this one is as well, where it is called by their names.
 enum Program: String, CaseIterable {
   case docker
+  case dockerd
   case dockerCompose = "docker-compose"
   case dockerMachine = "docker-machine"
 
@@ -21,6 +22,7 @@ enum Program: String, CaseIterable {
   func run(_ words: [String], calledAs name: String) throws -> ExitCode {
     switch self {
     case .docker: BuiltInDocker.run(words, at: try Docker.host(of: nil, for: words))
+    case .dockerd: ExitCode(DaemonProcess.run(words))
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(

@@ -16,7 +16,7 @@ struct Swarmlab: ParsableCommand {
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
-      CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, Exec.self, Docker.self]),
+      CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, Exec.self, Docker.self, Dockerd.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(
         name: "Time and faults",
@@ -42,6 +42,9 @@ struct Swarmlab: ParsableCommand {
       if let program = Program(calledAs: CommandLine.arguments.first) {
         throw try program.run(words, calledAs: CommandLine.arguments[0])
       }
+      if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
+      // Its words are dockerd's to read, `--help` and `--version` too.
+      if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
       if let docker = Docker.words(CommandLine.arguments) {
         throw BuiltInDocker.run(docker.arguments, at: try Docker.host(of: docker.lab, for: docker.arguments))
       }

@@ -105,7 +105,7 @@ struct Listeners: Sendable {
     }
   }
 
-  private func bootstrap(_ door: Door) -> ServerBootstrap {
+  func bootstrap(_ door: Door) -> ServerBootstrap {
     let server = server
     return ServerBootstrap(group: loop)
       // A thousand clients may come at once, and the loop be busy for a while. Many systems allow no longer queue.
@@ -127,7 +127,7 @@ struct Listeners: Sendable {
       }
   }
 
-  private static func words(_ error: any Error) -> String {
+  static func words(_ error: any Error) -> String {
     if let error = error as? IOError { return systemText(error.errnoCode) }
     return "\(error)"
   }

@@ -110,12 +110,18 @@ public struct WorldHandle {
 extension WorldHandle {
   /// A hold on this world; nobody else has it. `kept` is the state of it that is written down already.
   public init(_ world: World, kept: KeptWorld? = nil) {
-    final class Box {
-      var world: World
-      var kept: KeptWorld
-      init(_ world: World, _ kept: KeptWorld) { (self.world, self.kept) = (world, kept) }
-    }
-    let box = Box(world, kept ?? KeptWorld(nodes: world.hosts.count))
+    self.init(Box(world, kept ?? KeptWorld(nodes: world.hosts.count)))
+  }
+
+  /// Where a world lies that is held.
+  final class Box {
+    var world: World
+    var kept: KeptWorld
+    init(_ world: World, _ kept: KeptWorld) { (self.world, self.kept) = (world, kept) }
+  }
+
+  /// A hold on the world in this box.
+  init(_ box: Box) {
     self.init(
       now: { box.world.now }, nextEventAt: { box.world.nextEventAt },
       accept: { input in

@@ -1,0 +1,102 @@
+import SimBase
+
+/// An option of `dockerd`. Source: moby/moby `cmd/dockerd/config.go`, `config_unix.go`, `options.go`.
+struct DaemonOption {
+  /// What it takes.
+  enum Kind {
+    case flag
+    case text
+    case list
+  }
+
+  let name: String
+  let kind: Kind
+  /// What it does here; nil for one that is about what a simulated engine does not have.
+  let help: String?
+
+  private init(_ name: String, _ kind: Kind, _ help: String? = nil) {
+    (self.name, self.kind, self.help) = (name, kind, help)
+  }
+
+  /// All that Docker 28.5 knows.
+  static let all =
+    [
+      DaemonOption("config-file", .text, "Daemon configuration file; SIGHUP reads it again"),
+      DaemonOption("data-root", .text, "Root directory of persistent Docker state"),
+      DaemonOption("debug", .flag, "Report debug mode"),
+      DaemonOption("experimental", .flag, "Report experimental features"),
+      DaemonOption("help", .flag, "Print usage"),
+      DaemonOption("host", .list, "Daemon socket(s) to connect to"),
+      DaemonOption("init", .flag, "Run an init in the container to forward signals"),
+      DaemonOption("insecure-registry", .list, "Enable insecure registry communication"),
+      DaemonOption("label", .list, "Set key=value labels to the daemon"),
+      DaemonOption("live-restore", .flag, "Keep containers running while the daemon is down"),
+      DaemonOption("node-generic-resource", .list, "Advertise user-defined resource"),
+      DaemonOption("pidfile", .text, "Path to use for daemon PID file"),
+      DaemonOption("shutdown-timeout", .text, "Seconds that containers get to stop (default 15)"),
+      DaemonOption("swarm-default-advertise-addr", .text, "Default address or interface that a swarm advertises"),
+      DaemonOption("tls", .flag, "Use TLS; implied by --tlsverify"),
+      DaemonOption("tlscacert", .text, "Trust certs signed only by this CA"),
+      DaemonOption("tlscert", .text, "Path to TLS certificate file"),
+      DaemonOption("tlskey", .text, "Path to TLS key file"),
+      DaemonOption("tlsverify", .flag, "Use TLS and verify the remote"),
+      DaemonOption("validate", .flag, "Validate daemon configuration and exit"),
+      DaemonOption("version", .flag, "Print version information and quit"),
+    ]
+    + passedOver(
+      .flag,
+      """
+      allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
+      no-new-privileges raw-logs rootless selinux-enabled userland-proxy
+      """)
+    + passedOver(
+      .list,
+      """
+      add-runtime authorization-plugin bip bip6 bridge builder cdi-spec-dir cgroup-parent containerd containerd-namespace
+      containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
+      default-gateway-v6 default-ipc-mode default-network-opt default-runtime default-shm-size default-ulimit dns dns-opt
+      dns-search exec-opt exec-root feature fixed-cidr fixed-cidr-v6 group host-gateway-ip http-proxy https-proxy init-path
+      ip log-driver log-format log-level log-opt max-concurrent-downloads max-concurrent-uploads max-download-attempts
+      metrics-addr mtu network-control-plane-mtu no-proxy proxies registry-mirror seccomp-profile storage-driver storage-opt
+      userland-proxy-path userns-remap
+      """)
+
+  /// The names that a letter stands for.
+  static let letters: [Character: String] = [
+    "b": "bridge", "D": "debug", "G": "group", "h": "help", "H": "host", "l": "log-level", "p": "pidfile",
+    "s": "storage-driver", "v": "version",
+  ]
+
+  private static func passedOver(_ kind: Kind, _ names: String) -> [DaemonOption] {
+    names.split(whereSeparator: \.isWhitespace).map { DaemonOption(String($0), kind) }
+  }
+
+  /// The option of this name.
+  static func named(_ name: String) -> DaemonOption? { all.first { $0.name == name } }
+
+  /// The option that a key of `daemon.json` sets: lists have the plural there.
+  static func configured(by key: String) -> DaemonOption? {
+    let irregular = ["insecure-registries": "insecure-registry", "runtimes": "add-runtime"]
+    return named(irregular[key] ?? key) ?? all.first { $0.kind == .list && $0.name + "s" == key }
+  }
+
+  /// What `--help` prints.
+  static var usage: String {
+    let rows = all.compactMap { option in
+      let letter = letters.first { $0.value == option.name }.map { "-\($0.key)," } ?? "   "
+      let value = [Kind.text: " string", .list: " list"][option.kind] ?? ""
+      return option.help.map { "  \(letter) --\(option.name)\(value)".padded(to: 46) + $0 }
+    }
+    return """
+
+      Usage:\tdockerd [OPTIONS]
+
+      A simulated Docker daemon. Daemons with the same TMPDIR can form a swarm.
+
+      Options:
+      \(rows.joined(separator: "\n"))
+
+      Docker's other options are accepted and have no effect.
+      """
+  }
+}
