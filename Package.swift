@@ -97,7 +97,8 @@ let package = Package(
       ],
       settings: unhurried),
     room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"], settings: unhurried),
-    room("Doors", "EngineServer", node + ["Aboard", "BuildKit", "Personas", "Lab", "World", "EngineAPI"] + nio),
+    room(
+      "Doors", "EngineServer", node + swarm + ["Aboard", "BuildKit", "Personas", "Lab", "World", "EngineAPI"] + nio),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
@@ -155,7 +156,7 @@ let package = Package(
     tests("LabBookTests", ["LabBook", "Personas", "EngineTypes", "Shell", "SimBase"]),
     tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
     tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
-    tests("SwarmlabTests", ["swarmlab"]),
+    tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
     tests("TidyTests", []),
   ],
   swiftLanguageModes: [.v6]
