@@ -48,6 +48,20 @@ import Testing
     #expect(shell.code == 0 && shell.out.contains("/lab/host.sock\n") && shell.out.contains("SWARMLAB_LAB=lab\n"))
   }
 
+  @Test("a start file that points docker elsewhere does not lead out of a lab's shell")
+  func shellKeepsItsEngine() throws {
+    _ = try upBare()
+    let start =
+      "export DOCKER_HOST=unix:///nowhere DOCKER_CONTEXT=work; trap 'echo \"[$DOCKER_HOST$DOCKER_CONTEXT]\"' EXIT\n"
+    try start.write(toFile: command.home + "/.bashrc", atomically: true, encoding: .utf8)
+    // The start file is read by a shell that leaves the terminal of the tests alone.
+    let bash = command.home + "/bash"
+    try "#!/bin/sh\n. \"$2\"\n".write(toFile: bash, atomically: true, encoding: .utf8)
+    chmod(bash, 0o755)
+    let shell = try command.run("shell", environment: ["SHELL": bash, "HOME": command.home])
+    #expect(shell.out.hasSuffix("/lab/host.sock]\n"), "\(shell.error)")
+  }
+
   @Test("machines that were added on the laptop are there after a stop, also where one of them was removed")
   func addedMachines() throws {
     _ = try upBare()

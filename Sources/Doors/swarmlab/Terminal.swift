@@ -68,8 +68,9 @@ enum Terminal {
 
   /// Whether the user's docker has a plugin.
   static func hasDockerPlugin(_ name: String) -> Bool {
+    let own = environment("DOCKER_CONFIG") ?? (environment("HOME") ?? "") + "/.docker"
     let folders = [
-      (environment("HOME") ?? "") + "/.docker/cli-plugins", "/usr/local/lib/docker/cli-plugins",
+      own + "/cli-plugins", "/usr/local/lib/docker/cli-plugins",
       "/usr/local/libexec/docker/cli-plugins", "/usr/lib/docker/cli-plugins", "/usr/libexec/docker/cli-plugins",
     ]
     return folders.contains { access("\($0)/docker-\(name)", X_OK) == 0 }

@@ -18,7 +18,7 @@ struct Env: ParsableCommand {
   var node: String?
 
   /// Left over from another engine, each of these would break or bend what DOCKER_HOST says.
-  private static let others = "DOCKER_TLS_VERIFY DOCKER_CERT_PATH DOCKER_TLS DOCKER_API_VERSION DOCKER_CONTEXT"
+  private static let others = ShellStart.strayVariables.joined(separator: " ")
 
   func run() throws {
     if unset {

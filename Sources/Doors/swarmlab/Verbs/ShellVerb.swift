@@ -44,12 +44,10 @@ private struct ShellPlace {
   /// Becomes the shell.
   func enter() throws {
     let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
-    let start = try ShellStart(of: shell, label: "\(lab):\(node)", in: folder.shellPath)
+    let start = try ShellStart(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
     try linkPrograms()
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
-    for name in ["DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_API_VERSION", "DOCKER_CONTEXT"] {
-      unsetenv(name)
-    }
+    for name in ShellStart.strayVariables { unsetenv(name) }
     Terminal.complain("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)
@@ -85,47 +83,12 @@ private struct ShellPlace {
       let real = Terminal.path(of: "docker") ?? "docker"
       let script = """
         #!/bin/sh
-        if [ "$1" = compose ]; then shift; exec '\(Terminal.executable)' docker compose "$@"; fi
-        exec '\(real)' "$@"
+        if [ "$1" = compose ]; then shift; exec \(Terminal.executable.shellQuoted) docker compose "$@"; fi
+        exec \(real.shellQuoted) "$@"
 
         """
       try Files.write(Array(script.utf8), to: bin + "/docker")
       chmod(bin + "/docker", 0o755)
     }
-  }
-}
-
-/// How a shell is started so that its prompt says where one is, and all else is as the user has it.
-private struct ShellStart {
-  private(set) var arguments: [String] = []
-  private(set) var variables: [(String, String)] = []
-
-  init(of shell: String, label: String, in folder: String) throws {
-    let home = Terminal.environment("HOME") ?? "/"
-    switch shell.split(separator: "/").last {
-    case "bash":
-      let file = folder + "/bashrc"
-      let text = "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\nPATH=\"\(folder)/bin:$PATH\"\n"
-      try ShellStart.write(text, to: file)
-      arguments = ["--rcfile", file, "-i"]
-    case "zsh":
-      let own = Terminal.environment("ZDOTDIR") ?? home
-      let text =
-        "ZDOTDIR='\(own)'\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
-        + "PATH=\"\(folder)/bin:$PATH\"\n"
-      try ShellStart.write(text, to: folder + "/zsh/.zshrc")
-      variables = [("ZDOTDIR", folder + "/zsh")]
-    case "fish":
-      arguments = [
-        "--init-command",
-        "functions -c fish_prompt lab_fish_prompt; function fish_prompt; echo -n '(\(label)) '; lab_fish_prompt; end",
-      ]
-    default: variables = [("PS1", "(\(label)) $ ")]
-    }
-  }
-
-  private static func write(_ text: String, to path: String) throws {
-    if let slash = path.lastIndex(of: "/") { try Files.makeFolder(String(path[..<slash])) }
-    try Files.write(Array(text.utf8), to: path)
   }
 }
