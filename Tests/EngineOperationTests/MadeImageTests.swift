@@ -74,6 +74,32 @@ import Testing
     #expect(try bench.get("/containers/json?all=1").array?.count == 1)
   }
 
+  @Test("a saved image is named by its ID, also one that was pulled") func savedName() throws {
+    var bench = Bench.plain()
+    try bench.pull("redis")
+    let items = try #require(TapeArchive(try bench.ask("GET", "/images/get?names=redis").body)).items
+    let id = try #require(try bench.get("/images/redis/json")["Id"].string).dropFirst(7)
+    #expect(items.contains { $0.path == "/\(id).json" })
+  }
+
+  @Test("another engine's image is loaded through a linked layer, and keeps its date") func foreign() throws {
+    var bench = Bench.plain()
+    let layer = Self.archive([("note", "a")])
+    let date = "2020-02-03T04:05:06+01:00"
+    let config =
+      #"{"created":"\#(date)","config":{},"rootfs":{"diff_ids":["sha256:\#(hexText(SHA256.digest(layer)))"]}}"#
+    let manifest = #"[{"Config":"c.json","RepoTags":["old:1"],"Layers":["b/layer.tar"]}]"#
+    var archive = TapeArchive()
+    archive.add(TapeArchive.Item(path: "b/layer.tar", kind: .link("../a/layer.tar"), mode: 0o777))
+    for (path, bytes) in [
+      ("a/layer.tar", layer), ("c.json", Array(config.utf8)), ("manifest.json", Array(manifest.utf8)),
+    ] {
+      archive.add(TapeArchive.Item(path: path, kind: .file(bytes), mode: 0o644))
+    }
+    #expect(try Self.send(&bench, "/images/load", archive.bytes).first?["stream"] == "Loaded image: old:1\n")
+    #expect(try bench.get("/images/old:1/json")["Created"].string == date)
+  }
+
   @Test("what is saved on one engine is loaded by another, behaviour included") func carrying() throws {
     var bench = Bench.plain(2)
     try bench.pull("nginx")

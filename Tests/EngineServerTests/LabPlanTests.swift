@@ -14,6 +14,13 @@ import Testing
   @Test("a plan comes back from its file as it was, the largest seed too")
   func roundTrip() { #expect(LabPlan(json: LabPlanTests.plan(3).json) == LabPlanTests.plan(3)) }
 
+  @Test("a lab remembers the format that it was made in, also once its file is written anew")
+  func firstFormat() throws {
+    let text = #"{"format":3,"name":"a","seed":"1","managers":0,"speed":1,"block":99,"nodes":[]}"#
+    let plan = try #require(LabPlan(json: Array(text.utf8)))
+    #expect(LabPlan(json: plan.json)?.firstFormat == 3)
+  }
+
   @Test("a file that lacks a field is no plan")
   func damaged() {
     let text = String(decoding: LabPlanTests.plan(3).json, as: UTF8.self)
