@@ -184,11 +184,11 @@ extension Engine {
     let mode = spec.host.value.effectiveNetworkMode
     var requests = spec.networks
     if mode.hasPrefix("container:") { return [] }
-    // A task's networks are all that it has; a plain container's mode names its first one.
+    // A task's networks are all that it has; a plain container's mode names its first one, unless it is the default.
     let first = requests.firstIndex { $0.network == mode || ($0.network == "default" && mode == "bridge") }
     if let first {
       requests[first].network = mode
-    } else if spec.task == nil || requests.isEmpty {
+    } else if (spec.task == nil && mode != "bridge") || requests.isEmpty {
       requests.insert(ContainerSpec.NetworkRequest(mode), at: 0)
     }
     var endpoints: [Endpoint] = []

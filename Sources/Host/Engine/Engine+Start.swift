@@ -87,6 +87,12 @@ extension Engine {
     return error
   }
 
+  /// Whether a container has been asked to start, and its process has yet to begin.
+  public func isStarting(_ key: ContainerKey) -> Bool {
+    guard let number = try? find(key), case .starting? = memory.running[number]?.phase else { return false }
+    return true
+  }
+
   /// The container's process begins.
   mutating func becomeRunning(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.nextPID += 37

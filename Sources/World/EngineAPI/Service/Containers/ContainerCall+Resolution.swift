@@ -64,11 +64,7 @@ extension ContainerCall {
       if (try? DetachKeys(config.detachKeys)) == nil {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")
       }
-      let spec = ExecSpec(config)
-      let id = try node.ask(at: now) { engine, out throws(EngineError) in
-        try engine.createExec(in: .typed(name), spec, at: now, into: &out)
-      }
-      return .answer(.json(201) { $0.object { $0.field("Id", id.description) } })
+      return .operation(ExecCreateOperation(container: name, spec: ExecSpec(config)))
     case .statPath(let name, let path): return .answer(try .pathStat(name, path, on: &node, at: now))
     case .getArchive(let name, let path): return .answer(try .archive(name, path, on: &node, at: now))
     case .putArchive(let name, let path, let archive):

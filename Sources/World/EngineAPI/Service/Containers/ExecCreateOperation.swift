@@ -1,0 +1,28 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// `POST /containers/{id}/exec`. Docker holds a container's lock while it starts, so that this waits and is not refused:
+/// clients rely on it who have a task's container as soon as the task is STARTING.
+///
+/// Source: moby/moby `daemon/exec.go` (`getActiveContainer`), `daemon/start.go` (`containerStart`).
+struct ExecCreateOperation: EngineOperation {
+  let container: String
+  let spec: ExecSpec
+
+  func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+    if node.engine.isStarting(.typed(container)) { return }
+    let now = turn.now
+    do throws(APIError) {
+      let id = try node.ask(at: now) { engine, out throws(EngineError) in
+        try engine.createExec(in: .typed(container), spec, at: now, into: &out)
+      }
+      turn.answer(.json(201) { $0.object { $0.field("Id", id.description) } })
+    } catch {
+      turn.answer(.refusal(error))
+    }
+  }
+
+  func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) { begin(&turn, on: &node) }
+}
