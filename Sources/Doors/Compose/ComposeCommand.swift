@@ -77,7 +77,7 @@ struct ComposeCall {
     options.isLegacy = form == .standalone
   }
 
-  var engine: Engine { session.engine() }
+  var engine: DaemonClient { session.engine() }
 
   /// Reads the project, with the named services' profiles on and nothing that they do not need.
   func project(_ services: [String] = [], options: ProjectOptions? = nil) throws(Failure) -> Project {

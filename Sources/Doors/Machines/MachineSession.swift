@@ -48,7 +48,8 @@ final class MachineSession {
   }
 
   /// The machines; the first look at them says hello to the engine.
-  private(set) lazy var fleet = Fleet(engine: EngineCalls(address: address, host: host), store: store, door: door)
+  private(set) lazy var inventory = Inventory(
+    engine: EngineCalls(address: address, host: host), store: store, door: door)
 
   /// The name that the program was called by, for hints.
   var program: String { line[0] }

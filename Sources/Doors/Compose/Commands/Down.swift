@@ -38,7 +38,7 @@ private struct Teardown {
   let file: Project?
   let name: String
 
-  private var engine: Engine { call.engine }
+  private var engine: DaemonClient { call.engine }
 
   func run() throws(Failure) {
     let removesOrphans = call.flags.isOn("remove-orphans") || call.isOn("COMPOSE_REMOVE_ORPHANS")

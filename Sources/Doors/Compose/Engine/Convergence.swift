@@ -41,7 +41,7 @@ final class Convergence {
     (self.call, self.project, self.options, self.progress) = (call, project, options, progress)
   }
 
-  private var engine: Engine { call.engine }
+  private var engine: DaemonClient { call.engine }
   private var containers: StoppingContainers {
     StoppingContainers(engine: engine, progress: progress, timeout: options.timeout)
   }
@@ -262,7 +262,7 @@ extension Project {
   }
 }
 
-extension Engine {
+extension DaemonClient {
   /// Makes a container and reads what came of it; older engines take its further networks one by one.
   func create(
     _ request: ContainerRequest, named name: String, warning: (String) -> Void

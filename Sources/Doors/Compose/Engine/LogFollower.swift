@@ -39,7 +39,7 @@ final class LogFollower {
 
   deinit { close() }
 
-  private var engine: Engine { call.engine }
+  private var engine: DaemonClient { call.engine }
 
   /// Whether no container is left that could say anything.
   var isOver: Bool { alive.isEmpty && sources.isEmpty }

@@ -6,7 +6,7 @@ extension Project {
   /// The project that containers, networks and volumes belong to by their labels: what is known of it without a file.
   ///
   /// Source: docker/compose `pkg/compose/compose.go` (`projectFromName`), `down.go` (`getProjectWithResources`).
-  init(name: String, from replicas: [Replica], with engine: Engine) throws(Failure) {
+  init(name: String, from replicas: [Replica], with engine: DaemonClient) throws(Failure) {
     self.init(name: name)
     for replica in replicas where !replica.isOneOff {
       let key = replica.service.isEmpty ? replica.name : replica.service

@@ -12,7 +12,7 @@ struct ProjectResources {
   /// Whether questions are answered with yes.
   var assumesYes = false
 
-  private var engine: Engine { call.engine }
+  private var engine: DaemonClient { call.engine }
 
   private func labels(_ json: JSON, _ kind: String, _ key: String, _ hash: String) -> JSON {
     var all = json["labels"].textTable

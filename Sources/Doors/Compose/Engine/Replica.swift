@@ -61,7 +61,7 @@ struct ReplicaQuery {
   }
 }
 
-extension Engine {
+extension DaemonClient {
   /// The containers of a project.
   func replicas(_ query: ReplicaQuery) throws(Failure) -> [Replica] {
     let all = (try get("/containers/json", query.query).array ?? []).map { Replica($0) }

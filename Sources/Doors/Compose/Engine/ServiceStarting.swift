@@ -20,7 +20,7 @@ struct ServiceStarting {
     (self.call, self.project, self.progress) = (call, project, progress)
   }
 
-  private var engine: Engine { call.engine }
+  private var engine: DaemonClient { call.engine }
 
   func start() throws(Failure) {
     let replicas = try engine.replicas(ReplicaQuery(project: project.name, hasHash: false))

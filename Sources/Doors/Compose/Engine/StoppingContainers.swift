@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Source: docker/compose `pkg/compose/down.go`.
 struct StoppingContainers {
-  let engine: Engine
+  let engine: DaemonClient
   let progress: Progress
   /// Seconds until a container is killed; nil leaves it to the container.
   var timeout: String?

@@ -174,7 +174,7 @@ package enum ContainerCopy {
   }
 }
 
-extension Engine {
+extension DaemonClient {
   /// The mode of a path in a container, in Go's bits.
   fileprivate func pathMode(_ resource: String, _ path: String) throws(Failure) -> Int64 {
     let answer = try send("HEAD", resource, ["path": path])

@@ -36,7 +36,7 @@ enum ContainerStart {
     if !failed.isEmpty { throw Failure("Error: failed to start containers: \(failed.joined(separator: ", "))") }
   }
 
-  private static func attached(_ call: Invocation, _ engine: Engine) throws(Failure) {
+  private static func attached(_ call: Invocation, _ engine: DaemonClient) throws(Failure) {
     let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
     let config = container["Config"]
     let attachment = Attachment(

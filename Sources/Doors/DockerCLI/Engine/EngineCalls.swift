@@ -6,11 +6,12 @@ package struct EngineCalls {
   /// What a call asks beside its path.
   package typealias Questions = KeyValuePairs<String, String>
 
-  private let engine: Engine
+  private let engine: DaemonClient
 
   /// Says hello to the engine at an address; nil is the host's default one. Whether it is there, the first call tells.
   package init(address: String?, host: any CLIHost) {
-    engine = Engine(address: address, host: host) { () throws(EngineUnreachable) in try host.client(for: address) }
+    engine = DaemonClient(address: address, host: host) { () throws(EngineUnreachable) in try host.client(for: address)
+    }
   }
 
   /// The date by the engine's clock.

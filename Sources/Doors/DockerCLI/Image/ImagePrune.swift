@@ -23,7 +23,9 @@ enum ImagePrune {
   }
 
   /// Prunes; what it says was removed, and how much room that made.
-  static func prune(_ filters: Filters, all: Bool, _ engine: Engine) throws(Failure) -> (text: String, space: Int64) {
+  static func prune(_ filters: Filters, all: Bool, _ engine: DaemonClient) throws(Failure) -> (
+    text: String, space: Int64
+  ) {
     var filters = filters
     filters.add("dangling", String(!all))
     let answer = try engine.post("/images/prune", filters.query)

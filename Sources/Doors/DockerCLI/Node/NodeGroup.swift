@@ -10,7 +10,7 @@ extension CommandTree {
 }
 
 /// The ID that a node's name stands for: `self` is the node that answers.
-func nodeReference(_ name: String, _ engine: Engine) throws(Failure) -> String {
+func nodeReference(_ name: String, _ engine: DaemonClient) throws(Failure) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]
   if let id = swarm["NodeID"].string, !id.isEmpty { return id }

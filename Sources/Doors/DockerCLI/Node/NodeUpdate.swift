@@ -32,7 +32,7 @@ enum NodeUpdate {
   }
 
   /// Writes a node's spec back over the version that was read.
-  static func send(_ node: GoValue, to engine: Engine) throws(Failure) {
+  static func send(_ node: GoValue, to engine: DaemonClient) throws(Failure) {
     let version = String(node["Version"]["Index"].integer ?? 0)
     try engine.post("/nodes/\(node["ID"].string ?? "")/update", ["version": version], body: node["Spec"].json)
   }

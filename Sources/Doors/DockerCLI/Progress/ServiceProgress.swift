@@ -9,7 +9,7 @@ import SimBase
 /// Source: docker/cli `cli/command/service/progress/progress.go`.
 struct ServiceProgress {
   private let session: Session
-  private let engine: Engine
+  private let engine: DaemonClient
   /// What the user called the service: what the last line names.
   private let service: String
   private var printer: ProgressPrinter

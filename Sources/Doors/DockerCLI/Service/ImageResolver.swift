@@ -7,7 +7,9 @@ import SimBase
 enum ImageResolver {
   /// Tags the image and, where asked to, asks the registry for its digest and platforms; a registry that does not
   /// answer leaves a warning.
-  static func resolve(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: Engine) -> String? {
+  static func resolve(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: DaemonClient)
+    -> String?
+  {
     guard var image = task["ContainerSpec"]["Image"].string else { return nil }
     if var reference = try? ImageReference(image) {
       reference = reference.withDefaultTag

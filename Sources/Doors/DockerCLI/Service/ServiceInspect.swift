@@ -29,7 +29,7 @@ enum ServiceInspect {
     try PrettyInspector.run(call, format: isPretty ? "pretty" : format, find: find, pretty: pretty)
   }
 
-  private static func networkNames(of service: GoValue, _ engine: Engine) -> [String] {
+  private static func networkNames(of service: GoValue, _ engine: DaemonClient) -> [String] {
     let networks = service["Spec"]["TaskTemplate"]["Networks"].elements + service["Spec"]["Networks"].elements
     return networks.map { network in
       let id = network["Target"].string ?? ""

@@ -46,7 +46,7 @@ enum ServiceUpdate {
   /// Writes a service's spec back over the version that was read.
   @discardableResult
   static func send(
-    _ service: GoValue, to engine: Engine, _ query: Query = Query(), headers: [HTTPHeader] = []
+    _ service: GoValue, to engine: DaemonClient, _ query: Query = Query(), headers: [HTTPHeader] = []
   ) throws(Failure) -> JSON {
     var query = query
     query["version"] = String(service["Version"]["Index"].integer ?? 0)

@@ -78,7 +78,7 @@ private struct StackDeployment {
   let session: Session
   let call: Invocation
 
-  private var engine: Engine { session.engine() }
+  private var engine: DaemonClient { session.engine() }
 
   /// The networks that services are on, `default` where one names none.
   private var usedNetworks: [String] {

@@ -30,7 +30,7 @@ enum SwarmUpdate {
   }
 
   /// Writes a cluster's spec back over the version that was read.
-  static func send(_ cluster: GoValue, to engine: Engine, rotatingUnlockKey: Bool = false) throws(Failure) {
+  static func send(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false) throws(Failure) {
     try engine.post(
       "/swarm/update",
       [

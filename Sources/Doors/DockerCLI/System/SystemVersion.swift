@@ -47,14 +47,15 @@ enum SystemVersion {
   private static func client(_ session: Session) -> JSON {
     [
       "Version": .string(DockerCommandLine.version), "ApiVersion": .string(session.engine().version),
-      "DefaultAPIVersion": .string(Engine.newestVersion), "GitCommit": .string(commit), "GoVersion": .string(goVersion),
+      "DefaultAPIVersion": .string(DaemonClient.newestVersion), "GitCommit": .string(commit),
+      "GoVersion": .string(goVersion),
       "Os": "linux", "Arch": "amd64", "BuildTime": .string(built), "Context": .string(session.contextName),
     ]
   }
 
   private static func clientText(_ session: Session) -> String {
     let version = session.engine().version
-    let note = version == Engine.newestVersion ? "" : " (downgraded from \(Engine.newestVersion))"
+    let note = version == DaemonClient.newestVersion ? "" : " (downgraded from \(DaemonClient.newestVersion))"
     return
       "Client:\n Version:\t\(DockerCommandLine.version)\n API version:\t\(version)\(note)\n Go version:\t\(goVersion)\n"
       + " Git commit:\t\(commit)\n Built:\t\(built)\n OS/Arch:\tlinux/amd64\n Context:\t\(session.contextName)\n"

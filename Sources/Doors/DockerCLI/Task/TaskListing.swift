@@ -102,31 +102,31 @@ extension Timestamp {
 ///
 /// Source: docker/cli `cli/command/idresolver/idresolver.go`.
 final class NameResolver {
-  private let engine: Engine
+  private let engine: DaemonClient
   private let isOff: Bool
   private var names: [String: String] = [:]
 
-  init(engine: Engine, isOff: Bool) {
+  init(engine: DaemonClient, isOff: Bool) {
     self.engine = engine
     self.isOff = isOff
   }
 
   /// The service's name; the ID where there is none.
   func service(_ id: String) throws(Failure) -> String {
-    try resolve(id) { (engine: Engine) throws(Failure) -> String in
+    try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
       try engine.get("/services/\(pathEscaped(id))", ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
     }
   }
 
   /// The node's name, or its host's; the ID where there is none.
   func node(_ id: String) throws(Failure) -> String {
-    try resolve(id) { (engine: Engine) throws(Failure) -> String in
+    try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
       let node = try engine.get("/nodes/\(pathEscaped(id))")
       return node["Spec"]["Name"].string ?? node["Description"]["Hostname"].string ?? ""
     }
   }
 
-  private func resolve(_ id: String, _ ask: (Engine) throws(Failure) -> String) throws(Failure) -> String {
+  private func resolve(_ id: String, _ ask: (DaemonClient) throws(Failure) -> String) throws(Failure) -> String {
     if isOff || id.isEmpty { return id }
     if let known = names[id] { return known }
     var name = id

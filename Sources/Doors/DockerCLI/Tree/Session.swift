@@ -25,7 +25,7 @@ package final class Session {
   package let globals: GlobalOptions
   /// Commands that docker does not have itself.
   package let plugins: [DockerPlugin]
-  private var connected: Engine?
+  private var connected: DaemonClient?
   private var credentials: DockerCredentials?
 
   package init(host: any CLIHost, globals: GlobalOptions, plugins: [DockerPlugin] = []) {
@@ -52,9 +52,9 @@ package final class Session {
   package func warn(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
   /// The engine that the command line is about; the first call says hello to it.
-  package func engine() -> Engine {
+  package func engine() -> DaemonClient {
     if let connected { return connected }
-    let engine = Engine(address: engineAddress, host: host, isSecret: credentials != nil, client: client)
+    let engine = DaemonClient(address: engineAddress, host: host, isSecret: credentials != nil, client: client)
     connected = engine
     return engine
   }

@@ -43,11 +43,11 @@ enum CopyCommand {
     let name = owner.cut("@")?.after ?? owner
     if name == "localhost" { return .here(call.session.host, path: path) }
     let machine: Machine
-    do throws(Failure) { machine = try call.fleet.machine(name) } catch {
+    do throws(Failure) { machine = try call.inventory.machine(name) } catch {
       throw Failure("Error loading host: Error loading host: \(error.message)")
     }
     if !machine.isRunning { throw Failure("Host is not running") }
-    let home = MachineHome(machine: machine, fleet: call.fleet)
+    let home = MachineHome(machine: machine, inventory: call.inventory)
     try home.make()
     return .there(home, path: MachineHome.absolute(path))
   }

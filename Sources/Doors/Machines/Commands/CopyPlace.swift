@@ -27,8 +27,8 @@ enum CopyPlace {
       let path = cleanPath(host.absolute(path))
       return host.fileExists(path) ? host.isFolder(path) : nil
     case .there(let home, let path):
-      let archive = "\(try home.fleet.path(of: home.machine))/archive"
-      guard let answer = try home.fleet.engine.head(archive, ["path": path]) else { return nil }
+      let archive = "\(try home.inventory.path(of: home.machine))/archive"
+      guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
       let facts = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
       // The highest bit of Go's file mode says that it is a folder.
       return ((try? JSON.parse(facts))?["mode"].int ?? 0) & 1 << 31 != 0
@@ -44,8 +44,8 @@ enum CopyPlace {
       try archive.add(cleanPath(host.absolute(path)), as: "source", from: host)
       return archive
     case .there(let home, let path):
-      let bytes = try home.fleet.engine.download(
-        "\(try home.fleet.path(of: home.machine))/archive", ["path": cleanPath(path)])
+      let bytes = try home.inventory.engine.download(
+        "\(try home.inventory.path(of: home.machine))/archive", ["path": cleanPath(path)])
       guard let archive = TapeArchive(bytes) else { throw Failure("\(path): lost connection") }
       return archive
     }
@@ -73,8 +73,8 @@ enum CopyPlace {
       }
     case .there(let home, let path):
       do throws(Failure) {
-        try home.fleet.engine.put(
-          "\(try home.fleet.path(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
+        try home.inventory.engine.put(
+          "\(try home.inventory.path(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
           bytes: archive.bytes)
       } catch {
         if error.isNotFound { throw Failure("\(path): No such file or directory") }

@@ -39,7 +39,7 @@ enum CreateCommand {
   private static func create(_ call: MachineCall, _ driver: Driver) throws(Failure) {
     let (session, store) = (call.session, call.session.store)
     let name = try checkedName(call)
-    if try call.fleet.find(name) != nil { throw Failure("Docker machine \(name.goQuoted) already exists") }
+    if try call.inventory.find(name) != nil { throw Failure("Docker machine \(name.goQuoted) already exists") }
     for need in driver.needs where need.flags.contains(where: { call.flags.text($0).isEmpty }) {
       throw Failure("Error setting machine configuration from flags provided: \(need.complaint)")
     }
@@ -92,7 +92,7 @@ enum CreateCommand {
   }
 
   private static func build(_ name: String, _ driver: Driver, _ call: MachineCall) throws(Failure) {
-    let (session, fleet) = (call.session, call.fleet)
+    let (session, inventory) = (call.session, call.inventory)
     func lines(_ texts: [String]) -> [String] {
       driver.lines(texts, about: name, flags: call.flags, store: session.store)
     }
@@ -103,7 +103,7 @@ enum CreateCommand {
       session.say([text], of: name)
     }
     session.say(lines(driver.making), of: name)
-    let maker = MachineMaker(name: name, driver: driver, flags: call.flags, fleet: fleet)
+    let maker = MachineMaker(name: name, driver: driver, flags: call.flags, inventory: inventory)
     do throws(Failure) {
       if let notice = try maker.make() { session.say([notice], of: name) }
     } catch {
@@ -113,9 +113,9 @@ enum CreateCommand {
     session.say("Waiting for machine to be running, this may take a few minutes...")
     session.say("Detecting operating system of created instance...")
     do throws(Failure) {
-      let machine = try fleet.machine(name)
+      let machine = try inventory.machine(name)
       try ProvisionCommands.provision(machine, in: call, announcing: driver)
-      try session.store.save(try fleet.keys(of: machine), in: session.store.certificates)
+      try session.store.save(try inventory.keys(of: machine), in: session.store.certificates)
     } catch {
       throw Failure("Error creating machine: Error running provisioning: \(error.message)")
     }

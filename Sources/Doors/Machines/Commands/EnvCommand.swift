@@ -79,7 +79,7 @@ enum EnvCommand {
     }
     if machine.container == nil { return machine.url }
     do throws(Failure) {
-      try call.fleet.record(machine)
+      try call.inventory.record(machine)
     } catch {
       let place = machine.url.firstRange(of: "://").map { String(machine.url[$0.upperBound...]) } ?? machine.url
       throw Failure(

@@ -20,7 +20,7 @@ enum ListCommand {
 
   private static func run(_ call: MachineCall) throws(Failure) {
     let filters = try MachineFilters(call.flags.list("filter"))
-    let all = try call.fleet.all()
+    let all = try call.inventory.all()
     let machines = try filters.kept(of: all)
     if call.flags.isOn("quiet") {
       for machine in machines { call.session.print(machine.name) }
@@ -38,7 +38,7 @@ enum ListCommand {
       if isTable { output += try template.run(on: MachineRow.headers) }
       for machine in machines {
         let row = MachineRow(
-          machine, among: all, host: call.session.host.environment("DOCKER_HOST") ?? "", in: call.fleet)
+          machine, among: all, host: call.session.host.environment("DOCKER_HOST") ?? "", in: call.inventory)
         output += try template.run(on: row.value)
       }
     } catch {

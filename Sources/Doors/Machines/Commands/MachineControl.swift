@@ -17,7 +17,7 @@ enum MachineControl {
   ) { (call) throws(Failure) in
     try call.each(try call.targets()) { (machine) throws(Failure) in
       try halt(machine, "stop", ("Stopping", "stopped"), in: call) { (machine) throws(Failure) in
-        try call.fleet.stop(machine)
+        try call.inventory.stop(machine)
       }
     }
   }
@@ -27,7 +27,7 @@ enum MachineControl {
   ) { (call) throws(Failure) in
     try call.each(try call.targets()) { (machine) throws(Failure) in
       try halt(machine, "kill", ("Killing", "killed"), in: call) { (machine) throws(Failure) in
-        try call.fleet.kill(machine)
+        try call.inventory.kill(machine)
       }
     }
   }
@@ -41,7 +41,7 @@ enum MachineControl {
         // A generic machine is told to restart over SSH, which it does.
         if machine.driver == "none" { try refuse(machine, "restart") }
         call.session.say(stopping(machine), of: machine.name)
-        try call.fleet.restart(machine)
+        try call.inventory.restart(machine)
         sayStarting(machine, in: call)
       } else {
         try start(machine, in: call)
@@ -59,7 +59,7 @@ enum MachineControl {
     call.session.say("Starting \(machine.name.goQuoted)...")
     if machine.isRunning { throw Failure("Machine \(machine.name.goQuoted) is already running.") }
     try refuse(machine, "start")
-    try call.fleet.start(machine)
+    try call.inventory.start(machine)
     sayStarting(machine, in: call)
     call.session.say("Machine \(machine.name.goQuoted) was started.")
     try ProvisionCommands.waitForEngine(of: machine, in: call)

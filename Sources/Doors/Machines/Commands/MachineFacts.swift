@@ -8,7 +8,7 @@ enum MachineFacts {
   ) { (call) throws(Failure) in
     if !call.arguments.isEmpty { throw Failure("Error: Too many arguments given") }
     let host = call.session.host.environment("DOCKER_HOST") ?? ""
-    guard let machine = try call.fleet.all().first(where: { $0.isActive(at: host) }) else {
+    guard let machine = try call.inventory.all().first(where: { $0.isActive(at: host) }) else {
       throw Failure("No active host found")
     }
     call.session.print(machine.name)
@@ -44,7 +44,7 @@ enum MachineFacts {
     }
     let machine = try call.onlyTarget()
     if !machine.isRunning { throw Failure("Host is not running") }
-    call.session.print(try call.fleet.version(of: machine))
+    call.session.print(try call.inventory.version(of: machine))
   }
 }
 

@@ -9,21 +9,21 @@ struct MachineMaker {
   let name: String
   let driver: Driver
   let flags: MachineFlags
-  let fleet: Fleet
+  let inventory: Inventory
 
   /// Creates and starts the machine. Returns what the user should know of its address, if anything.
   func make() throws(Failure) -> String? {
-    var addresses = try MachineAddresses(in: fleet)
+    var addresses = try MachineAddresses(in: inventory)
     let wish = IPv4Address(flags.text("generic-ip-address"))
     var wanted = wish.flatMap { addresses.isFree($0) ? $0 : nil }
     while let address = wanted ?? addresses.next {
       let id = try create(at: address)
       do throws(Failure) {
-        try fleet.engine.post("/containers/\(id)/start")
+        try inventory.engine.post("/containers/\(id)/start")
         if flags.text("generic-ip-address").isEmpty || address == wish { return nil }
         return "The lab has no free machine at \(flags.text("generic-ip-address")): this one is at \(address)."
       } catch {
-        try fleet.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])
+        try inventory.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])
         // Another `create` at the same time was faster.
         guard error.message.includes("Address already in use") else { throw error }
         addresses.take(address)
@@ -35,13 +35,13 @@ struct MachineMaker {
 
   private func create(at address: IPv4Address) throws(Failure) -> String {
     func post() throws(Failure) -> String {
-      try fleet.engine.post("/containers/create", ["name": name], body: body(at: address))["Id"].string ?? ""
+      try inventory.engine.post("/containers/create", ["name": name], body: body(at: address))["Id"].string ?? ""
     }
     do throws(Failure) {
       return try post()
     } catch {
       guard error.isNotFound, error.message.includes("No such image") else { throw error }
-      try fleet.engine.pull(Self.image.name, tag: Self.image.tag)
+      try inventory.engine.pull(Self.image.name, tag: Self.image.tag)
       return try post()
     }
   }

@@ -11,16 +11,16 @@ struct MachineRow {
   let value: GoValue
 
   /// Asks a machine what the list tells of it. `host` is `DOCKER_HOST`.
-  init(_ machine: Machine, among all: [Machine], host: String, in fleet: Fleet) {
-    let begin = fleet.engine.now
+  init(_ machine: Machine, among all: [Machine], host: String, in inventory: Inventory) {
+    let begin = inventory.engine.now
     var version = "Unknown"
     var trouble = ""
     if machine.isRunning {
-      do throws(Failure) { version = "v" + (try fleet.version(of: machine)) } catch { trouble = error.message }
+      do throws(Failure) { version = "v" + (try inventory.version(of: machine)) } catch { trouble = error.message }
     }
-    let document = MachineDocument(machine: machine, store: fleet.store).json["HostOptions"]
+    let document = MachineDocument(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(at: host)
-    let milliseconds = (fleet.engine.now.unixNanoseconds - begin.unixNanoseconds) / 1_000_000
+    let milliseconds = (inventory.engine.now.unixNanoseconds - begin.unixNanoseconds) / 1_000_000
     value = MachineRow.record([
       ("Name", .string(machine.name)), ("Active", .string(isActive ? "*" : "-")), ("ActiveHost", .bool(isActive)),
       ("ActiveSwarm", .bool(false)), ("DriverName", .string(machine.driver)),

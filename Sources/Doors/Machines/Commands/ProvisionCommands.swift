@@ -29,7 +29,7 @@ enum ProvisionCommands {
     try call.each(try call.targets()) { (machine) throws(Failure) in
       if call.flags.isOn("client-certs") {
         session.say("Regenerating local certificates")
-        try session.store.save(try call.fleet.keys(of: machine), in: session.store.certificates)
+        try session.store.save(try call.inventory.keys(of: machine), in: session.store.certificates)
       }
       try provision(machine, in: call)
     }
@@ -53,7 +53,7 @@ enum ProvisionCommands {
       if !driver.hasImage { session.say("Installing Docker...") }
     }
     session.say("Copying certs to the local machine directory...")
-    try call.fleet.record(try call.fleet.machine(machine.name))
+    try call.inventory.record(try call.inventory.machine(machine.name))
     session.say("Copying certs to the remote machine...")
     session.say("Setting Docker configuration on the remote daemon...")
   }
@@ -62,7 +62,7 @@ enum ProvisionCommands {
   static func waitForEngine(of machine: Machine, in call: MachineCall) throws(Failure) {
     call.session.say("Waiting for SSH to be available...")
     call.session.say("Detecting the provisioner...")
-    try call.fleet.waitForEngine(of: machine)
+    try call.inventory.waitForEngine(of: machine)
   }
 
   private static func upgrade(_ machine: Machine, in call: MachineCall) throws(Failure) {
@@ -75,15 +75,15 @@ enum ProvisionCommands {
     session.say("Upgrading docker...")
     if driver.hasImage {
       session.say("Stopping machine to do the upgrade...")
-      try call.fleet.stop(machine)
+      try call.inventory.stop(machine)
       session.say("Upgrading machine \(machine.name.goQuoted)...")
       let store = session.store
       session.say("Copying \(store.root)/cache/boot2docker.iso to \(store.folder(of: machine.name))/boot2docker.iso...")
       session.say("Starting machine back up...")
-      try call.fleet.start(machine)
+      try call.inventory.start(machine)
       MachineControl.sayStarting(machine, in: call)
     }
     session.say("Restarting docker...")
-    try call.fleet.waitForEngine(of: machine)
+    try call.inventory.waitForEngine(of: machine)
   }
 }

@@ -27,7 +27,7 @@ enum RemoveCommand {
     var complaints: [String] = []
     for name in call.arguments {
       do throws(Failure) {
-        try call.fleet.remove(try call.fleet.machine(name))
+        try call.inventory.remove(try call.inventory.machine(name))
         session.say("Successfully removed \(name)")
       } catch {
         complaints.append("Error removing host \(name.goQuoted): \(error.message)")

@@ -37,12 +37,12 @@ enum ShellCommand {
     program.size = program.isTerminal ? host.terminalSize : nil
     // A command that asks nothing must not wait for somebody to end the input.
     program.hasInput = program.isTerminal || !host.isTerminal(.input)
-    let home = MachineHome(machine: machine, fleet: call.fleet)
+    let home = MachineHome(machine: machine, inventory: call.inventory)
     try home.make()
     program.directory = MachineHome.path
     program.environment = home.environment
     if isShell, program.isTerminal, Driver.of(machine).hasImage { call.session.write(greeting) }
-    let status = try program.run(in: machine, of: call.fleet) { (stream) throws(Failure) in
+    let status = try program.run(in: machine, of: call.inventory) { (stream) throws(Failure) in
       if program.isTerminal { return host.converse(with: stream) }
       if program.hasInput { while let more = host.readInput() { stream.write(more) } }
       stream.closeWriting()

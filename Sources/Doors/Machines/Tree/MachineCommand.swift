@@ -33,7 +33,7 @@ struct MachineCall {
   var arguments: [String]
 
   /// The machines that there are.
-  var fleet: Fleet { session.fleet }
+  var inventory: Inventory { session.inventory }
 
   /// Ends the command with its help, on standard output, and a complaint.
   func misused(_ complaint: String) -> Failure {
@@ -43,8 +43,8 @@ struct MachineCall {
 
   /// The machine that the first argument names; without one the machine called `default`.
   func target() throws(Failure) -> Machine {
-    if let name = arguments.first { return try fleet.machine(name) }
-    if let machine = try fleet.find("default") { return machine }
+    if let name = arguments.first { return try inventory.machine(name) }
+    if let machine = try inventory.find("default") { return machine }
     throw Failure("Error: No machine name(s) specified and no \"default\" machine exists")
   }
 
@@ -57,7 +57,7 @@ struct MachineCall {
   /// The machines of a command that takes several: all of them, or the complaints about those that are unknown.
   func targets() throws(Failure) -> [Machine] {
     if arguments.isEmpty { return [try target()] }
-    return try each(arguments) { (name) throws(Failure) in try fleet.machine(name) }
+    return try each(arguments) { (name) throws(Failure) in try inventory.machine(name) }
   }
 
   /// Does something with all of several things, then throws the complaints together, a line each.

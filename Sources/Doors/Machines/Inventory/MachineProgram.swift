@@ -17,13 +17,13 @@ struct MachineProgram {
 
   /// Runs the program. `talk` has its streams until they end; the exit status follows.
   func run(
-    in machine: Machine, of fleet: Fleet, talk: (any EngineStream) throws(Failure) -> Void
+    in machine: Machine, of inventory: Inventory, talk: (any EngineStream) throws(Failure) -> Void
   ) throws(Failure) -> Int {
-    let path = try fleet.path(of: machine)
+    let path = try inventory.path(of: machine)
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
     func document(_ fields: [JSON.Field]) -> JSON { .object(fields + (consoleSize.map { [$0] } ?? [])) }
     func texts(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
-    let created = try fleet.engine.post(
+    let created = try inventory.engine.post(
       "\(path)/exec",
       body: document([
         .init("User", .string(user)), .init("Tty", .bool(isTerminal)), .init("AttachStdin", .bool(hasInput)),
@@ -31,18 +31,19 @@ struct MachineProgram {
         .init("WorkingDir", .string(directory)), .init("Cmd", texts(words)),
       ]))
     let id = created["Id"].string ?? ""
-    let stream = try fleet.engine.hijack(
+    let stream = try inventory.engine.hijack(
       "/exec/\(id)/start", body: document([.init("Detach", false), .init("Tty", .bool(isTerminal))]))
     defer { stream.close() }
     try talk(stream)
-    return Int(try fleet.engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0)
+    return Int(try inventory.engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0)
   }
 
   /// Runs the program and collects what it prints.
-  func ask(_ machine: Machine, in fleet: Fleet) throws(Failure) -> (output: String, errors: String, status: Int) {
+  func ask(_ machine: Machine, in inventory: Inventory) throws(Failure) -> (output: String, errors: String, status: Int)
+  {
     var output: [UInt8] = []
     var errors: [UInt8] = []
-    let status = try run(in: machine, of: fleet) { (stream) throws(Failure) in
+    let status = try run(in: machine, of: inventory) { (stream) throws(Failure) in
       try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
         if target == .error { errors += bytes } else { output += bytes }
         return true

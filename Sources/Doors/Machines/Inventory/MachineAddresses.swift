@@ -10,8 +10,8 @@ struct MachineAddresses {
   private var taken: Set<IPv4Address> = []
 
   /// What the engine knows of the network now.
-  init(in fleet: Fleet) throws(Failure) {
-    let network = try fleet.engine.get("/networks/\(Machine.network)")
+  init(in inventory: Inventory) throws(Failure) {
+    let network = try inventory.engine.get("/networks/\(Machine.network)")
     let pool = network["IPAM"]["Config"][0]
     guard let text = pool["Subnet"].string, let subnet = IPv4Subnet(text) else {
       throw Failure("the network \(Machine.network) has no IPv4 subnet")
@@ -25,7 +25,7 @@ struct MachineAddresses {
       if let (address, _) = IPv4Subnet.parse(text) { taken.insert(address) }
     }
     // The network does not tell of machines that are stopped.
-    for machine in try fleet.all() {
+    for machine in try inventory.all() {
       for text in [machine.address, machine.keptAddress] {
         if let address = IPv4Address(text) { taken.insert(address) }
       }

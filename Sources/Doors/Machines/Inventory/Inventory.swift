@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 /// The machines of a lab, as containers of its host engine, and what can be done with one.
-struct Fleet {
+struct Inventory {
   let engine: EngineCalls
   let store: MachineStore
   /// Where the engine of a machine of this name can be reached from here, if not at the machine's own address.

@@ -7,16 +7,16 @@ struct MachineHome {
   static let path = "/home/docker"
 
   let machine: Machine
-  let fleet: Fleet
+  let inventory: Inventory
 
   /// Makes the folder where it is missing: the image does not have it.
   func make() throws(Failure) {
-    let archive = "\(try fleet.path(of: machine))/archive"
-    if try fleet.engine.head(archive, ["path": Self.path]) != nil { return }
+    let archive = "\(try inventory.path(of: machine))/archive"
+    if try inventory.engine.head(archive, ["path": Self.path]) != nil { return }
     var folders = TapeArchive()
     folders.add(.init(path: "home", kind: .directory, mode: 0o755))
     folders.add(.init(path: "home/docker", kind: .directory, mode: 0o755))
-    try fleet.engine.put(archive, ["path": "/"], bytes: folders.bytes)
+    try inventory.engine.put(archive, ["path": "/"], bytes: folders.bytes)
   }
 
   /// What a shell at home starts with.

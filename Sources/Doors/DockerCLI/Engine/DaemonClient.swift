@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Every command begins with `HEAD /_ping`, which settles the version.
 /// Source: docker/docker `client/request.go`, `client/client.go`, `client/ping.go`.
-package final class Engine {
+package final class DaemonClient {
   /// The newest API that this command line speaks.
   package static let newestVersion = "1.51"
 
@@ -15,7 +15,7 @@ package final class Engine {
   private var client: (any EngineClient)?
   private var unreachable: EngineUnreachable?
   /// The API version that both sides speak.
-  package private(set) var version = Engine.newestVersion
+  package private(set) var version = DaemonClient.newestVersion
   /// What the engine says of its part in a swarm; nil where it is silent or cannot be reached.
   package private(set) var standing: SwarmStanding?
 
