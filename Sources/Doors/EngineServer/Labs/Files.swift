@@ -168,7 +168,7 @@ public enum Files {
   }
 
   /// All names in a folder, as the system lists them.
-  static func allNames(in folder: String) -> [String] {
+  public static func allNames(in folder: String) -> [String] {
     guard let handle = opendir(folder) else { return [] }
     defer { closedir(handle) }
     var names: [String] = []
