@@ -25,7 +25,7 @@ import Testing
 
   @Test("what Windows writes keeps the same files out") func windows() {
     let text = "# no\nsecret\n*.log\n!b.log\n"
-    let wide = String(decoding: text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }, as: UTF8.self)
+    let wide = SavedText(text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }).text
     for other in [
       text, text.replacing("\n", with: "\r\n"), "\u{FEFF}" + text, "\u{FEFF}secret\r\n*.log\r\n!b.log", wide,
     ] {

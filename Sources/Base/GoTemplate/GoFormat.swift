@@ -124,7 +124,7 @@ public func fixed(_ value: Double, _ decimals: Int) -> String {
   var scale = 1.0
   for _ in 0..<decimals { scale *= 10 }
   let scaled = (value.magnitude * scale).rounded(.toNearestOrEven)
-  guard scaled < 9e18 else { return goFloat(value) }
+  guard scaled < 9e18 else { return goFloat(value, exponentFrom: .max) }
   var digits = String(UInt64(scaled))
   while digits.count <= decimals { digits = "0" + digits }
   let sign = value < 0 ? "-" : ""

@@ -67,14 +67,14 @@ func goFileMode(_ bits: UInt32) -> String {
   return "-" + letters.enumerated().map { bits & (1 << UInt32(8 - $0)) != 0 ? String($1) : "-" }.joined()
 }
 
-/// A fraction as Go's `%v` prints it: the shortest that reads back, with an exponent from 1e21 up and below 1e-4.
-public func goFloat(_ value: Double) -> String {
+/// A fraction as Go's `%v` prints it: the shortest that reads back, with an exponent from 1e6 up and below 1e-4.
+public func goFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
   if value.isNaN { return "NaN" }
   if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }
   if value == 0 { return "0" }
   let (digits, exponent) = decimalDigits(value.magnitude)
   let sign = value < 0 ? "-" : ""
-  if exponent < -4 || exponent >= 21 {
+  if exponent < -4 || exponent >= limit {
     let fraction = digits.count > 1 ? "." + String(decoding: digits.dropFirst(), as: UTF8.self) : ""
     let power = abs(exponent)
     let first = String(decoding: digits.prefix(1), as: UTF8.self)

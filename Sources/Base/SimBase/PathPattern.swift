@@ -94,13 +94,9 @@ public struct IgnoreFile: Sendable {
 
   /// Reads a file, whether its lines end as Unix or as Windows ends them, and with or without a byte-order mark.
   public init(_ text: String) {
-    var scalars = text.unicodeScalars[...]
-    if scalars.first == "\u{FEFF}" { scalars.removeFirst() }
-    // Text in UTF-16 that was taken for UTF-8: what is ASCII shows through.
-    if scalars.contains("\0") { scalars = text.unicodeScalars.filter { $0 != "\0" && $0 != "\u{FFFD}" }[...] }
-    for line in scalars.split(separator: "\n") {
+    for line in SavedText.lines(of: text) {
       if line.first == "#" { continue }
-      var rule = Substring(line).trimmed()
+      var rule = line.trimmed()
       let isException = rule.hasPrefix("!")
       if isException { rule = rule.dropFirst().trimmed() }
       let parts = rule.split(separator: "/").filter { $0 != "." }

@@ -1,3 +1,5 @@
+import SimBase
+
 /// A place in the text: lines and columns count characters from zero.
 struct Mark: Sendable, Equatable {
   /// How many characters stand before it.
@@ -14,11 +16,16 @@ struct Source {
   private var offset = 0
   private(set) var mark = Mark()
 
-  /// Takes UTF-8, and UTF-16 with a byte-order mark, as editors on Windows save it.
+  /// Takes UTF-8, and UTF-16 as editors on Windows save it.
   init(_ raw: [UInt8]) throws(YAMLTrouble) {
-    var text = raw
-    if raw.starts(with: [0xFF, 0xFE]) || raw.starts(with: [0xFE, 0xFF]) { text = try Source.fromUTF16(raw) }
-    if text.starts(with: [0xEF, 0xBB, 0xBF]) { text.removeFirst(3) }
+    let saved = SavedText(raw)
+    if let line = saved.firstGuessedLine {
+      // Go's parser has its own words for each way in which bytes are no text.
+      if saved.encoding.isUTF16 { throw YAMLTrouble("incomplete UTF-16 character", line: line) }
+      try Source.check(raw)
+      throw YAMLTrouble("invalid length of a UTF-8 sequence", line: line)
+    }
+    let text = Array(saved.text.utf8)
     try Source.check(text)
     end = text.count
     bytes = text + [0, 0, 0, 0]
@@ -91,11 +98,10 @@ struct Source {
   @discardableResult
   mutating func skipBreak() -> [UInt8] {
     guard isBreak() else { return [] }
-    let isPair = self[0] == 0x0D && self[1] == 0x0A
-    let width = isPair ? 2 : Source.width(self[0])
+    let width = Source.width(self[0])
     let meaning = width == 3 ? Array(bytes[offset..<offset + 3]) : [0x0A]
     offset += width
-    mark = Mark(index: mark.index + (isPair ? 2 : 1), line: mark.line + 1, column: 0)
+    mark = Mark(index: mark.index + 1, line: mark.line + 1, column: 0)
     return meaning
   }
 
@@ -112,13 +118,6 @@ struct Source {
   // MARK: Bytes
 
   private static func width(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
-
-  private static func fromUTF16(_ raw: [UInt8]) throws(YAMLTrouble) -> [UInt8] {
-    let (high, low) = raw[0] == 0xFE ? (0, 1) : (1, 0)
-    if raw.count % 2 == 1 { throw YAMLTrouble("incomplete UTF-16 character", line: nil) }
-    let units = stride(from: 0, to: raw.count, by: 2).map { UInt16(raw[$0 + high]) << 8 | UInt16(raw[$0 + low]) }
-    return Array(String(decoding: units, as: UTF16.self).utf8)
-  }
 
   /// Throws at the first byte that is no text, or none that YAML allows.
   private static func check(_ bytes: [UInt8]) throws(YAMLTrouble) {

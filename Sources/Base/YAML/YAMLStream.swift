@@ -20,7 +20,7 @@ public struct YAMLStream {
   /// How many values there are, and how many of them an alias repeated.
   private var (weight, repeatedWeight) = (0, 0)
 
-  /// Takes a text's bytes: UTF-8, or UTF-16 with its mark.
+  /// Takes a text's bytes: UTF-8 or UTF-16.
   public init(_ bytes: [UInt8]) throws(YAMLTrouble) { scanner = Scanner(try Source(bytes)) }
 
   /// The first document, which is all that docker reads; nil where there is none.

@@ -6,6 +6,7 @@ import SimBase
 /// Lines end as Unix or Windows ends them, and a byte-order mark before the first one counts for nothing.
 ///
 /// **Differs from Docker:** a file in UTF-16 is refused as such; Docker complains of an instruction that it cannot show.
+/// Letters of Latin-1 stay what they are; Docker loses them on their way into JSON.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go`.
 public struct Dockerfile: Sendable {
@@ -27,6 +28,12 @@ public struct Dockerfile: Sendable {
   /// Docker's reader of lines holds no more.
   private static let lineLimit = 65_536
 
+  /// The text of a file's bytes. UTF-16 is left as it is, to be refused: no real engine would build it.
+  public static func text(of bytes: [UInt8]) -> String {
+    let saved = SavedText(bytes)
+    return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)
+  }
+
   /// Reads a file.
   public init(_ text: String) throws(DockerfileFault) {
     if text.utf8.contains(0) {
@@ -46,7 +53,7 @@ public struct Dockerfile: Sendable {
     _ text: String, _ directives: inout DockerfileDirectives
   ) throws(DockerfileFault) -> [InstructionWords] {
     var found: [InstructionWords] = []
-    var rest = Dockerfile.physicalLines(text)[...]
+    var rest = SavedText.lines(of: text)[...]
     let count = rest.count
     var isTooLong = false
     func next() -> String? {
@@ -93,18 +100,5 @@ public struct Dockerfile: Sendable {
       warnings.append("[WARNING]: Empty continuation lines will become errors in a future release.\n")
     }
     return found
-  }
-
-  /// The lines without their ends. They are told apart by bytes: Swift holds `\r\n` as one character, which is no `\n`.
-  private static func physicalLines(_ text: String) -> [String] {
-    var lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { bytes in
-      var line = bytes
-      while line.last == UInt8(ascii: "\r") { line.removeLast() }
-      return String(Substring(line))
-    }
-    if let first = lines.first, first.unicodeScalars.first == "\u{FEFF}" {
-      lines[0].unicodeScalars.removeFirst()
-    }
-    return lines
   }
 }

@@ -1,0 +1,141 @@
+/// A text file as somebody's editor saved it: the one place where its bytes become lines.
+///
+/// A byte-order mark counts for nothing, and lines end as Unix, Windows or an old Mac ends them. A line that is no UTF-8
+/// is read as Latin-1; a reader that must not guess asks for `firstGuessedLine` and refuses. Every line keeps its bytes,
+/// so a file that is changed in one place stays as it was in all others.
+public struct SavedText: Sendable, Equatable {
+  /// One line of the file.
+  public struct Line: Sendable, Equatable {
+    /// What it says, without its end.
+    public let text: String
+    /// How that is saved.
+    public let bytes: [UInt8]
+    /// `\n`, `\r\n` or `\r`; the last line may have none.
+    fileprivate var end: String
+  }
+
+  /// How its characters are saved.
+  public let encoding: TextEncoding
+  /// Its lines; none follows the last line's end.
+  public private(set) var lines: [Line] = []
+  /// The number, from 1, of the first line that is no valid Unicode; nil where all are.
+  public private(set) var firstGuessedLine: Int?
+  private let mark: [UInt8]
+
+  /// Reads a file's bytes.
+  public init(_ bytes: [UInt8]) {
+    let (form, mark) = TextEncoding.announced(by: bytes)
+    self.mark = mark
+    for (saved, end) in SavedText.split(bytes[mark.count...], form) {
+      var text = form.text(of: saved)
+      if form.bytes(of: text) != saved {
+        firstGuessedLine = firstGuessedLine ?? lines.count + 1
+        if form == .utf8 { text = TextEncoding.latin1.text(of: saved) }
+      }
+      lines.append(Line(text: text, bytes: saved, end: end))
+    }
+    encoding = form == .utf8 && mark.isEmpty && firstGuessedLine != nil ? .latin1 : form
+  }
+
+  /// The lines of a text that somebody has taken for UTF-8 already.
+  public static func lines(of text: String) -> [String] { SavedText(Array(text.utf8)).lines.map(\.text) }
+
+  /// The whole text as a clean file would have it.
+  public var text: String { lines.map { $0.end.isEmpty ? $0.text : $0.text + "\n" }.joined() }
+
+  /// The file's bytes.
+  public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.bytes(of: $0.end) ?? []) } }
+
+  /// Puts other lines in the place of some, counted from 0, saved and ended like the line before them. False, and
+  /// nothing is changed, where the file's encoding lacks one of their characters.
+  public mutating func replace(_ range: Range<Int>, with texts: [String]) -> Bool {
+    let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
+    let others = texts.compactMap { text in encoding.bytes(of: text).map { Line(text: text, bytes: $0, end: end) } }
+    if others.count < texts.count { return false }
+    if range.lowerBound > 0, !others.isEmpty { lines[range.lowerBound - 1].end = end }
+    lines.replaceSubrange(range, with: others)
+    return true
+  }
+
+  /// Lines are told apart by bytes: Swift holds `\r\n` as one character, which is no `\n`.
+  private static func split(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
+    let (feed, back) = (form.bytes(of: "\n") ?? [], form.bytes(of: "\r") ?? [])
+    let width = feed.count
+    func places(of unit: [UInt8]) -> [Int] {
+      stride(from: bytes.startIndex, through: bytes.endIndex - width, by: width).filter {
+        bytes[$0] == unit[0] && bytes[$0 + width - 1] == unit[width - 1]
+      }
+    }
+    let feeds = places(of: feed)
+    var lines: [(bytes: [UInt8], end: String)] = []
+    var start = bytes.startIndex
+    for place in (feeds.isEmpty ? places(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
+      var line = bytes[start..<place]
+      var end = place == bytes.endIndex ? "" : feeds.isEmpty ? "\r" : "\n"
+      while line.suffix(width).elementsEqual(back) {
+        line.removeLast(width)
+        end = "\r" + end
+      }
+      lines.append((Array(line), end))
+      start = place + width
+    }
+    return lines
+  }
+}
+
+/// The ways in which editors save characters.
+public enum TextEncoding: Sendable, Equatable {
+  /// What all should.
+  case utf8
+  /// What Windows calls Unicode, and what PowerShell's `>` writes.
+  case utf16(isBigEndian: Bool)
+  /// One byte a character, with those that Windows has added (code page 1252).
+  case latin1
+
+  /// Whether it is UTF-16, in either order of bytes.
+  public var isUTF16: Bool { self != .utf8 && self != .latin1 }
+
+  private static let latinCharacters: [Unicode.Scalar] = {
+    var all = (UInt8.min...UInt8.max).map { Unicode.Scalar($0) }
+    all.replaceSubrange(0x80..<0xA0, with: "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8D}Ž\u{8F}\u{90}‘’“”•–—˜™š›œ\u{9D}žŸ".unicodeScalars)
+    return all
+  }()
+
+  /// What a file's beginning tells: by its mark, or by the zeros that UTF-16 puts beside plain letters.
+  fileprivate static func announced(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
+    for form in [TextEncoding.utf8, .utf16(isBigEndian: false), .utf16(isBigEndian: true)] {
+      if let mark = form.bytes(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
+    }
+    let zeros = bytes.prefix(4).map { $0 == 0 }
+    let alternate = zeros == [true, false, true, false] || zeros == [false, true, false, true]
+    return (alternate ? .utf16(isBigEndian: zeros[0]) : .utf8, [])
+  }
+
+  fileprivate func text(of bytes: [UInt8]) -> String {
+    switch self {
+    case .utf8: return String(decoding: bytes, as: UTF8.self)
+    case .latin1: return String(String.UnicodeScalarView(bytes.map { Self.latinCharacters[Int($0)] }))
+    case .utf16(let isBigEndian):
+      let units = stride(from: 1, to: bytes.count, by: 2).map { place -> UInt16 in
+        let unit = UInt16(bytes[place - 1]) << 8 | UInt16(bytes[place])
+        return isBigEndian ? unit : unit.byteSwapped
+      }
+      return String(decoding: units, as: UTF16.self)
+    }
+  }
+
+  /// A text saved this way; nil where it has a character that cannot be.
+  public func bytes(of text: String) -> [UInt8]? {
+    switch self {
+    case .utf8: return Array(text.utf8)
+    case .latin1:
+      let codes = text.unicodeScalars.compactMap { Self.latinCharacters.firstIndex(of: $0) }
+      return codes.count == text.unicodeScalars.count ? codes.map { UInt8($0) } : nil
+    case .utf16(let isBigEndian):
+      return text.utf16.flatMap { unit -> [UInt8] in
+        let (high, low) = (UInt8(unit >> 8), UInt8(unit & 0xFF))
+        return isBigEndian ? [high, low] : [low, high]
+      }
+    }
+  }
+}
