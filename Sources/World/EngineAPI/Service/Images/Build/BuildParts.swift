@@ -57,7 +57,7 @@ struct BuildContext {
     guard files.exists(path) else {
       throw APIError(.system, "Cannot locate specified Dockerfile: \(wish.dockerfile)")
     }
-    guard let text = files.text(path) else {
+    guard let text = (try? files.read(path)).map(Dockerfile.text) else {
       throw APIError(.system, "unexpected error reading Dockerfile: read \(path): is a directory")
     }
     do throws(BuildPlan.Fault) {
@@ -67,7 +67,7 @@ struct BuildContext {
       throw APIError(.invalidParameter, error.sentence)
     }
     // A client sends both files even where they are to be left out: only the builder needs them.
-    if let ignore = files.text("/.dockerignore").map({ IgnoreFile($0) }) {
+    if let ignore = (try? files.read("/.dockerignore")).map({ IgnoreFile(SavedText($0).text) }) {
       for name in [".dockerignore", String(path.dropFirst())] where ignore.excludes(name) {
         try? files.remove("/" + name)
       }
