@@ -265,4 +265,12 @@ import Testing
     #expect(host.compose("config").screen == "no configuration file provided: not found\n")
     #expect(host.compose("-f no.yml config").screen == "open /home/me/shop/no.yml: no such file or directory\n")
   }
+
+  @Test("files of variables and of labels count as Windows saves them")
+  func savedOnWindows() {
+    let host = TestHost("\u{FEFF}services:\r\n  a: {image: $I, label_file: l, labels: {b: own}}\r\n")
+    host.files["/home/me/shop/.env"] = "\u{FEFF}I=nginx\r\n"
+    host.files["/home/me/shop/l"] = "\u{FEFF}a=one\r\nb=two\r\n"
+    #expect(host.compose("config").output.includes("image: nginx\n    labels:\n      a: one\n      b: own\n"))
+  }
 }

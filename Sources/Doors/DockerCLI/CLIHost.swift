@@ -31,6 +31,10 @@ public protocol CLIHost: AnyObject {
   func remove(_ path: String)
   /// The names in a folder, sorted; empty where there is none.
   func list(_ folder: String) -> [String]
+  /// Where a path leads once its links are followed.
+  func resolved(_ path: String) -> String
+  /// What a symbolic link says; nil for anything else.
+  func linkTarget(_ path: String) -> String?
   /// A variable of the environment; nil where it is unset.
   func environment(_ name: String) -> String?
   /// The absolute path of the working directory.
@@ -54,6 +58,19 @@ extension CLIHost {
   public func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient { try client(for: host) }
+
+  /// The path itself, where a write follows links anyway.
+  public func resolved(_ path: String) -> String { path }
+
+  /// None, where links are not told from what they lead to.
+  public func linkTarget(_ path: String) -> String? { nil }
+
+  /// The bytes of a file that the user has named; fails in the words of Go's `os.ReadFile`.
+  package func contents(of path: String) throws(Failure) -> [UInt8] {
+    do throws(FileTrouble) { return try readFile(absolute(path)) } catch {
+      throw Failure("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
+    }
+  }
 
   /// Empties a file, or those in a folder: an empty record reads as none.
   public func remove(_ path: String) {

@@ -103,13 +103,8 @@ public enum DockerCommandLine {
     _ command: Command, path: String, _ words: [String], in session: Session
   ) throws(Failure) {
     if command.needsExperimentalEngine { return try refuseExperimental(command, path: path, words, in: session) }
-    // A group's own flags are few: a command after them is looked for first, as it may be the one that help is about.
-    if !command.children.isEmpty, let place = words.firstIndex(where: { !$0.hasPrefix("-") }),
-      let child = command.child(words[place]),
-      words[..<place].allSatisfy({ $0 == "--help" || $0 == "-h" || $0 == "--help=true" })
-    {
-      let rest = words[(place + 1)...] + (place > 0 ? ["--help"] : [])
-      return try run(child, path: "\(path) \(child.name)", Array(rest), in: session)
+    if let (child, rest) = command.child(calledBy: words) {
+      return try run(child, path: "\(path) \(child.name)", rest, in: session)
     }
     let usage = "Usage:  \(command.useLine(path))"
     let parser = CommandParser(
@@ -125,6 +120,9 @@ public enum DockerCommandLine {
         session.print("Flag shorthand -h has been deprecated, use --help")
       }
       return session.write(session.help(on: command, path: path))
+    }
+    for option in command.options {
+      if let notice = option.deprecation, flags.isSet(option.name) { session.print(notice) }
     }
     guard let body = command.run else {
       if let word = arguments.first {

@@ -105,7 +105,9 @@ enum Run {
     let command = Array(call.arguments.dropFirst())
     if !command.isEmpty { service.set("command", list(command)) }
     if flags.isSet("entrypoint") {
-      do throws(FlagTrouble) { service.set("entrypoint", list(try shellWords(flags.text("entrypoint")))) } catch {
+      do throws(FlagTrouble) {
+        service.set("entrypoint", list(try shellWords(flags.text("entrypoint"), hasComments: false)))
+      } catch {
         throw error.failure
       }
       if command.isEmpty { service.set("command", .array([])) }

@@ -65,7 +65,7 @@ struct ModelFile {
       }
     } catch {
       // A key of the file itself is missed at once, one further in only later.
-      let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+      let lines = SavedText(bytes).lines.map(\.text)
       let line = error.line.flatMap { lines.indices.contains($0 - 1) ? lines[$0 - 1] : nil } ?? ""
       let isInside = error.message.includes("already defined") && line.first?.isWhitespace == true
       throw Failure(isInside ? repeated(error, in: path) : error.message)

@@ -63,6 +63,9 @@ struct ModelWriter {
     }
   }
 
+  /// A mapping of fields that are sorted by their bytes, which is JSON's order and not YAML's.
+  private func map(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.map(fields) }
+
   private func plain(_ kind: String, _ value: JSON) throws(Failure) -> JSON {
     func texts(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
     switch kind {
@@ -98,9 +101,9 @@ struct ModelWriter {
     case "test":
       if let text = value.string { return ["CMD-SHELL", .string(text)] }
       return value
-    case "map", "options": return .object(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
+    case "map", "options": return map(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
     case "environment":
-      return .object(
+      return map(
         (ComposeForms.dictionary(value).fields ?? []).sorted { $0.key < $1.key }.map {
           .init($0.key, $0.value.isNull ? .null : .string(ComposeForms.scalar($0.value)))
         })
@@ -116,7 +119,9 @@ struct ModelWriter {
 
   private func words(_ value: JSON) throws(Failure) -> [String] {
     guard let text = value.string else { return value.texts }
-    do throws(FlagTrouble) { return try shellWords(text) } catch { throw Failure("invalid command line string") }
+    do throws(FlagTrouble) { return try shellWords(text, hasComments: false) } catch {
+      throw Failure("invalid command line string")
+    }
   }
 
   /// `name=address`, one for each address.

@@ -45,11 +45,10 @@ struct DotEnv {
   static func read(
     _ path: String, into values: inout Table<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
   ) throws(Failure) {
-    let bytes: [UInt8]
-    do throws(FileTrouble) { bytes = try host.readFile(path) } catch { throw Failure("open \(path): \(error.reason)") }
-    var text = String(decoding: bytes, as: UTF8.self)
-    if text.hasPrefix("\u{FEFF}") { text.removeFirst() }
-    var reader = DotEnv(rest: text.replacing("\r\n", with: "\n")[...], known: known)
+    let saved = SavedText(try host.contents(of: path))
+    // The real one stumbles over the first character.
+    if saved.encoding.isUTF16 { throw Failure("line 1: unexpected character of UTF-16: save the file as UTF-8") }
+    var reader = DotEnv(rest: saved.text[...], known: known)
     try reader.parse(into: &values)
   }
 

@@ -76,6 +76,7 @@ struct ProjectLoader {
     project = project.withProfiles(profiles)
     if options.checksConsistency { try ProjectCheck(project: project).run() }
     if options.resolvesEnvironment { try resolveEnvironment(&project) }
+    try resolveLabels(&project)
     return project
   }
 
@@ -127,6 +128,24 @@ struct ProjectLoader {
     }
     project.extensions = (document.inOrder.fields ?? []).filter { $0.key.hasPrefix("x-") }
     return project
+  }
+
+  /// Reads the services' files of labels; what a service says itself wins.
+  private func resolveLabels(_ project: inout Project) throws(Failure) {
+    for (key, service) in project.services where !service["label_file"].isNull {
+      var labels = Table<String, String>()
+      for path in service["label_file"].texts {
+        if !session.host.fileExists(path) {
+          throw Failure("label file \(path) not found: stat \(path): no such file or directory")
+        }
+        do throws(Failure) { try DotEnv.read(path, into: &labels, session.host) { _ in nil } } catch {
+          throw Failure("failed to read \(path): \(error.message)")
+        }
+      }
+      for (name, value) in service["labels"].textTable { labels[name] = value }
+      project.services[key]?.set("labels", .object(labels.map { .init($0.key, .string($0.value)) }))
+      project.services[key]?.set("label_file", nil)
+    }
   }
 
   /// Reads the services' own files of variables; what a service says itself wins.

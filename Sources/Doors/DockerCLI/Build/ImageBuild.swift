@@ -4,7 +4,7 @@ import SimBase
 /// `docker build`: an image out of a Dockerfile and the files beside it, by the engine's own builder.
 ///
 /// **Differs from Docker:** a context is not fetched from a URL by the client.
-/// Source: docker/cli `cli/command/image/build.go`, `cli/command/image/build/context.go`.
+/// Source: docker/cli `cli/command/image/build.go`.
 package enum ImageBuild {
   package static let command = Command(
     use: "build [OPTIONS] PATH | URL | -", short: "Build an image from a Dockerfile",
@@ -16,14 +16,15 @@ package enum ImageBuild {
     let isQuiet = call.flags.isOn("quiet")
     let path = call.arguments[0]
     var query = BuildOptions.query(call.flags)
-    let context: [UInt8]
-    if path == "-" {
-      context = contextOfInput(session.readAllInput(), call, &query)
-    } else if path.includes("://") {
+    let named = call.flags.text("file")
+    var context: [UInt8] = []
+    if path.includes("://") {
       query["remote"] = path
-      context = []
     } else {
-      let packed = try pack(path, call)
+      let packed =
+        path == "-"
+        ? try PackedContext(inputOf: session, dockerfile: named)
+        : try PackedContext(folder: path, dockerfile: named, in: session)
       (context, query["dockerfile"]) = (packed.bytes, packed.dockerfile)
     }
     let sending = "Sending build context to Docker daemon  \(humanSize(Double(context.count)))\r\r\n"
@@ -46,61 +47,6 @@ package enum ImageBuild {
     guard !file.isEmpty, let id = printer.builtID else { return }
     do throws(FileTrouble) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
       throw Failure("open \(file): \(error.reason)")
-    }
-  }
-
-  /// What stands on the input: a context, or a Dockerfile alone.
-  private static func contextOfInput(_ bytes: [UInt8], _ call: Invocation, _ query: inout Query) -> [UInt8] {
-    if Gzip.isPacked(bytes) || bytes.count >= 512 && TapeArchive(bytes) != nil {
-      if !call.flags.text("file").isEmpty { query["dockerfile"] = call.flags.text("file") }
-      return bytes
-    }
-    var archive = TapeArchive()
-    archive.add(TapeArchive.Item(path: "Dockerfile", kind: .file(bytes), mode: 0o600))
-    return archive.bytes
-  }
-
-  /// The folder as an archive, and the Dockerfile's path in it.
-  private static func pack(_ path: String, _ call: Invocation) throws(Failure) -> (bytes: [UInt8], dockerfile: String) {
-    let host = call.session.host
-    let root = cleanPath(host.absolute(path))
-    let trouble = "unable to prepare context: "
-    guard host.isFolder(root) else { throw Failure("\(trouble)path \(path.goQuoted) not found") }
-    let named = call.flags.text("file")
-    let file = named.isEmpty ? root + "/Dockerfile" : cleanPath(host.absolute(named))
-    guard host.fileExists(file) else {
-      throw Failure(
-        "\(trouble)unable to evaluate symlinks in Dockerfile path: lstat \(file): no such file or directory")
-    }
-    guard file.hasPrefix(root + "/") else {
-      throw Failure("\(trouble)the Dockerfile (\(named)) must be within the build context")
-    }
-    let dockerfile = String(file.dropFirst(root.count + 1))
-    let ignored = (try? host.readFile(root + "/.dockerignore")).map { IgnoreFile(String(decoding: $0, as: UTF8.self)) }
-    var archive = TapeArchive()
-    // The engine needs both files, and leaves them out itself where they are ignored.
-    let kept = [dockerfile, ".dockerignore"]
-    for name in host.list(root) { try archive.add(name, under: root, without: ignored, keeping: kept, from: host) }
-    return (archive.bytes, dockerfile)
-  }
-}
-
-extension TapeArchive {
-  /// Packs a path of a context with what is below it, but for what is ignored.
-  fileprivate mutating func add(
-    _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
-  ) throws(Failure) {
-    let full = root + "/" + path
-    let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)
-    guard host.isFolder(full) else {
-      if !isOut { try add(full, as: path, from: host) }
-      return
-    }
-    // Below an ignored folder there may be exceptions.
-    if isOut, !(ignored?.hasExceptions ?? false), !kept.contains(where: { $0.hasPrefix(path + "/") }) { return }
-    if !isOut { add(Item(path: path, kind: .directory, mode: host.mode(full) ?? 0o755)) }
-    for name in host.list(full) {
-      try add(path + "/" + name, under: root, without: ignored, keeping: kept, from: host)
     }
   }
 }

@@ -10,6 +10,7 @@ enum ContainerControl {
   private static let timeout = Option("timeout", "t", .int, "Seconds to wait before killing the container")
   /// The flag's name of old.
   private static let time = Option("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
+    .deprecated("use --timeout instead")
 
   static let stop = make(
     "stop", options: "[OPTIONS] ", "Stop one or more running containers", [signal, timeout, time])
@@ -53,6 +54,9 @@ enum ContainerControl {
         var query = Query()
         if let signal = options.isEmpty ? nil : call.flags.given("signal") { query["signal"] = signal }
         if options.count > 1 {
+          if call.flags.isSet("timeout"), call.flags.isSet("time") {
+            throw Failure("conflicting options: cannot specify both --timeout and --time")
+          }
           query["t"] = call.flags.given("timeout") ?? call.flags.given("time")
         }
         try call.eachArgument { (name: String) throws(Failure) in

@@ -195,7 +195,8 @@ struct RunRequest {
   static func restartPolicy(_ text: String) throws(Failure) -> GoValue {
     var policy = GoType.structure(containerStructs["container.RestartPolicy"]).zero
     let (name, count) = text.cut(":") ?? (text, "0")
-    guard let number = Int64(count) else {
+    if text.hasPrefix(":") { throw Failure("invalid restart policy format: no policy provided before colon") }
+    guard let number = count.isEmpty ? 0 : Int64(count) else {
       throw Failure("invalid restart policy format: maximum retry count must be an integer")
     }
     policy["Name"] = .string(name)
@@ -205,7 +206,9 @@ struct RunRequest {
 
   /// The lines of `--label-file`.
   private func labelLines() throws(Failure) -> [String] {
-    try Environment.variables(files: flags.list("label-file"), flags: [], in: host)
+    var lines: [String] = []
+    for path in flags.list("label-file") { lines += try Environment.read(path, in: host, inherits: false) }
+    return lines
   }
 
   /// What is wrong with values that only make sense together with others, or in a few words.

@@ -25,7 +25,9 @@ enum ImagePush {
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.isOn("all-tags")
     let isQuiet = call.flags.isOn("quiet")
-    if takesAll, reference.tag != nil { throw Failure("tag can't be used with --all-tags/-a") }
+    if takesAll, reference.tag != nil || reference.digest != nil {
+      throw Failure("tag can't be used with --all-tags/-a")
+    }
     if !takesAll, reference.tag == nil, reference.digest == nil {
       reference = reference.withDefaultTag
       if !isQuiet { call.session.print("Using default tag: latest") }

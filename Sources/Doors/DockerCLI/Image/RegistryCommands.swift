@@ -86,11 +86,9 @@ enum RegistryCommands {
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }
     let settings = JSON.object([.init("auths", .object(entries.sorted { $0.key < $1.key }))] + others)
     do throws(FileTrouble) {
-      let text = indentedJSON(Array(settings.text.utf8), by: "\t")
-      try session.host.writeFile(session.configFolder + "/config.json", Array(text.utf8))
+      try session.save(settings: settings)
     } catch {
       throw Failure("Error saving credentials: \(error.reason)")
     }
-    session.settings = settings
   }
 }

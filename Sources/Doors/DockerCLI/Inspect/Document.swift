@@ -11,15 +11,38 @@ enum Document {
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",
     "Tmpfs", "DriverOpts", "Options", "Data", "Details",
   ]
+  /// Fields that hold lists of texts, which they are also while they have none.
+  private static let textLists: Set<String> = [
+    "Args", "Cmd", "Entrypoint", "Env", "OnBuild", "Shell", "Test", "ExecIDs", "Binds", "VolumesFrom", "CapAdd",
+    "CapDrop",
+    "Dns", "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "Links", "SecurityOpt", "DeviceCgroupRules",
+    "MaskedPaths", "ReadonlyPaths", "Aliases", "DNSNames", "RepoTags", "RepoDigests", "Layers", "Warnings", "Mirrors",
+    "SecurityOptions", "Authorization", "CDISpecDirs",
+  ]
+  /// Other lists that may be `null`.
+  private static let otherLists: Set<String> = [
+    "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
+    "SecondaryIPAddresses",
+  ]
   /// Fields that are left out where they are empty, which a template may ask about all the same, and what it is told.
   private static let optional: [String: [(key: String, zero: GoValue)]] = [
-    "State": [("Health", .none)], "Config": [("ExposedPorts", .none), ("Healthcheck", .none), ("StopSignal", .none)],
+    "State": [("Health", nothing)],
+    "Config": [
+      ("ExposedPorts", .map(.any, nil)), ("Healthcheck", nothing), ("StopSignal", .string("")),
+      ("StopTimeout", nothing),
+      ("Shell", .slice(.string, nil)), ("ArgsEscaped", .bool(false)), ("NetworkDisabled", .bool(false)),
+    ],
+    "HostConfig": [
+      ("Init", nothing), ("Mounts", .slice(.any, nil)), ("Tmpfs", .map(.string, nil)), ("Sysctls", .map(.string, nil)),
+      ("StorageOpt", .map(.string, nil)), ("Annotations", .map(.string, nil)),
+    ],
     "Swarm": [
       ("Nodes", .int(0)), ("Managers", .int(0)), ("Warnings", .strings([String]?.none)),
       ("Cluster", .pointer(.structure(GoStruct(name: "swarm.ClusterInfo", fields: [])), nil)),
     ],
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .strings([String]?.none))],
   ]
+  private static let nothing = GoValue.pointer(.any, nil)
   /// Structs that are not called after their field, as errors state them.
   private static let types = ["Client": "system.clientVersion", "Server": "*types.Version"]
   /// Fields whose name is spelled otherwise than their key.
@@ -33,7 +56,13 @@ enum Document {
   /// The document as a struct of this name.
   static func value(_ json: JSON, named name: String) -> GoValue {
     switch json {
-    case .array(let elements): return .slice(.any, elements.map { value($0, named: "") })
+    case .null where textLists.contains(name): return .slice(.string, nil)
+    case .null where maps.contains(name): return .map(name == "Labels" ? .string : .any, nil)
+    case .null: return otherLists.contains(name) ? .slice(.any, nil) : nothing
+    case .array(let elements):
+      // An engine's labels are a list.
+      let holdsTexts = elements.first?.string != nil || textLists.contains(name) || name == "Labels"
+      return .slice(holdsTexts ? .string : .any, elements.map { value($0, named: "") })
     case .object(let members):
       var fields: [GoStruct.Field] = []
       var values: [GoValue] = []
@@ -44,7 +73,9 @@ enum Document {
       for member in members {
         let isMap = maps.contains(member.key) || member.key == "Config" && name == "LogConfig"
         if isMap, !member.value.isNull, let entries = member.value.fields {
-          add(member.key, .map(.any, Table(entries.map { ($0.key, value($0.value, named: "")) })))
+          let holdsTexts = member.key == "Labels" || entries.first?.value.string != nil
+          add(
+            member.key, .map(holdsTexts ? .string : .any, Table(entries.map { ($0.key, value($0.value, named: "")) })))
         } else {
           add(member.key, value(member.value, named: member.key))
         }

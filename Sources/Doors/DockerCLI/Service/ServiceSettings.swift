@@ -110,6 +110,14 @@ enum ServiceSettings {
   ) throws(Failure) {
     let name = container["Privileges"]["CredentialSpec"]["Config"].string ?? ""
     guard flags.isSet("credential-spec"), !name.isEmpty else { return }
+    let reference = try runtimeConfig(name, in: session)
+    container["Privileges"]["CredentialSpec"]["Config"] = reference["ConfigID"]
+    let kept = container["Configs"].elements.filter { !($0["Runtime"].isTrue && $0["ConfigName"].string == name) }
+    container["Configs"] = referenceList(kept + [reference], kind: "config")
+  }
+
+  /// A reference to a config that a task is given without a file; asks the engine.
+  static func runtimeConfig(_ name: String, in session: Session) throws(Failure) -> GoValue {
     var filters = Filters()
     filters.add("name", name)
     let found = try session.engine().get("/configs", filters.query).array ?? []
@@ -122,9 +130,7 @@ enum ServiceSettings {
       .structure(engineStructs["swarm.ConfigReferenceRuntimeTarget"]), .zero("swarm.ConfigReferenceRuntimeTarget"))
     reference["ConfigID"] = .string(id)
     reference["ConfigName"] = .string(name)
-    container["Privileges"]["CredentialSpec"]["Config"] = .string(id)
-    let kept = container["Configs"].elements.filter { !($0["Runtime"].isTrue && $0["ConfigName"].string == name) }
-    container["Configs"] = referenceList(kept + [reference], kind: "config")
+    return reference
   }
 
   /// `kind=amount` pairs as the request carries them.
@@ -176,12 +182,7 @@ enum ServiceSettings {
   static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(Failure) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for text in texts {
-      let value: FileReferenceValue
-      do throws(FlagTrouble) { value = try FileReferenceValue(text, kind: kind) } catch { throw error.failure }
-      if values.contains(where: { $0.target == value.target }) {
-        throw Failure("duplicate \(kind) target for \(value.source) not allowed")
-      }
-      values.append(value)
+      do throws(FlagTrouble) { values.append(try FileReferenceValue(text, kind: kind)) } catch { throw error.failure }
     }
     return try resolve(values, kind: kind, in: session)
   }
@@ -191,6 +192,9 @@ enum ServiceSettings {
     _ values: [FileReferenceValue], kind: String, in session: Session
   ) throws(Failure) -> [GoValue] {
     if values.isEmpty { return [] }
+    for (place, value) in values.enumerated() where values[..<place].contains(where: { $0.target == value.target }) {
+      throw Failure("duplicate \(kind) target for \(value.source) not allowed")
+    }
     let isSecret = kind == "secret"
     var filters = Filters()
     for value in values { filters.add("name", value.source) }

@@ -3,91 +3,81 @@ import SimBase
 
 /// What the containers of a service are to be.
 extension StackConverter {
-  func container(_ name: String, _ service: JSON) throws(Failure) -> GoValue {
+  /// All but their mounts, health check and privileges.
+  func container(_ service: JSON) throws(Failure) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
     func text(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
     func truth(_ key: String, _ field: String) { spec[field] = .bool(service[key].bool ?? false) }
     func optional(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
     text("image", "Image")
     spec["Labels"] = .strings(namespace.labels(service["labels"]))
-    spec["Command"] = optional(ComposeForms.words(service["entrypoint"]))
-    spec["Args"] = optional(ComposeForms.words(service["command"]))
+    spec["Command"] = optional(service["entrypoint"].texts)
+    spec["Args"] = optional(service["command"].texts)
     text("hostname", "Hostname")
-    spec["Env"] = optional(try environment(service))
+    spec["Env"] = optional(environment(service["environment"]))
     text("working_dir", "Dir")
     text("user", "User")
-    spec["Privileges"] = .zero("swarm.Privileges")
-    if let credential = credentialSpec(service["credential_spec"]) { spec["Privileges"]["CredentialSpec"] = credential }
     if let isInit = service["init"].bool { spec["Init"] = .bool(isInit) }
     text("stop_signal", "StopSignal")
     truth("tty", "TTY")
     truth("stdin_open", "OpenStdin")
     truth("read_only", "ReadOnly")
-    spec["Mounts"].elements = try mounts(service["volumes"])
     if let grace = duration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
-    if let health = healthcheck(service["healthcheck"]) { spec["Healthcheck"] = health }
     spec["Hosts"] = optional(hosts(service["extra_hosts"]))
-    let (dns, search) = (ComposeForms.texts(service["dns"]), ComposeForms.texts(service["dns_search"]))
-    if !dns.isEmpty || !search.isEmpty {
+    let (dns, search) = (service["dns"].texts, service["dns_search"].texts)
+    if !service["dns"].isNull || !service["dns_search"].isNull {
       spec["DNSConfig"]["Nameservers"] = optional(dns)
       spec["DNSConfig"]["Search"] = optional(search)
     }
     text("isolation", "Isolation")
-    spec["Sysctls"] = .strings(ComposeForms.map(service["sysctls"]))
+    spec["Sysctls"] = .strings(service["sysctls"].textTable)
     let capabilities = settledCapabilities(
-      add: ComposeForms.texts(service["cap_add"]), drop: ComposeForms.texts(service["cap_drop"]))
+      add: service["cap_add"].texts, drop: service["cap_drop"].texts)
     spec["CapabilityAdd"] = optional(capabilities.add)
     spec["CapabilityDrop"] = optional(capabilities.drop)
     spec["Ulimits"].elements = ulimits(service["ulimits"])
-    spec["OomScoreAdj"] = .int(service["oom_score_adj"].int ?? 0)
-    spec["Secrets"] = try references(service["secrets"], kind: "secret", file.secrets)
-    spec["Configs"] = try references(service["configs"], kind: "config", file.configs)
+    spec["Secrets"] = list(try references(service["secrets"], kind: "secret", file.secrets), kind: "secret")
+    var configs = try references(service["configs"], kind: "config", file.configs)
+    if let key = service["credential_spec"]["config"].string {
+      configs.append(try ServiceSettings.runtimeConfig(try name(of: key, kind: "config", file.configs), in: session))
+    }
+    spec["Configs"] = list(configs, kind: "config")
     return spec
   }
 
-  /// Variables by name: those of files, then the service's own; one without a value takes the caller's.
-  func environment(_ service: JSON) throws(Failure) -> [String] {
-    var variables = Table<String, String?>()
-    for path in ComposeForms.texts(service["env_file"]) {
-      let whole = path.hasPrefix("/") ? path : file.folder + "/" + path
-      for line in try Environment.read(whole, in: session.host) {
-        let (name, value) = line.cut("=") ?? (line, "")
-        variables[name] = .some(settled(value.isEmpty && !line.contains("=") ? nil : value, named: name))
+  private func environment(_ json: JSON) -> [String] {
+    (json.fields ?? []).map { field in field.value.string.map { "\(field.key)=\($0)" } ?? field.key }.sorted()
+  }
+
+  /// The privileges that a credential spec gives; one in a config is named by the config's ID.
+  func privileges(_ json: JSON, configs: [GoValue]) throws(Failure) -> GoValue {
+    var privileges = GoValue.zero("swarm.Privileges")
+    let given = ["Config", "File", "Registry"].filter { !json.field($0).isNull }
+    guard let last = given.last, var value = json.field(last).string else { return privileges }
+    if given.count > 1 {
+      let others = given.dropLast().map(\.goQuoted).joined(separator: ", ") + (given.count > 2 ? "," : "")
+      throw Failure("invalid credential spec: cannot specify both \(others) and \(last.goQuoted)")
+    }
+    if last == "Config" {
+      guard let config = configs.first(where: { [value, namespace.scoped(value)].contains($0["ConfigName"].string) })
+      else {
+        throw Failure("invalid credential spec: spec specifies config \(value), but no such config can be found")
       }
+      value = config["ConfigID"].string ?? ""
     }
-    for field in ComposeForms.dictionary(service["environment"]).fields ?? [] {
-      let value = field.value.isNull ? nil : ComposeForms.scalar(field.value)
-      variables[field.key] = .some(settled(value, named: field.key))
-    }
-    return variables.map { name, value in value.map { name + "=" + $0 } ?? name }
+    privileges["CredentialSpec"][last] = .string(value)
+    return privileges
   }
 
-  /// A variable without a value, or with an empty one, takes the caller's where that is set.
-  private func settled(_ value: String?, named name: String) -> String? {
-    value?.isEmpty ?? true ? session.host.environment(name) ?? value : value
-  }
-
-  private func credentialSpec(_ json: JSON) -> GoValue? {
-    if json.isNull { return nil }
-    var spec = GoValue.zero("swarm.CredentialSpec")
-    for (key, field) in [("config", "Config"), ("file", "File"), ("registry", "Registry")] {
-      spec[field] = .string(json[key].string ?? "")
-    }
-    return spec
-  }
-
-  private func healthcheck(_ json: JSON) -> GoValue? {
+  func healthcheck(_ json: JSON) throws(Failure) -> GoValue? {
     if json.isNull { return nil }
     var health = GoValue.zero("container.HealthConfig")
     if json["disable"].bool == true {
+      if !json["test"].isZero { throw Failure("test and disable can't be set at the same time") }
       health["Test"] = .strings(["NONE"])
       return health
     }
-    if let command = json["test"].string {
-      health["Test"] = .strings(["CMD-SHELL", command])
-    } else if json["test"].array != nil {
-      health["Test"] = .strings(ComposeForms.texts(json["test"]))
-    }
+    health["Test"] = .strings(json["test"].texts)
     for (key, field) in [
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
       ("start_interval", "StartInterval"),
@@ -97,7 +87,7 @@ extension StackConverter {
   }
 
   private func hosts(_ json: JSON) -> [String] {
-    ComposeForms.hosts(json).compactMap(hostAddress).map { "\($0.address) \($0.name)" }
+    json.texts.compactMap { $0.cut(":") }.map { name, address in "\(address) \(name)" }
   }
 
   private func ulimits(_ json: JSON) -> [GoValue] {
@@ -111,58 +101,29 @@ extension StackConverter {
     }
   }
 
-  private func mounts(_ json: JSON) throws(Failure) -> [GoValue] {
-    var mounts: [GoValue] = []
-    for entry in json.array ?? [] {
-      mounts.append(try mount(ComposeVolume(entry, in: file, host: session.host)))
-    }
-    return mounts
-  }
-
-  private func mount(_ volume: ComposeVolume) throws(Failure) -> GoValue {
-    var mount = GoValue.zero("mount.Mount")
-    mount["Type"] = .string(volume.type)
-    mount["Target"] = .string(volume.target)
-    mount["ReadOnly"] = .bool(volume.isReadOnly)
-    mount["Consistency"] = .string(volume.consistency)
-    mount["Source"] = .string(volume.source)
-    if !volume.propagation.isEmpty { mount["BindOptions"]["Propagation"] = .string(volume.propagation) }
-    if volume.tmpfsSize > 0 { mount["TmpfsOptions"]["SizeBytes"] = .int(volume.tmpfsSize) }
-    guard volume.type == "volume", !volume.source.isEmpty else { return mount }
-    guard let declared = file.volumes[volume.source] else {
-      throw Failure("undefined volume \(volume.source.goQuoted)")
-    }
-    let object = ComposeObject(volume.source, declared)
-    mount["Source"] = .string(object.fixedName ?? namespace.scoped(volume.source))
-    mount["VolumeOptions"] = .zero("mount.VolumeOptions")
-    mount["VolumeOptions"]["NoCopy"] = .bool(volume.hasNoCopy)
-    mount["VolumeOptions"]["Subpath"] = .string(volume.subpath)
-    if object.isExternal { return mount }
-    mount["VolumeOptions"]["Labels"] = .strings(namespace.labels(declared["labels"]))
-    if !declared["driver"].isNull || !declared["driver_opts"].isNull {
-      mount["VolumeOptions"]["DriverConfig"]["Name"] = .string(declared["driver"].string ?? "")
-      mount["VolumeOptions"]["DriverConfig"]["Options"] = .strings(ComposeForms.map(declared["driver_opts"]))
-    }
-    return mount
-  }
-
   /// A service's secrets or configs by their IDs; asks the engine.
-  private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> GoValue {
+  private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for entry in json.array ?? [] {
-      let source = entry.string ?? entry["source"].string ?? ""
-      guard let object = declared[source] else { throw Failure("undefined \(kind) \(source.goQuoted)") }
-      var value = FileReferenceValue(source: source)
+      let source = entry["source"].string ?? ""
+      var value = FileReferenceValue(source: try name(of: source, kind: kind, declared))
       value.target = entry["target"].string ?? source
       value.uid = entry["uid"].string ?? "0"
       value.gid = entry["gid"].string ?? "0"
       value.mode = entry["mode"].int.map { UInt64(clamping: $0) } ?? 0o444
-      value.source = ComposeObject(source, object).fixedName ?? namespace.scoped(source)
       values.append(value)
     }
-    let found = try ServiceSettings.resolve(values, kind: kind, in: session)
-    let name = kind == "secret" ? "SecretName" : "ConfigName"
+    return try ServiceSettings.resolve(values, kind: kind, in: session)
+  }
+
+  private func name(of key: String, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> String {
+    guard let object = declared[key] else { throw Failure("undefined \(kind) \(key.goQuoted)") }
+    return namespace.name(of: object, key)
+  }
+
+  private func list(_ references: [GoValue], kind: String) -> GoValue {
+    let name = prettyWord(kind) + "Name"
     return ServiceSettings.referenceList(
-      found.sorted { ($0[name].string ?? "") < ($1[name].string ?? "") }, kind: kind)
+      references.sorted { ($0[name].string ?? "") < ($1[name].string ?? "") }, kind: kind)
   }
 }

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// Turns what a compose file says of a stack into the specs that requests carry. Here is what concerns a service as a
-/// whole; `+Container` has its containers.
+/// whole; `+Container` has its containers, `+Mounts` their mounts.
 ///
 /// Source: docker/cli `cli/compose/convert` (`service.go`, `compose.go`, `volume.go`).
 struct StackConverter {
@@ -18,24 +18,29 @@ struct StackConverter {
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
     spec["Name"] = .string(namespace.scoped(name))
     spec["Labels"] = .strings(labels)
+    // What may be refused comes in docker's order.
+    var container = try container(service)
     spec["Mode"] = try mode(deploy)
+    container["Mounts"].elements = try (service["volumes"].array ?? []).map(mount)
     var task = GoValue.zero("swarm.TaskSpec")
-    task["ContainerSpec"] = try container(name, service)
     task["Resources"] = try resources(deploy["resources"])
     if let policy = try restartPolicy(service) { task["RestartPolicy"] = policy }
+    if let health = try healthcheck(service["healthcheck"]) { container["Healthcheck"] = health }
     task["Placement"] = placement(deploy["placement"])
     task["Networks"] = try networks(name, service["networks"])
+    container["Privileges"] = try privileges(service["credential_spec"], configs: container["Configs"].elements)
+    task["ContainerSpec"] = container
     let logging = service["logging"]
     if !logging.isNull {
       task["LogDriver"]["Name"] = .string(logging["driver"].string ?? "")
-      task["LogDriver"]["Options"] = .strings(ComposeForms.map(logging["options"]))
+      task["LogDriver"]["Options"] = .strings(logging["options"].textTable)
     }
     spec["TaskTemplate"] = task
     if let config = updateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
     if let config = updateConfig(deploy["rollback_config"]) { spec["RollbackConfig"] = config }
     spec["EndpointSpec"] = .zero("swarm.EndpointSpec")
-    spec["EndpointSpec"]["Mode"] = .string(deploy["endpoint_mode"].string ?? "")
-    spec["EndpointSpec"]["Ports"].elements = try ports(service["ports"])
+    spec["EndpointSpec"]["Mode"] = .string(deploy["endpoint_mode"].string?.lowercased() ?? "")
+    spec["EndpointSpec"]["Ports"].elements = ports(service["ports"])
     return spec
   }
 
@@ -62,7 +67,7 @@ struct StackConverter {
     return mode
   }
 
-  func duration(_ json: JSON) -> Duration? { json.string.flatMap { Duration(go: $0) } }
+  func duration(_ json: JSON) -> Duration? { json.int.map { .nanoseconds($0) } }
 
   private func resources(_ json: JSON) throws(Failure) -> GoValue {
     var resources = GoValue.zero("swarm.ResourceRequirements")
@@ -70,10 +75,10 @@ struct StackConverter {
       var value = GoValue.zero(type)
       do throws(FlagTrouble) {
         if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parsedCPUs(cpus)) }
-        if let memory = json["memory"].string { value["MemoryBytes"] = .int(try parsedSize(memory)) }
       } catch {
         throw error.failure
       }
+      value["MemoryBytes"] = .int(json["memory"].int ?? 0)
       return value
     }
     if !json["limits"].isNull {
@@ -82,11 +87,10 @@ struct StackConverter {
     }
     if !json["reservations"].isNull {
       var reserved = try amounts(json["reservations"], "swarm.Resources")
-      let generic = (json["reservations"]["generic_resources"].array ?? []).map { entry in
-        let discrete = entry["discrete_resource_spec"]
-        return "\(discrete["kind"].string ?? "")=\(discrete["value"].int ?? 0)"
+      reserved["GenericResources"].elements = (json["reservations"]["generic_resources"].array ?? []).map { entry in
+        // Keys are matched whatever their case.
+        GoValue(["DiscreteResourceSpec": entry["discrete_resource_spec"]], as: "swarm.GenericResource")
       }
-      reserved["GenericResources"] = try ServiceSettings.genericResources(generic)
       resources["Reservations"] = reserved
     }
     return resources
@@ -103,13 +107,13 @@ struct StackConverter {
       return policy
     }
     let restart = service["restart"].string ?? ""
-    let (name, count) = restart.cut(":") ?? (restart, "0")
-    switch name {
+    let plain = try RunRequest.restartPolicy(restart)
+    switch plain["Name"].string ?? "" {
     case "", "no": return nil
     case "always", "unless-stopped": policy["Condition"] = "any"
     case "on-failure":
       policy["Condition"] = "on-failure"
-      policy["MaxAttempts"] = .uint(UInt64(count) ?? 0)
+      policy["MaxAttempts"] = .uint(UInt64(clamping: plain["MaximumRetryCount"].integer ?? 0))
     default: throw Failure("unknown restart policy: \(restart)")
     }
     return policy
@@ -117,9 +121,9 @@ struct StackConverter {
 
   private func placement(_ json: JSON) -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
-    placement["Constraints"] = .strings(ComposeForms.texts(json["constraints"]))
+    placement["Constraints"] = .strings(json["constraints"].texts)
     placement["Preferences"] = ServiceSettings.preferences(
-      (json["preferences"].array ?? []).compactMap { $0["spread"].string }.map { "spread=" + $0 })
+      (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
     return placement
   }
@@ -137,46 +141,33 @@ struct StackConverter {
   }
 
   private func networks(_ service: String, _ json: JSON) throws(Failure) -> GoValue {
-    var wanted = ComposeForms.dictionary(json).fields ?? []
+    var wanted = json.fields ?? []
     if wanted.isEmpty { wanted = [.init("default", .null)] }
     let type = GoType.structure(engineStructs["swarm.NetworkAttachmentConfig"])
     var attachments: [GoValue] = []
     for network in wanted {
       let declared = file.networks[network.key]
       if declared == nil, network.key != "default" { throw Failure("undefined network \(network.key.goQuoted)") }
-      let target = declared.flatMap { ComposeObject(network.key, $0).fixedName } ?? namespace.scoped(network.key)
-      var aliases = ComposeForms.texts(network.value["aliases"])
-      if !["host", "none", "bridge", "default"].contains(target) { aliases.append(service) }
+      let target = namespace.name(of: declared, network.key)
+      var aliases = network.value["aliases"].texts
+      if Self.isUserDefined(network: target) { aliases.append(service) }
       var attachment = type.zero
       attachment["Target"] = .string(target)
       attachment["Aliases"] = .strings(aliases.isEmpty ? nil : aliases)
-      attachment["DriverOpts"] = .strings(ComposeForms.map(network.value["driver_opts"]))
+      attachment["DriverOpts"] = .strings(network.value["driver_opts"].textTable)
       attachments.append(attachment)
     }
     return .slice(type, attachments.sorted { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") })
   }
 
-  private func ports(_ json: JSON) throws(Failure) -> [GoValue] {
-    var ports: [GoValue] = []
-    for port in json.array ?? [] {
-      if port.fields != nil {
-        ports.append(
-          PublishedPorts.config(
-            target: UInt64(clamping: port["target"].int ?? 0), published: UInt64(clamping: port["published"].int ?? 0),
-            transport: port["protocol"].string ?? "", mode: port["mode"].string ?? ""))
-        continue
-      }
-      do throws(FlagTrouble) {
-        let mapping = try PortMapping(ComposeForms.scalar(port))
-        ports += mapping.pairs.map {
-          PublishedPorts.config(
-            target: UInt64($0.target), published: UInt64($0.published), transport: mapping.transport, mode: "ingress")
-        }
-      } catch {
-        throw error.failure
-      }
+  /// Whether a network is none of those that every engine has.
+  static func isUserDefined(network name: String) -> Bool { !["host", "none", "bridge", "default"].contains(name) }
+
+  private func ports(_ json: JSON) -> [GoValue] {
+    (json.array ?? []).sorted { $0["published"].int ?? 0 < $1["published"].int ?? 0 }.map { port in
+      PublishedPorts.config(
+        target: UInt64(clamping: port["target"].int ?? 0), published: UInt64(clamping: port["published"].int ?? 0),
+        transport: port["protocol"].string ?? "", mode: port["mode"].string ?? "")
     }
-    let keyed = ports.enumerated().map { ($0.element["PublishedPort"].integer ?? 0, $0.offset, $0.element) }
-    return keyed.sorted { ($0.0, $0.1) < ($1.0, $1.1) }.map(\.2)
   }
 }

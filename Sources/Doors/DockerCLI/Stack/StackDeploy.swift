@@ -26,8 +26,8 @@ enum StackDeploy {
   private static func run(_ call: Invocation) throws(Failure) {
     let session = call.session
     let namespace = try StackNamespace(call.arguments[0])
-    let file = try ComposeFile.load(call.flags.list("compose-file"), in: session)
-    for warning in ComposeWarnings.lines(file) { session.warn(warning) }
+    let file = try ComposeFile(call.flags.list("compose-file"), in: session)
+    for warning in file.unheeded.warnings { session.warn(warning) }
     try file.checkImages()
     let policy = call.flags.text("resolve-image")
     guard ["always", "changed", "never"].contains(policy) else {
@@ -84,7 +84,7 @@ private struct StackDeployment {
   private var usedNetworks: [String] {
     var names = Set<String>()
     for (_, service) in file.services {
-      let wanted = ComposeForms.dictionary(service["networks"]).fields ?? []
+      let wanted = service["networks"].fields ?? []
       if wanted.isEmpty { names.insert("default") }
       for network in wanted { names.insert(network.key) }
     }
@@ -93,11 +93,8 @@ private struct StackDeployment {
 
   func checkExternalNetworks() throws(Failure) {
     for name in usedNetworks {
-      guard let json = file.networks[name] else { continue }
-      let object = ComposeObject(name, json)
-      guard object.isExternal, let full = object.fixedName, !["host", "bridge", "none", "default"].contains(full) else {
-        continue
-      }
+      let full = namespace.name(of: file.networks[name], name)
+      guard file.networks[name]?["external"].bool == true, StackConverter.isUserDefined(network: full) else { continue }
       let network: JSON
       do throws(Failure) {
         network = try engine.get("/networks/\(pathEscaped(full))")
@@ -117,14 +114,14 @@ private struct StackDeployment {
   }
 
   func makeNetworks() throws(Failure) {
-    let existing = try engine.get("/networks", namespace.filters.query).array ?? []
+    var existing = (try engine.get("/networks", namespace.filters.query).array ?? []).map { $0["Name"].string }
     for name in usedNetworks {
       // A network that nobody declared is made all the same; the service that names it is then refused.
       let json = file.networks[name] ?? .object([])
-      let object = ComposeObject(name, json)
-      if object.isExternal { continue }
-      let full = object.fixedName ?? namespace.scoped(name)
-      if existing.contains(where: { $0["Name"].string == full }) { continue }
+      if json["external"].bool == true { continue }
+      let full = namespace.name(of: json, name)
+      if existing.contains(full) { continue }
+      existing.append(full)
       session.print("Creating network \(full)")
       do throws(Failure) {
         try engine.post("/networks/create", body: network(json, named: full))
@@ -139,46 +136,46 @@ private struct StackDeployment {
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
     request["Labels"] = .strings(namespace.labels(json["labels"]))
-    if !json["driver_opts"].isNull { request["Options"] = .strings(ComposeForms.map(json["driver_opts"])) }
+    if !json["driver_opts"].isNull { request["Options"] = .strings(json["driver_opts"].textTable) }
     request["Internal"] = .bool(json["internal"].bool ?? false)
     request["Attachable"] = .bool(json["attachable"].bool ?? false)
     let ipam = json["ipam"]
-    let subnets = (ipam["config"].array ?? []).compactMap { $0["subnet"].string }
+    let subnets = (ipam["config"].array ?? []).map { $0["subnet"].string ?? "" }
     if ipam["driver"].string != nil || !subnets.isEmpty {
       request["IPAM"]["Driver"] = .string(ipam["driver"].string ?? "")
       let type = GoType.structure(engineStructs["network.IPAMConfig"])
       request["IPAM"]["Config"] = .slice(
         type,
-        subnets.map { subnet in
-          var config = type.zero
-          config["Subnet"] = .string(subnet)
-          return config
-        })
+        subnets.isEmpty
+          ? nil
+          : subnets.map { subnet in
+            var config = type.zero
+            config["Subnet"] = .string(subnet)
+            return config
+          })
     }
     return request.json
   }
 
-  /// Secrets or configs: new ones are made, others are sent again over their version.
+  /// Secrets or configs: new ones are made, others are sent again over their version. All files are read first.
   func makeObjects(_ kind: String, _ objects: Table<String, JSON>) throws(Failure) {
+    var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
-      let object = ComposeObject(name, json)
-      if object.isExternal { continue }
-      let full = object.fixedName ?? namespace.scoped(name)
+      if json["external"].bool == true { continue }
+      let full = namespace.name(of: json, name)
       var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
       spec["Labels"] = .strings(namespace.labels(json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
-        spec["Driver"]["Options"] = .strings(ComposeForms.map(json["driver_opts"]))
+        spec["Driver"]["Options"] = .strings(json["driver_opts"].textTable)
       } else {
-        let whole = json["file"].string ?? file.folder
-        do throws(FileTrouble) { spec["Data"] = .bytes(try session.host.readFile(whole)) } catch {
-          throw Failure("open \(whole): \(error.reason)")
-        }
+        spec["Data"] = .bytes(try session.host.contents(of: json["file"].string ?? ""))
       }
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
-      try send(kind, full, spec)
+      specs.append((full, spec))
     }
+    for (name, spec) in specs { try send(kind, name, spec) }
   }
 
   private func send(_ kind: String, _ name: String, _ spec: GoValue) throws(Failure) {
@@ -266,36 +263,5 @@ private struct StackDeployment {
       throw Failure("failed to update service \(name): \(error.message)")
     }
     return id
-  }
-}
-
-/// What a stack reads in compose files and does not heed.
-enum ComposeWarnings {
-  private static let unsupported: Set<String> = [
-    "build", "cgroupns_mode", "cgroup_parent", "devices", "domainname", "external_links", "ipc", "links", "mac_address",
-    "network_mode", "pid", "privileged", "restart", "security_opt", "shm_size", "userns_mode",
-  ]
-  private static let deprecated = [
-    "container_name": "Setting the container name is not supported.",
-    "expose":
-      "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
-  ]
-
-  /// The lines for standard error.
-  static func lines(_ file: ComposeFile) -> [String] {
-    var (ignored, old) = (Set<String>(), Set<String>())
-    for (_, service) in file.services {
-      for field in service.fields ?? [] {
-        if unsupported.contains(field.key) { ignored.insert(field.key) }
-        if deprecated[field.key] != nil { old.insert(field.key) }
-      }
-    }
-    var lines: [String] = []
-    if !ignored.isEmpty { lines.append("Ignoring unsupported options: \(ignored.sorted().joined(separator: ", "))\n") }
-    if !old.isEmpty {
-      let entries = old.sorted().map { "\($0): \(deprecated[$0] ?? "")" }
-      lines.append("Ignoring deprecated options:\n\n\(entries.joined(separator: "\n\n"))\n")
-    }
-    return lines
   }
 }

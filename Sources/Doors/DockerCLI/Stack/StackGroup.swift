@@ -4,7 +4,9 @@ import SimBase
 extension CommandTree {
   static let stack = Command(
     use: "stack COMMAND", short: "Manage Swarm stacks",
-    options: [Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)")], need: .manager,
+    options: [
+      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").deprecated("option will be ignored")
+    ], need: .manager,
     children: [
       StackConfig.command, StackDeploy.command, StackList.command, StackTasks.command, StackRemove.command,
       StackServices.command,
@@ -27,6 +29,9 @@ struct StackNamespace {
   /// An object's full name.
   func scoped(_ short: String) -> String { name + "_" + short }
 
+  /// The full name of what a file declares under a key: the one that it is given, if any.
+  func name(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? scoped(key) }
+
   /// A full name without the stack's.
   func descoped(_ full: String) -> String { full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full }
 
@@ -35,7 +40,7 @@ struct StackNamespace {
 
   /// Labels and the stack's own.
   func labels(_ json: JSON) -> Table<String, String> {
-    var labels = ComposeForms.map(json)
+    var labels = json.textTable
     labels[Self.label] = name
     return labels
   }

@@ -59,6 +59,7 @@ enum SwarmCA {
     try SwarmUpdate.send(cluster, to: engine)
     if flags.isOn("detach") { return }
     try waitForRotation(in: call.session, isQuiet: flags.isOn("quiet"))
+    if flags.isOn("quiet") { return }
     try show(GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
   }
 
@@ -69,11 +70,7 @@ enum SwarmCA {
   }
 
   private static func contents(_ path: String, in session: Session) throws(Failure) -> String {
-    do throws(FileTrouble) {
-      return String(decoding: try session.host.readFile(session.host.absolute(path)), as: UTF8.self)
-    } catch {
-      throw Failure("open \(path): \(error.reason)")
-    }
+    String(decoding: try session.host.contents(of: path), as: UTF8.self)
   }
 
   private static func waitForRotation(in session: Session, isQuiet: Bool) throws(Failure) {

@@ -115,14 +115,7 @@ enum ContextCommands {
       throw Failure("accepts 1 arg(s), received \(call.arguments.count)")
     }
     if name != "default" { _ = try existing(name, session) }
-    var fields = (session.settings.fields ?? []).filter { $0.key != "currentContext" }
-    if name != "default" { fields.append(.init("currentContext", .string(name))) }
-    do throws(FileTrouble) {
-      let text = indentedJSON(Array(JSON.object(fields).text.utf8), by: "\t")
-      try session.host.writeFile(session.configFolder + "/config.json", Array(text.utf8))
-    } catch {
-      throw Failure(error.reason)
-    }
+    try ContextStore(session: session).choose(name)
     session.print(name)
     session.warn("Current context is now \(name.goQuoted)")
     if name != "default", session.host.environment("DOCKER_HOST")?.isEmpty == false {
@@ -144,18 +137,15 @@ enum ContextCommands {
     let session = call.session
     let name = call.arguments[0]
     try checkNew(name, session)
-    var host = ""
-    if call.flags.isSet("from") {
-      if call.flags.isSet("docker") { throw Failure("cannot use --docker flag when --from is set") }
-      let source = call.flags.text("from")
-      host =
-        source == "default"
-        ? session.defaultAddress : try existing(source, session)["Endpoints"]["docker"]["Host"].string ?? ""
+    var copy = record(of: name, host: host(of: call))
+    if call.flags.isSet("docker") {
+      if call.flags.isSet("from") { throw Failure("cannot use --docker flag when --from is set") }
+    } else if case let source = call.flags.given("from") ?? session.contextName, source != "default" {
+      copy = try existing(source, session)
     } else {
-      guard call.flags.isSet("docker") else { throw Failure("docker endpoint configuration is required") }
-      host = self.host(of: call)
+      copy[field: "Metadata"] = ["Description": .string(defaultDescription)]
     }
-    try write(name, host: host, description: call.flags.text("description"), in: session)
+    try write(copy, as: name, description: call.flags.text("description"), in: session)
     session.print(name)
     session.warn("Successfully created context \(name.goQuoted)")
   }
@@ -187,18 +177,20 @@ enum ContextCommands {
   }
 
   /// A context as its file holds it.
-  static func record(of name: String, host: String, description: String) -> JSON {
+  static func record(of name: String, host: String) -> JSON {
     [
-      "Name": .string(name), "Metadata": description.isEmpty ? [:] : ["Description": .string(description)],
+      "Name": .string(name), "Metadata": [:],
       "Endpoints": ["docker": ["Host": .string(host), "SkipTLSVerify": false]],
     ]
   }
 
-  /// Writes a context's file.
-  static func write(
-    _ name: String, host: String, description: String, in session: Session
-  ) throws(Failure) {
-    let record = record(of: name, host: host, description: description)
+  /// Writes a context's file, with another description if one is given. What else the record holds stays: the user's own
+  /// docker may have put it there.
+  static func write(_ record: JSON, as name: String, description: String = "", in session: Session) throws(Failure) {
+    var (record, metadata) = (record, JSON.object(record["Metadata"].fields ?? []))
+    if !description.isEmpty { metadata[field: "Description"] = .string(description) }
+    record[field: "Name"] = .string(name)
+    record[field: "Metadata"] = metadata
     do throws(FileTrouble) {
       try session.host.writeFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
     } catch {
@@ -210,12 +202,12 @@ enum ContextCommands {
     let store = ContextStore(session: call.session)
     try call.eachArgument { (name: String) throws(Failure) in
       if name == "default" { throw Failure("context \"default\" cannot be removed") }
-      if store.record(of: name) == nil { throw Failure("context \(name.goQuoted) does not exist") }
-      if name == call.session.contextName, !call.flags.isOn("force") {
+      let isForced = call.flags.isOn("force")
+      if name == call.session.contextName, !isForced {
         throw Failure("context \(name.goQuoted) is in use, set -f flag to force remove")
       }
-      // An empty record reads as none: the host's files cannot be removed, only written.
-      try? call.session.host.writeFile(store.path(of: name), [])
+      if !isForced, store.record(of: name) == nil { throw Failure("context \(name.goQuoted) does not exist") }
+      try store.remove(name)
       call.session.print(name)
     }
   }

@@ -31,6 +31,20 @@ struct ContextStore {
     }
   }
 
+  /// Makes a context the one that the settings choose.
+  func choose(_ name: String) throws(Failure) {
+    var settings = JSON.object(session.settings.fields ?? [])
+    settings[field: "currentContext"] = name == "default" ? nil : .string(name)
+    do throws(FileTrouble) { try session.save(settings: settings) } catch { throw Failure(error.reason) }
+  }
+
+  /// Removes a context with its certificates. The user's own docker reads these files too, so nothing of it may be left,
+  /// in the settings either.
+  func remove(_ name: String) throws(Failure) {
+    if session.settings["currentContext"].string == name { try choose("default") }
+    for kind in ["meta", "tls"] { session.host.remove(session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))") }
+  }
+
   /// The engine's address in a context.
   func endpoint(of name: String) -> String? { record(of: name)?["Endpoints"]["docker"]["Host"].string }
 }

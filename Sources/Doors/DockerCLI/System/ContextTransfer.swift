@@ -24,14 +24,12 @@ enum ContextTransfer {
     let session = call.session
     let name = call.arguments[0]
     try ContextCommands.checkName(name)
-    let old = try ContextCommands.existing(name, session)
-    let host =
-      call.flags.isSet("docker")
-      ? ContextCommands.host(of: call) : old["Endpoints"]["docker"]["Host"].string ?? ""
-    let description =
-      call.flags.text("description").isEmpty
-      ? old["Metadata"]["Description"].string ?? "" : call.flags.text("description")
-    try ContextCommands.write(name, host: host, description: description, in: session)
+    var record = try ContextCommands.existing(name, session)
+    if call.flags.isSet("docker") {
+      let endpoints = ContextCommands.record(of: name, host: ContextCommands.host(of: call))["Endpoints"]
+      record[field: "Endpoints"]?[field: "docker"] = endpoints["docker"]
+    }
+    try ContextCommands.write(record, as: name, description: call.flags.text("description"), in: session)
     session.print(name)
     session.warn("Successfully updated context \(name.goQuoted)")
   }
@@ -43,7 +41,7 @@ enum ContextTransfer {
     let target = call.arguments.count > 1 ? call.arguments[1] : name + ".dockercontext"
     let record =
       name == "default"
-      ? ContextCommands.record(of: "default", host: session.defaultAddress, description: "")
+      ? ContextCommands.record(of: "default", host: session.defaultAddress)
       : try ContextCommands.existing(name, session)
     var archive = TapeArchive()
     archive.add(.init(path: "meta.json", kind: .file(Array(record.text.utf8)), mode: 0o644))
@@ -68,25 +66,14 @@ enum ContextTransfer {
     let session = call.session
     let (name, source) = (call.arguments[0], call.arguments[1])
     try ContextCommands.checkNew(name, session)
-    let bytes: [UInt8]
-    if source == "-" {
-      bytes = session.readAllInput()
-    } else {
-      do throws(FileTrouble) {
-        bytes = try session.host.readFile(session.host.absolute(source))
-      } catch {
-        throw Failure("open \(source): \(error.reason)")
-      }
-    }
+    let bytes = source == "-" ? session.readAllInput() : try session.host.contents(of: source)
     guard let archive = TapeArchive(bytes) else { throw Failure("unexpected context file") }
     var record: JSON?
     for item in archive.items where item.path == "/meta.json" {
       if case .file(let text) = item.kind { record = try? JSON.parse(text) }
     }
-    guard let record else { throw Failure("invalid context: no metadata found") }
-    try ContextCommands.write(
-      name, host: record["Endpoints"]["docker"]["Host"].string ?? "",
-      description: record["Metadata"]["Description"].string ?? "", in: session)
+    guard let record, record.fields != nil else { throw Failure("invalid context: no metadata found") }
+    try ContextCommands.write(record, as: name, in: session)
     session.print(name)
     session.warn("Successfully imported context \(name.goQuoted)")
   }

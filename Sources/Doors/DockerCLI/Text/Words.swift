@@ -88,10 +88,11 @@ package func decodedBase64(_ text: String) -> [UInt8] {
   return result
 }
 
-/// Words split as a shell would: blanks separate, quotes and backslashes protect. Throws the splitter's complaint.
+/// Words split as a shell would: blanks separate, quotes and backslashes protect, `#` begins a comment, though
+/// not for compose. Throws the splitter's complaint.
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
-package func shellWords(_ text: String) throws(FlagTrouble) -> [String] {
+package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTrouble) -> [String] {
   var words: [String] = []
   var word = ""
   var isInWord = false
@@ -108,7 +109,8 @@ package func shellWords(_ text: String) throws(FlagTrouble) -> [String] {
     case ("'", nil), ("\"", nil):
       quote = character
       isInWord = true
-    case (" ", nil), ("\t", nil), ("\n", nil):
+    case ("#", nil) where hasComments && !isInWord: rest = rest.drop { !$0.isNewline }
+    case (" ", nil), ("\t", nil), ("\n", nil), ("\r", nil), ("\r\n", nil):
       if isInWord { words.append(word) }
       word = ""
       isInWord = false

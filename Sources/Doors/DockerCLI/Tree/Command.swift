@@ -54,6 +54,21 @@ package struct Command: Sendable {
   /// The child of this name or other name.
   package func child(_ name: String) -> Command? { children.first { $0.name == name || $0.otherNames.contains(name) } }
 
+  /// The command of a group that these words call, and the words that are left for it. It inherits the group's flags,
+  /// which may stand before its name, as `--help` may.
+  func child(calledBy words: [String]) -> (command: Command, words: [String])? {
+    var place = 0
+    while place < words.count, words[place].hasPrefix("-") {
+      let word = words[place]
+      let own = options.first { "--" + $0.name == word.cut("=")?.before ?? word }
+      guard own != nil || ["--help", "-h", "--help=true"].contains(word) else { return nil }
+      place += own?.word.isEmpty == false && !word.contains("=") ? 2 : 1
+    }
+    guard place < words.count, var child = child(words[place]) else { return nil }
+    child.options += options
+    return (child, words[..<place].map { $0 == "-h" ? "--help" : $0 } + words[(place + 1)...])
+  }
+
   /// Whether the help shows the command for an engine of this standing; nil if the engine did not tell.
   package func isShown(to standing: SwarmStanding?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }

@@ -38,6 +38,8 @@ package struct Option: Sendable {
   package var target: String?
   /// What the engine must be for the help to show the flag.
   package var need: SwarmStanding.Need?
+  /// What is said of a flag that is going out of use, whenever it is given.
+  package var deprecation: String?
 
   package init(
     _ name: String, _ short: Character?, _ kind: Kind, default initial: String = "",
@@ -63,6 +65,13 @@ package struct Option: Sendable {
   package func standing(for name: String) -> Option {
     var option = self
     option.target = name
+    return option
+  }
+
+  /// The flag, going out of use.
+  func deprecated(_ advice: String) -> Option {
+    var option = self
+    option.deprecation = "Flag --\(name) has been deprecated, \(advice)"
     return option
   }
 

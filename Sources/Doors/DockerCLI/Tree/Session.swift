@@ -26,6 +26,7 @@ package final class Session {
   /// Commands that docker does not have itself.
   package let plugins: [DockerPlugin]
   private var connected: DaemonClient?
+  private var firstLogged: Timestamp?
   private var credentials: DockerCredentials?
 
   package init(host: any CLIHost, globals: GlobalOptions, plugins: [DockerPlugin] = []) {
@@ -50,6 +51,21 @@ package final class Session {
   package func print(_ line: String) { write(line + "\n") }
   /// Writes a line to standard error.
   package func warn(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
+
+  /// Prints a warning of the logger: a line of fields in a pipe, a coloured word on a terminal.
+  ///
+  /// Source: sirupsen/logrus `text_formatter.go`.
+  package func logWarning(_ text: String) {
+    // A file can be read where no engine answers: the date comes of the client alone, which asks nobody for it.
+    let now = (try? host.client(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
+    guard host.isTerminal(.error) else {
+      return warn("time=\"\(now.dateAndTime("T"))Z\" level=warning msg=\(text.goQuoted)")
+    }
+    let begin = firstLogged ?? now
+    firstLogged = begin
+    let seconds = String((now - begin).seconds)
+    warn("\u{1B}[33mWARN\u{1B}[0m[\(String(repeating: "0", count: max(0, 4 - seconds.count)) + seconds)] \(text) ")
+  }
 
   /// The engine that the command line is about; the first call says hello to it.
   package func engine() -> DaemonClient {
@@ -135,8 +151,17 @@ package final class Session {
   /// The user's settings file; empty where there is none.
   package lazy var settings: JSON = {
     guard let bytes = try? host.readFile(configFolder + "/config.json") else { return .object([]) }
-    return (try? JSON.parse(bytes)) ?? .object([])
+    return (try? JSON.parse(Array(SavedText(bytes).text.utf8))) ?? .object([])
   }()
+
+  /// Replaces the user's settings. The file keeps its mode, and stays a link if it is one.
+  func save(settings: JSON) throws(FileTrouble) {
+    let path = host.resolved(configFolder + "/config.json")
+    let mode = host.mode(path)
+    try host.writeFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
+    if let mode { try host.setMode(path, mode) }
+    self.settings = settings
+  }
 
   /// All of standard input.
   package func readAllInput() -> [UInt8] {

@@ -3,7 +3,7 @@ import SimBase
 
 /// The variables that `--env-file` and `--env` give a container.
 ///
-/// Source: docker/cli `opts/env.go`, `opts/file.go`, `opts/parse.go`.
+/// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
 package enum Environment {
   /// Files first, then flags, each in the order given; a name without a value takes the caller's.
   package static func variables(files: [String], flags: [String], in host: any CLIHost) throws(Failure) -> [String] {
@@ -19,26 +19,27 @@ package enum Environment {
     return result
   }
 
-  /// The lines of a file: `K=V`, or `K` for the caller's own value; `#` begins a comment.
-  package static func read(_ path: String, in host: any CLIHost) throws(Failure) -> [String] {
-    let bytes: [UInt8]
-    do throws(FileTrouble) {
-      bytes = try host.readFile(host.absolute(path))
-    } catch {
-      throw Failure("open \(path): \(error.reason)")
+  /// The lines of a file: `K=V`, or `K` for the caller's own value, which labels do not inherit; `#` begins a comment.
+  package static func read(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(Failure) -> [String] {
+    func refusal(_ reason: String) -> Failure { Failure("invalid env file (\(path)): \(reason)") }
+    if host.isFolder(host.absolute(path)) { throw refusal("read \(path): is a directory") }
+    let bytes = try host.contents(of: path)
+    let saved = SavedText(bytes)
+    if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {
+      let line =
+        saved.encoding.isUTF16 ? Array(bytes.prefix { $0 != UInt8(ascii: "\n") }) : saved.lines[number - 1].bytes
+      throw refusal("invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
     }
     var result: [String] = []
-    for line in String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline) {
-      let text = String(line.drop { $0.isWhitespace })
+    for line in saved.lines {
+      let text = String(line.text.drop { $0.isWhitespace })
       if text.isEmpty || text.hasPrefix("#") { continue }
-      let (name, value) = text.cut("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)
-      if name.isEmpty { throw Failure("invalid env file (\(path)): no variable name on line '\(text)'") }
-      if name.contains(where: \.isWhitespace) {
-        throw Failure("invalid env file (\(path)): variable '\(name)' contains whitespaces")
-      }
-      if let value {
-        result.append(name + "=" + value)
-      } else if let own = host.environment(name) {
+      let name = text.cut("=")?.before ?? text
+      if name.isEmpty { throw refusal("no variable name on line '\(text)'") }
+      if name.contains(" ") || name.contains("\t") { throw refusal("variable '\(name)' contains whitespaces") }
+      if name != text {
+        result.append(text)
+      } else if inherits, let own = host.environment(name) {
         result.append(name + "=" + own)
       }
     }

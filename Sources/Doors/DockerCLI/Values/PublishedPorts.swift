@@ -93,7 +93,7 @@ package struct PortMapping {
       (host, container) = (parts[parts.count - 2], parts[parts.count - 1])
       address = parts.dropLast(2).joined(separator: ":")
       if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
-      if NetworkAddress(address) == nil { throw FlagTrouble("invalid IP address: \(address)") }
+      if !address.isEmpty, NetworkAddress(address) == nil { throw FlagTrouble("invalid IP address: \(address)") }
     }
     let (port, suffix) = container.cut("/").map { ($0.before, $0.after) } ?? (container, "tcp")
     transport = suffix.isEmpty ? "tcp" : suffix.lowercased()

@@ -4,21 +4,15 @@ import SimBase
 /// Replaces variables in the values of a compose file.
 ///
 /// `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:?why}`, `${A?why}`; `$$` is a dollar. What stands for
-/// a missing value ends at the first brace and is taken as it is.
+/// a missing value ends at the first brace and is taken as it is. Without braces it goes on to the text's end, so
+/// `$A-b` is `${A-b}`.
 ///
 /// Source: docker/cli `cli/compose/template/template.go`, `interpolation/interpolation.go`.
 struct ComposeInterpolation {
   let host: any CLIHost
 
-  /// The document with its five sections' values replaced.
-  func apply(to document: JSON) throws(Failure) -> JSON {
-    var fields: [JSON.Field] = []
-    for field in document.fields ?? [] {
-      let isSection = ["services", "volumes", "networks", "secrets", "configs"].contains(field.key)
-      fields.append(.init(field.key, isSection ? try value(field.value, at: [field.key]) : field.value))
-    }
-    return .object(fields)
-  }
+  /// The document with its values replaced.
+  func apply(to document: JSON) throws(Failure) -> JSON { try value(document, at: []) }
 
   private func value(_ json: JSON, at path: [String]) throws(Failure) -> JSON {
     switch json {
@@ -69,6 +63,8 @@ struct ComposeInterpolation {
 
   /// What a variable became, as the schema wants it there.
   private func cast(_ text: String, at path: [String]) throws(Failure) -> JSON {
+    // A dot in a name counts as a step, so nothing is cast in a service that has one.
+    let path = path.flatMap { $0.pieces(separatedBy: ".") }
     let entry = Self.kinds.first { pattern, _ in
       pattern.count == path.count && zip(pattern, path).allSatisfy { $0 == "*" || $0 == $1 }
     }
@@ -98,43 +94,47 @@ struct ComposeInterpolation {
   private func substitute(_ text: String) throws(FlagTrouble) -> String {
     var result = ""
     var rest = text[...]
+    // Docker remembers how the last variable fared, and no more.
+    var trouble: FlagTrouble?
     while let dollar = rest.firstIndex(of: "$") {
       result += rest[..<dollar]
-      rest = rest[rest.index(after: dollar)...]
-      switch rest.first {
-      case "$":
-        result += "$"
-        rest = rest.dropFirst()
-      case "{":
-        guard let end = rest.firstIndex(of: "}") else { throw FlagTrouble(text) }
-        result += try braced(String(rest[rest.index(after: rest.startIndex)..<end]), in: text)
-        rest = rest[rest.index(after: end)...]
-      default:
-        let name = rest.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) }
-        guard let first = name.first, !first.isNumber else { throw FlagTrouble(text) }
-        result += host.environment(String(name)) ?? ""
-        rest = rest.dropFirst(name.count)
+      rest = rest[dollar...].dropFirst()
+      if rest.first == "$" {
+        result.append(rest.removeFirst())
+      } else if let expression = Self.takeExpression(from: &rest) {
+        trouble = nil
+        do throws(FlagTrouble) { result += try value(of: expression) } catch { trouble = error }
+      } else {
+        trouble = FlagTrouble(text)
       }
     }
+    if let trouble { throw trouble }
     return result + rest
   }
 
-  private func braced(_ body: String, in text: String) throws(FlagTrouble) -> String {
-    let name = String(body.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) })
-    guard let first = name.first, !first.isNumber else { throw FlagTrouble(text) }
-    let rest = body.dropFirst(name.count)
-    let value = host.environment(name)
-    let countsEmpty = rest.hasPrefix(":")
-    let isSet = value != nil && !(countsEmpty && value?.isEmpty == true)
-    let mark = (countsEmpty ? rest.dropFirst() : rest).first
-    let argument = String(rest.dropFirst(countsEmpty ? 2 : 1))
-    switch mark {
-    case nil where rest.isEmpty: return value ?? ""
-    case "-": return isSet ? value ?? "" : argument
-    case "?":
-      if isSet { return value ?? "" }
+  /// In the order in which they are looked for: a dash in `${A:?no-go}` makes a default of `go`.
+  private static let marks = [":-", "-", ":?", "?"]
+
+  /// What follows a dollar, without its braces; nil where that is no variable.
+  private static func takeExpression(from rest: inout Substring) -> Substring? {
+    let isBraced = rest.first == "{"
+    let body = rest.dropFirst(isBraced ? 1 : 0)
+    let name = body.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) }
+    let expression = marks.contains { body[name.endIndex...].hasPrefix($0) } ? body.prefix { $0 != "}" } : name
+    let after = body[expression.endIndex...]
+    guard name.first?.isNumber == false, !isBraced || after.first == "}" else { return nil }
+    rest = after.dropFirst(isBraced ? 1 : 0)
+    return expression
+  }
+
+  private func value(of expression: Substring) throws(FlagTrouble) -> String {
+    for mark in Self.marks {
+      guard let place = expression.firstRange(of: mark) else { continue }
+      let (name, argument) = (String(expression[..<place.lowerBound]), String(expression[place.upperBound...]))
+      if let value = host.environment(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
+      if mark.hasSuffix("-") { return argument }
       throw FlagTrouble("required variable \(name) is missing a value: \(argument)")
-    default: throw FlagTrouble(text)
     }
+    return host.environment(String(expression)) ?? ""
   }
 }

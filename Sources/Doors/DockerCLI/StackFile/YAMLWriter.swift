@@ -1,6 +1,5 @@
 import EngineTypes
 import SimBase
-import YAML
 
 /// Writes a document as go-yaml v3 does: two blanks a level, lists indented below their key.
 package enum YAMLWriter {
@@ -33,31 +32,42 @@ package enum YAMLWriter {
     switch json {
     case .object(let fields): fields.isEmpty ? "{}" : nil
     case .array(let elements): elements.isEmpty ? "[]" : nil
-    case .string(let text): text.contains("\n") ? nil : scalar(json)
+    case .string(let text): isBlock(text) ? nil : scalar(json)
     default: scalar(json)
     }
   }
 
-  private static func block(_ text: String, after key: String, indent: Int) -> [String] {
-    let margin = String(repeating: " ", count: indent)
-    let endsWithNewline = text.hasSuffix("\n")
-    let body = (endsWithNewline ? String(text.dropLast()) : text).split(
-      separator: "\n", omittingEmptySubsequences: false)
-    return ["\(key) |\(endsWithNewline ? "" : "-")"] + body.map { $0.isEmpty ? "" : margin + $0 }
+  private static func scalar(_ json: JSON) -> String {
+    switch json {
+    case .string(let text): quoted(text)
+    case .double(let number): goFloat(number)
+    default: json.text
+    }
   }
 
-  private static func scalar(_ json: JSON) -> String {
-    guard case .string(let text) = json else {
-      if case .double(let number) = json { return goFloat(number) }
-      return json.text
+  // MARK: The order of keys
+
+  /// A value with the keys of all its mappings in the order in which Go writes those of a map.
+  static func inOrder(_ json: JSON) -> JSON {
+    if let fields = json.fields { return map(fields.map { .init($0.key, inOrder($0.value)) }) }
+    return json.array.map { .array($0.map(inOrder)) } ?? json
+  }
+
+  /// A mapping of these fields in that order.
+  package static func map(_ fields: [JSON.Field]) -> JSON { .object(fields.sorted { precedes($0.key, $1.key) }) }
+
+  /// Numbers go by value, and letters after all else unless they follow a digit. Source: go-yaml v3 `sorter.go`.
+  private static func precedes(_ one: String, _ other: String) -> Bool {
+    let common = zip(one, other).prefix { $0 == $1 }.count
+    let (left, right) = (one.dropFirst(common), other.dropFirst(common))
+    guard let a = left.first, let b = right.first else { return !right.isEmpty }
+    let sharedDigits = String(one.prefix(common).reversed().prefix(while: \.isNumber).reversed())
+    if a.isLetter && b.isLetter { return a < b }
+    if a.isLetter || b.isLetter { return sharedDigits.isEmpty ? b.isLetter : a.isLetter }
+    func rank(_ rest: Substring, _ first: Character) -> (Double, Int, Character) {
+      let digits = sharedDigits + rest.prefix(while: \.isNumber)
+      return (Double(digits) ?? 0, digits.count, first)
     }
-    if case .text = YAMLScalar(plain: text), !["y", "n", "yes", "no", "on", "off"].contains(text.lowercased()) {
-      let first = text.first ?? " "
-      let needsQuotes =
-        "!&*{}[]|>@`%#'\",".contains(first) || text.includes(": ") || text.includes(" #") || text.hasSuffix(":")
-        || first == " " || text.hasSuffix(" ") || text == "-" || text.hasPrefix("- ") || text.hasPrefix("? ")
-      return needsQuotes ? "'" + text.replacing("'", with: "''") + "'" : text
-    }
-    return text.goQuoted
+    return rank(left, a) < rank(right, b)
   }
 }

@@ -1,11 +1,10 @@
-import DockerCLI
 import EngineTypes
 import SimBase
 
 extension JSON {
   /// A field as it stands, nil where there is none: an absent one and one that is `null` mean different things in a
   /// compose file. To set it keeps its place, to set nil removes it.
-  subscript(field key: String) -> JSON? {
+  package subscript(field key: String) -> JSON? {
     get { fields?.first { $0.key == key }?.value }
     set {
       guard var all = fields else { return }
@@ -21,7 +20,7 @@ extension JSON {
   }
 
   /// The object with every value changed; anything else as it is.
-  func mapValues(_ change: (String, JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
+  package func mapValues(_ change: (String, JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
     guard let fields else { return self }
     var result: [Field] = []
     for field in fields { result.append(Field(field.key, try change(field.key, field.value))) }
@@ -29,7 +28,7 @@ extension JSON {
   }
 
   /// The list with every element changed; anything else as it is.
-  func mapElements(_ change: (JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
+  package func mapElements(_ change: (JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
     guard let array else { return self }
     var result: [JSON] = []
     for element in array { result.append(try change(element)) }
@@ -37,11 +36,11 @@ extension JSON {
   }
 
   /// The fields in the order of their keys.
-  var sortedFields: [Field] { (fields ?? []).sorted { $0.key < $1.key } }
+  package var sortedFields: [Field] { (fields ?? []).sorted { $0.key < $1.key } }
 
   /// The elements as texts.
-  var texts: [String] { (array ?? []).map { ComposeForms.scalar($0) } }
+  package var texts: [String] { (array ?? []).map { ComposeForms.scalar($0) } }
 
   /// The fields as a table of texts.
-  var textTable: Table<String, String> { Table((fields ?? []).map { ($0.key, ComposeForms.scalar($0.value)) }) }
+  package var textTable: Table<String, String> { Table((fields ?? []).map { ($0.key, ComposeForms.scalar($0.value)) }) }
 }

@@ -1,0 +1,54 @@
+import EngineTypes
+import SimBase
+
+/// What the containers of a service mount.
+extension StackConverter {
+  /// For each type of mount, the options that it must not have, in the order in which docker looks for them.
+  private static let foreignOptions = [
+    "volume": ["tmpfs", "bind"], "bind": ["volume", "tmpfs"], "tmpfs": ["bind", "volume"],
+    "npipe": ["volume", "tmpfs"],
+    "image": ["volume", "bind", "tmpfs"], "cluster": ["tmpfs", "bind", "volume"],
+  ]
+
+  func mount(_ json: JSON) throws(Failure) -> GoValue {
+    let type = json["type"].string ?? "volume"
+    try check(json, as: type)
+    var mount = GoValue.zero("mount.Mount")
+    for key in ["type", "source", "target", "consistency"] { mount[prettyWord(key)] = .string(json[key].string ?? "") }
+    mount["ReadOnly"] = .bool(json["read_only"].bool ?? false)
+    if !json["bind"].isNull { mount["BindOptions"]["Propagation"] = .string(json["bind"]["propagation"].string ?? "") }
+    if !json["tmpfs"].isNull { mount["TmpfsOptions"]["SizeBytes"] = .int(json["tmpfs"]["size"].int ?? 0) }
+    if type == "cluster" { mount["ClusterOptions"] = .zero("mount.ClusterOptions") }
+    guard let source = json["source"].string, type == "volume" || type == "cluster" && !source.hasPrefix("group:")
+    else {
+      return mount
+    }
+    guard let declared = file.volumes[source] else { throw Failure("undefined volume \(source.goQuoted)") }
+    mount["Source"] = .string(namespace.name(of: declared, source))
+    if type == "volume" { mount["VolumeOptions"] = volumeOptions(json["volume"], of: declared) }
+    return mount
+  }
+
+  private func check(_ json: JSON, as type: String) throws(Failure) {
+    guard let foreign = Self.foreignOptions[type] else {
+      throw Failure("volume type must be volume, bind, tmpfs, npipe, or cluster")
+    }
+    if type != "volume", json["source"].isNull != (type == "tmpfs") {
+      throw Failure("invalid \(type) source, source \(type == "tmpfs" ? "must" : "cannot") be empty")
+    }
+    for key in foreign where !json[key].isNull { throw Failure("\(key) options are incompatible with type \(type)") }
+  }
+
+  private func volumeOptions(_ json: JSON, of declared: JSON) -> GoValue {
+    var options = GoValue.zero("mount.VolumeOptions")
+    options["NoCopy"] = .bool(json["nocopy"].bool ?? false)
+    options["Subpath"] = .string(json["subpath"].string ?? "")
+    if declared["external"].bool == true { return options }
+    options["Labels"] = .strings(namespace.labels(declared["labels"]))
+    if !declared["driver"].isNull || !declared["driver_opts"].isNull {
+      options["DriverConfig"]["Name"] = .string(declared["driver"].string ?? "")
+      options["DriverConfig"]["Options"] = .strings(declared["driver_opts"].textTable)
+    }
+    return options
+  }
+}

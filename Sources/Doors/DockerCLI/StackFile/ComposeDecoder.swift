@@ -1,0 +1,161 @@
+import EngineTypes
+import SimBase
+
+/// Brings the entries of a checked file into their long forms, so that whoever comes later knows one form of each thing.
+///
+/// Durations become nanoseconds and sizes bytes. A scalar that says nothing is dropped; an empty list or mapping stays.
+/// Source: docker/cli `cli/compose/loader/loader.go` (`Transform`); go-viper/mapstructure for the complaints.
+struct ComposeDecoder {
+  private let session: Session
+  /// The texts that stand for dates in the file: one is taken as a variable or a label, and nowhere else.
+  private let dates: [String]
+  private var complaints: [String] = []
+
+  init(session: Session, dates: [String]) { (self.session, self.dates) = (session, dates) }
+
+  /// An entry of a section in its long form. Throws all that cannot be read, each with its place.
+  func entry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(Failure) -> JSON {
+    var decoder = self
+    let result = decoder.decode(value, .record(record), at: place)
+    if decoder.complaints.isEmpty { return result }
+    throw Failure("decoding failed due to the following error(s):\n\n" + decoder.complaints.joined(separator: "\n"))
+  }
+
+  private mutating func decode(_ value: JSON, _ shape: ComposeShape, at place: String) -> JSON {
+    do throws(FlagTrouble) { return try longForm(value, shape, at: place) } catch { return refuse(error, at: place) }
+  }
+
+  private mutating func longForm(_ value: JSON, _ shape: ComposeShape, at place: String) throws(FlagTrouble) -> JSON {
+    switch shape {
+    case .truth, .fraction, .external: return value
+    case .text:
+      if goType(value) == "string" { return value }
+      return complain(
+        "'\(place)' expected type 'string', got unconvertible type '\(goType(value))', value: '\(ComposeForms.scalar(value))'"
+      )
+    case .unsigned where value.double ?? 0 < 0: return complain("cannot parse '\(place)', \(value.text) overflows uint")
+    case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
+    case .duration:
+      guard let span = Duration(go: value.string ?? "") else {
+        throw FlagTrouble(Duration.goFault(of: value.string ?? ""))
+      }
+      return .int(span.nanoseconds)
+    case .size: return .int(try parsedSize(value.string ?? ""))
+    case .command:
+      guard let line = value.string else { return decode(value, .list(.text), at: place) }
+      return .array(try shellWords(line).map(JSON.string))
+    case .test: return decode(value.array == nil ? ["CMD-SHELL", value] : value, .list(.text), at: place)
+    case .textOrTexts: return decode(.array(ComposeForms.list(value)), .list(.text), at: place)
+    case .exposed: return .array(value.texts.map(JSON.string))
+    case .labels, .options: return .object(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
+    case .variables:
+      let variables = Table((ComposeForms.dictionary(value).fields ?? []).map { ($0.key, $0.value) })
+      return .object(variables.map { .init($0.key, $0.value.isNull ? .null : .string(ComposeForms.scalar($0.value))) })
+    case .hosts: return .array(hosts(value).map(JSON.string))
+    case .ports:
+      var all: [JSON] = []
+      for entry in value.array ?? [] { all += try ports(entry) }
+      return decode(.array(all), .list(.record(ComposeSchema.port)), at: place)
+    case .mounts: return .array((value.array ?? []).enumerated().map { mount($1, at: "\(place)[\($0)]") })
+    case .references:
+      let references = (value.array ?? []).map { entry -> JSON in entry.string == nil ? entry : ["source": entry] }
+      return decode(.array(references), .list(.record(ComposeSchema.reference)), at: place)
+    case .attachments:
+      let networks = value.fields ?? value.texts.map { JSON.Field($0, .null) }
+      return .object(networks.map { .init($0.key, attachment($0.value, at: "\(place)[\($0.key)]")) })
+    case .ulimits:
+      return .object((value.fields ?? []).map { .init($0.key, ulimit($0.value, at: "\(place)[\($0.key)]")) })
+    case .build: return fields(value.string == nil ? value : ["context": value], ComposeSchema.build, at: place)
+    case .list(let element):
+      return .array((value.array ?? []).enumerated().map { decode($1, element, at: "\(place)[\($0)]") })
+    case .record(let record): return fields(value, record, at: place)
+    }
+  }
+
+  private mutating func fields(_ value: JSON, _ record: ComposeRecord, at place: String) -> JSON {
+    guard value.fields != nil || value.isNull else {
+      return complain("'\(place)' expected a map, got '\(goType(value))'")
+    }
+    var result: [JSON.Field] = []
+    for field in record.fields where field.keeping != .never && !value[field.key].isNull {
+      let long = decode(value[field.key], field.shape, at: place.isEmpty ? field.title : "\(place).\(field.title)")
+      if field.keeping == .always || !long.isZero || long.array != nil || long.fields != nil {
+        result.append(.init(field.key, long))
+      }
+    }
+    return .object(result + record.extensions(of: value))
+  }
+
+  // MARK: Things with a short form
+
+  /// `name:address` each: a list's entries go by `=` or `:`, and addresses lose their brackets.
+  private func hosts(_ value: JSON) -> [String] {
+    let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map { "\($0.key):\(ComposeForms.scalar($0.value))" }
+    let listed = value.texts.compactMap { $0.cut("=") ?? $0.cut(":") }
+    return (mapped.sorted().compactMap { $0.cut(":") } + listed).map { name, address in
+      let isBracketed = address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
+      return "\(name):\(isBracketed ? String(address.dropFirst().dropLast()) : address)"
+    }
+  }
+
+  /// The ports of an entry, one each. Docker sorts those of a range as texts.
+  private func ports(_ entry: JSON) throws(FlagTrouble) -> [JSON] {
+    if entry.fields != nil { return [entry] }
+    if case .double = entry { throw FlagTrouble("invalid type float64 for port") }
+    let mapping = try PortMapping(ComposeForms.scalar(entry))
+    if !["", "0.0.0.0", "::"].contains(mapping.address) {
+      let address = mapping.address.contains(":") ? "[\(mapping.address)]" : mapping.address
+      for target in mapping.targets {
+        let binding = "\(address):\(mapping.hostPort(of: target)):\(target)/\(mapping.transport)"
+        session.logWarning("ignoring IP-address (\(binding)) service will listen on '0.0.0.0'")
+      }
+    }
+    return mapping.pairs.sorted { String($0.target) < String($1.target) }.map { target, published in
+      [
+        "mode": "ingress", "target": .int(Int64(target)), "published": .int(Int64(published)),
+        "protocol": .string(mapping.transport),
+      ]
+    }
+  }
+
+  private mutating func mount(_ entry: JSON, at place: String) -> JSON {
+    guard let text = entry.string else { return fields(entry, ComposeSchema.mount, at: place) }
+    do throws(FlagTrouble) { return try ComposeVolume.longForm(of: text) } catch { return refuse(error, at: place) }
+  }
+
+  private mutating func attachment(_ entry: JSON, at place: String) -> JSON {
+    entry.isNull ? .null : fields(entry, ComposeSchema.attachment, at: place)
+  }
+
+  private mutating func ulimit(_ entry: JSON, at place: String) -> JSON {
+    switch entry {
+    case .int(0): .object([])
+    case .int, .null: entry
+    case .object: fields(entry, ComposeSchema.ulimit, at: place)
+    default: refuse(FlagTrouble("invalid type \(goType(entry)) for ulimits"), at: place)
+    }
+  }
+
+  // MARK: Complaints
+
+  private mutating func refuse(_ trouble: FlagTrouble, at place: String) -> JSON {
+    complain("error decoding '\(place)': \(trouble.reason)")
+  }
+
+  private mutating func complain(_ text: String) -> JSON {
+    complaints.append(text)
+    return .null
+  }
+
+  private func goType(_ value: JSON) -> String {
+    switch value {
+    case .null: "<nil>"
+    case .bool: "bool"
+    case .int: "int"
+    case .double: "float64"
+    case .string(let text): dates.contains(text) ? "time.Time" : "string"
+    case .array: "[]interface {}"
+    case .object: "map[string]interface {}"
+    }
+  }
+}

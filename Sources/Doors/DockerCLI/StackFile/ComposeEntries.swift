@@ -1,0 +1,88 @@
+import EngineTypes
+import SimBase
+
+/// Settles the entries of one file: services get the variables of their files, external objects their name, and paths
+/// become whole.
+///
+/// Source: docker/cli `cli/compose/loader/loader.go` (`LoadService`, `LoadNetworks`, `LoadVolumes`, `loadFileObjectConfig`).
+struct ComposeEntries {
+  /// What relative paths are relative to.
+  let folder: String
+  /// The file's format is `3.minor`.
+  let minor: Int
+  let decoder: ComposeDecoder
+  let session: Session
+
+  /// A service as it is meant.
+  func service(_ written: JSON) throws(Failure) -> JSON {
+    var service = try decoder.entry(written, as: ComposeSchema.service)
+    service[field: "environment"] = try environment(of: service)
+    if let mounts = service[field: "volumes"] { service[field: "volumes"] = try mounts.mapElements(mount) }
+    return service
+  }
+
+  /// A network, volume, secret or config as it is meant.
+  func object(_ entry: JSON.Field, in section: ComposeFile.Section) throws(Failure) -> JSON {
+    var object = try decoder.entry(entry.value, as: section.record, at: "[\(entry.key)]")
+    let kind = section.kind
+    if kind == "network" || kind == "volume", object["external"].isNull {
+      // Docker forgets the extensions of these.
+      for field in section.record.extensions(of: object) { object[field: field.key] = nil }
+    } else if !object["external"].isNull {
+      object[field: "name"] = .string(try name(ofExternal: object, kind, entry.key))
+      object[field: "external"] = true
+    } else if object["driver"].isNull {
+      object[field: "file"] = .string(whole(object["file"].string ?? ""))
+    } else if !object["file"].isNull {
+      throw Failure("\(kind) \(entry.key): \(kind).driver and \(kind).file conflict; only use \(kind).driver")
+    }
+    return object
+  }
+
+  private func name(ofExternal object: JSON, _ kind: String, _ key: String) throws(Failure) -> String {
+    for own in ["driver", "driver_opts", "labels"] where kind == "volume" && !object[own].isZero {
+      throw Failure("conflicting parameters \"external\" and \(own.goQuoted) specified for volume \(key.goQuoted)")
+    }
+    guard let old = object["external"]["name"].string, !old.isEmpty else { return object["name"].string ?? key }
+    if !object["name"].isNull {
+      throw Failure("\(kind) \(key): \(kind).external.name and \(kind).name conflict; only use \(kind).name")
+    }
+    // Before `name` came, this was how it is written.
+    if minor >= (kind == "volume" ? 4 : 5) {
+      session.logWarning("\(kind) \(key): \(kind).external.name is deprecated in favor of \(kind).name")
+    }
+    return old
+  }
+
+  /// Those of files, then the service's own. One without a value, or with an empty one, takes the caller's if that is set.
+  private func environment(of service: JSON) throws(Failure) -> JSON {
+    var variables = Table<String, JSON>()
+    for path in service["env_file"].texts {
+      for (name, value) in keyValues(try Environment.read(whole(path), in: session.host)) {
+        variables[name] = .string(value)
+      }
+    }
+    for field in service["environment"].fields ?? [] { variables[field.key] = field.value }
+    return .object(
+      variables.map { name, value in
+        .init(name, value.isZero ? session.host.environment(name).map(JSON.string) ?? value : value)
+      })
+  }
+
+  private func mount(_ written: JSON) throws(Failure) -> JSON {
+    guard written["type"].string == "bind" else { return written }
+    guard var source = written["source"].string else {
+      throw Failure("invalid mount config for type \"bind\": field Source must not be empty")
+    }
+    if source.hasPrefix("~") {
+      let home = session.host.environment("HOME")
+      if home == nil { session.logWarning("cannot expand '~', because the environment lacks HOME") }
+      source = (home ?? "~") + source.dropFirst()
+    }
+    var mount = written
+    mount[field: "source"] = .string(ComposeVolume.isWindowsPath(source) ? source : whole(source))
+    return mount
+  }
+
+  private func whole(_ path: String) -> String { path.hasPrefix("/") ? path : cleanPath(folder + "/" + path) }
+}

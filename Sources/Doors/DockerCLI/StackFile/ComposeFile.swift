@@ -1,0 +1,83 @@
+import EngineTypes
+import SimBase
+
+/// The files of a stack as one, with everything in its long form.
+///
+/// All files are read (`ComposeDocument`); then each in turn is filled with variables (`ComposeInterpolation`), checked
+/// (`ComposeCheck`), decoded (`ComposeDecoder`), settled (`ComposeEntries`) and laid over those before it (`ComposeMerge`).
+/// No engine is asked meanwhile, so a file that is refused here has made nothing.
+///
+/// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
+struct ComposeFile {
+  /// A part of a file beside its services: `networks:` has the kind `network`.
+  typealias Section = (kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, Table<String, JSON>>)
+
+  let version: String
+  /// Each section's entries by name, ascending.
+  private(set) var services = Table<String, JSON>()
+  private(set) var networks = Table<String, JSON>()
+  private(set) var volumes = Table<String, JSON>()
+  private(set) var secrets = Table<String, JSON>()
+  private(set) var configs = Table<String, JSON>()
+  /// The `x-` entries of the first file.
+  private(set) var extensions: [JSON.Field] = []
+  private(set) var unheeded = UnheededKeys()
+
+  static var sections: [Section] {
+    [
+      ("network", ComposeSchema.network, \.networks), ("volume", ComposeSchema.volume, \.volumes),
+      ("secret", ComposeSchema.secret, \.secrets), ("config", ComposeSchema.config, \.configs),
+    ]
+  }
+
+  /// Reads and merges files; `-` is the standard input. A field that swarm services cannot have is explained, or only
+  /// refused.
+  init(_ paths: [String], in session: Session, interpolates: Bool = true, explains: Bool = true) throws(Failure) {
+    if paths.isEmpty { throw Failure("Specify a Compose file (with --compose-file)") }
+    var documents: [ComposeDocument] = []
+    for path in paths {
+      documents.append(try ComposeDocument(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
+    }
+    version = documents[0].version
+    let folder = cleanPath(session.host.absolute(paths[0]) + "/..")
+    for (place, document) in documents.enumerated() {
+      if document.version != version {
+        throw Failure("version mismatched between two composefiles : \(version) and \(document.version)")
+      }
+      try unheeded.note(document.root, explains: explains)
+      let root = interpolates ? try ComposeInterpolation(host: session.host).apply(to: document.root) : document.root
+      guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
+        throw Failure("unsupported Compose file version: \(version)")
+      }
+      try ComposeCheck.run(root, minor: minor)
+      let decoder = ComposeDecoder(session: session, dates: document.dates)
+      try add(root, ComposeEntries(folder: folder, minor: minor, decoder: decoder, session: session))
+      if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
+    }
+  }
+
+  /// Refuses a service without an image, or with one that cannot be.
+  func checkImages() throws(Failure) {
+    for (name, service) in services {
+      do throws(FlagTrouble) {
+        guard let image = service["image"].string else { throw FlagTrouble("no image specified") }
+        if !isImageID(image) { _ = try ImageReference(flag: image) }
+      } catch {
+        throw Failure("invalid image reference for service \(name): \(error.reason)")
+      }
+    }
+  }
+
+  /// Services are merged; anything else takes the place of what had its name.
+  private mutating func add(_ root: JSON, _ entries: ComposeEntries) throws(Failure) {
+    for entry in root["services"].fields ?? [] {
+      let service = try entries.service(entry.value)
+      services[entry.key] = services[entry.key].map { ComposeMerge.services($0, service) } ?? service
+    }
+    for section in Self.sections {
+      for entry in root[section.kind + "s"].fields ?? [] {
+        self[keyPath: section.entries][entry.key] = try entries.object(entry, in: section)
+      }
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import EngineTypes
+import SimBase
+
+/// What a service mounts, written as `source:target:options`.
+///
+/// Source: docker/cli `internal/volumespec/volumespec.go`, `cli/compose/loader/windows_path.go`.
+enum ComposeVolume {
+  /// The same as a mapping.
+  static func longForm(of text: String) throws(FlagTrouble) -> JSON {
+    if text.isEmpty { throw FlagTrouble("invalid empty volume spec") }
+    let parts = sections(of: text)
+    if text.utf8.count <= 2 || parts.count == 1 { return ["type": "volume", "target": .string(text)] }
+    if parts.prefix(3).contains("") { throw FlagTrouble("invalid spec: \(text): empty section between colons") }
+    if parts.count > 3 { throw FlagTrouble("invalid spec: \(text): too many colons") }
+    let isPath = [".", "/", "~", "\\\\"].contains { parts[0].hasPrefix($0) } || parts[0].contains(":")
+    var mount: JSON = ["type": isPath ? "bind" : "volume", "source": .string(parts[0]), "target": .string(parts[1])]
+    for option in parts.count > 2 ? parts[2].pieces(separatedBy: ",") : [] {
+      switch option {
+      case "ro": mount[field: "read_only"] = true
+      case "rw": mount[field: "read_only"] = nil
+      case "nocopy": mount[field: "volume"] = ["nocopy": true]
+      case "rprivate", "private", "rshared", "shared", "rslave", "slave":
+        mount[field: "bind"] = ["propagation": .string(option)]
+      default: break
+      }
+    }
+    return mount
+  }
+
+  /// Whether it is `C:\data` or `\\host\share`, which lead nowhere from a folder.
+  static func isWindowsPath(_ text: String) -> Bool {
+    let letters = Array(text.prefix(3))
+    if letters.count == 3, letters[0].isASCII, letters[0].isLetter, letters[1] == ":" {
+      return letters[2] == "\\" || letters[2] == "/"
+    }
+    return text.hasPrefix("\\\\")
+  }
+
+  /// What stands between the colons. One after a single letter belongs to a drive of Windows, on any system.
+  private static func sections(of text: String) -> [String] {
+    var parts: [String] = []
+    var part = ""
+    for character in text {
+      if character == ":", part.count != 1 || part.first?.isLetter == false {
+        parts.append(part)
+        part = ""
+      } else {
+        part.append(character)
+      }
+    }
+    return parts + [part]
+  }
+}

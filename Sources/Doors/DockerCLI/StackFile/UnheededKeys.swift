@@ -1,0 +1,55 @@
+import EngineTypes
+import SimBase
+
+/// What services of compose may say and those of a stack cannot: some of it is refused, the rest passed over with a word.
+///
+/// Source: docker/cli `cli/compose/types/types.go`, `cli/command/stack/loader/loader.go`.
+struct UnheededKeys {
+  /// The keys of all services so far.
+  private var keys = Set<String>()
+
+  private static let forbidden = [
+    "extends": "Support for `extends` is not implemented yet.",
+    "volume_driver":
+      "Instead of setting the volume driver on the service, define a volume using the top-level `volumes` option and"
+      + " specify the driver there.",
+    "volumes_from":
+      "To share a volume between services, define it using the top-level `volumes` option and reference it from each"
+      + " service that shares it using the service-level `volumes` option.",
+    "cpu_quota": "Set resource limits using deploy.resources",
+    "cpu_shares": "Set resource limits using deploy.resources",
+    "cpuset": "Set resource limits using deploy.resources", "mem_limit": "Set resource limits using deploy.resources",
+    "memswap_limit": "Set resource limits using deploy.resources",
+  ]
+  private static let unsupported: Set<String> = [
+    "build", "cgroupns_mode", "cgroup_parent", "devices", "domainname", "external_links", "ipc", "links", "mac_address",
+    "network_mode", "pid", "privileged", "restart", "security_opt", "shm_size", "userns_mode",
+  ]
+  private static let deprecated = [
+    "container_name": "Setting the container name is not supported.",
+    "expose":
+      "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
+  ]
+
+  /// Looks at the services of one more file. What is forbidden is explained, or only refused.
+  mutating func note(_ document: JSON, explains: Bool) throws(Failure) {
+    for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
+    guard let found = explained(by: Self.forbidden) else { return }
+    throw Failure(
+      explains
+        ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
+  }
+
+  /// The paragraphs for standard error.
+  var warnings: [String] {
+    let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
+    var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]
+    if let found = explained(by: Self.deprecated) { paragraphs.append("Ignoring deprecated options:\n\n\(found)") }
+    return paragraphs
+  }
+
+  private func explained(by reasons: [String: String]) -> String? {
+    let lines = keys.sorted().compactMap { key in reasons[key].map { "\(key): \($0)\n" } }
+    return lines.isEmpty ? nil : lines.joined(separator: "\n")
+  }
+}
