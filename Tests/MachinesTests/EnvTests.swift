@@ -119,4 +119,14 @@ import Testing
     laptop.host.variables["no_proxy"] = "localhost"
     #expect(laptop.run("env --no-proxy a").output.includes("export no_proxy=\"localhost,192.168.99.100\"\n"))
   }
+
+  @Test("in a lab's shell env -u leads back to the lab's laptop, also when eval makes one line of it")
+  func wayBack() {
+    let laptop = Laptop()
+    laptop.host.variables["SWARMLAB_LAB"] = "lab"
+    #expect(
+      laptop.run("env -u").output.hasPrefix(
+        "export DOCKER_HOST=\"unix:///lab.sock\";\nunset DOCKER_TLS_VERIFY\nunset DOCKER_CERT_PATH\nunset DOCKER_MACHINE_NAME\n#"
+      ))
+  }
 }

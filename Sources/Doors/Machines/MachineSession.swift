@@ -32,7 +32,8 @@ final class MachineSession {
   /// The name that docker-machine was called by, and its words as typed.
   let line: [String]
   let store: MachineStore
-  private let address: String?
+  /// Where the engine is that has the machines.
+  let address: String?
   private let door: (String) -> String?
   /// Where messages go: `env` and `config` keep standard output for the shell.
   var messages = CLIStream.output

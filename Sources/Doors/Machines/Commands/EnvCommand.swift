@@ -46,7 +46,7 @@ enum EnvCommand {
     if call.flags.isOn("unset") {
       if !call.arguments.isEmpty { throw Failure("Error: Expected no machine name when the -u flag is present") }
       syntax = try shell(of: call)
-      lines = (names + (call.flags.isOn("no-proxy") ? [proxies(in: call).name] : [])).map(syntax.unset)
+      lines = wayBack(call, syntax)
     } else {
       let machine = try call.onlyTarget()
       let url: String
@@ -66,6 +66,15 @@ enum EnvCommand {
   }
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
+
+  /// What undoes `env`. In a lab's shell it leads to the lab's laptop: no `DOCKER_HOST` would mean the user's own Docker.
+  private static func wayBack(_ call: MachineCall, _ syntax: ShellSyntax) -> [String] {
+    let names = names + (call.flags.isOn("no-proxy") ? [proxies(in: call).name] : [])
+    guard call.session.host.environment("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
+      return names.map(syntax.unset)
+    }
+    return [syntax.closed(syntax.set("DOCKER_HOST", laptop))] + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
+  }
 
   /// Where a machine's engine is, once the certificates for it are written down.
   private static func door(of machine: Machine, in call: MachineCall) throws(Failure) -> String {

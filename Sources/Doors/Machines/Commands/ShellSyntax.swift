@@ -40,6 +40,9 @@ enum ShellSyntax {
     }
   }
 
+  /// A line that another kind of command may follow: `eval $(…)` without quotes makes one line of all.
+  func closed(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
+
   /// The comment that tells how to use the lines before it; it repeats the command line.
   func hint(_ words: [String]) -> String {
     let program = words[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(words[0])\"" : words[0]
