@@ -144,4 +144,15 @@ struct PersonaFileTests {
       try PersonaFile.entries(of: files)
     }
   }
+
+  @Test(
+    "a key, an element or a document with nothing in it is as good as absent",
+    arguments: [
+      "labels:\nenv:", "env:\n  -", "tags:\nvolumes: ~\ncommand:\nentrypoint:\nhealth:\nexpose:", "---\n# no more",
+    ])
+  func nothing(rest: String) throws { #expect(try entry("\u{FEFF}image: a/b\r\n" + rest) == entry("image: a/b")) }
+
+  @Test("a variable without a name is refused") func nameless() {
+    #expect(trouble("image: a/b\nenv: [=1]") == "web.yml:2: `env`: an entry has no name; write NAME=value.")
+  }
 }

@@ -19,6 +19,9 @@ struct Field {
   /// Whether it is a single text.
   var isText: Bool { node.text != nil }
 
+  /// Whether nothing stands here, as after a key whose lines are all commented out.
+  var isNothing: Bool { (try? node.scalar()) == .null }
+
   /// Whether it is a whole number without quotes.
   var isBareNumber: Bool {
     if case .scalar(let text, let isPlain) = node.content { isPlain && Int(text) != nil } else { false }
@@ -81,8 +84,10 @@ struct Field {
   func elements() throws(PersonaTrouble) -> [Field] {
     switch node.content {
     case .sequence(let elements):
+      // A dash with nothing after it is no element.
       elements.enumerated().map { Field(node: $0.element, path: "\(path)[\($0.offset)]", file: file) }
-    case .scalar: [self]
+        .filter { $0.node.content != .scalar("", isPlain: true) }
+    case .scalar: isNothing ? [] : [self]
     default: throw trouble("a list belongs here.")
     }
   }
@@ -96,12 +101,13 @@ struct Field {
 
   /// A command: a list is its words, a text is a line for the shell, as in a Dockerfile.
   func command() throws(PersonaTrouble) -> [String] {
-    if let line = node.text { return ["/bin/sh", "-c", line] }
+    if let line = node.text, !isNothing { return ["/bin/sh", "-c", line] }
     return try texts()
   }
 
   /// The keys and values of a mapping, in order.
   func pairs() throws(PersonaTrouble) -> [(key: String, value: Field)] {
+    if isNothing { return [] }
     guard case .mapping(let mapping) = node.content else { throw trouble("keys with values belong here.") }
     var pairs: [(key: String, value: Field)] = []
     for pair in mapping {
@@ -113,15 +119,17 @@ struct Field {
 
   /// The keys and texts of a mapping, or of a list of `KEY=value`.
   func assignments() throws(PersonaTrouble) -> [(key: String, value: String)] {
+    var pairs: [(key: String, value: String)] = []
     if case .mapping = node.content {
-      var pairs: [(key: String, value: String)] = []
       for (key, value) in try self.pairs() { pairs.append((key, try value.text())) }
-      return pairs
+    } else {
+      pairs = try texts().map { text in
+        let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
+      }
     }
-    return try texts().map { text in
-      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
-    }
+    if pairs.contains(where: \.key.isEmpty) { throw trouble("an entry has no name; write NAME=value.") }
+    return pairs
   }
 
   /// A key that nobody reads here.

@@ -35,6 +35,7 @@ public struct PersonaFile: Sendable, Equatable {
     } catch {
       throw PersonaTrouble(name, line: error.line, "not YAML: \(error.problem).")
     }
+    documents.removeAll(where: \.isNothing)
     if documents.isEmpty { throw PersonaTrouble(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
     var entries: [Entry] = []
     for document in documents { entries.append(try PersonaReader(document).entry()) }

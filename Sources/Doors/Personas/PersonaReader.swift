@@ -201,5 +201,6 @@ struct PersonaReader {
 /// The values of a mapping by their keys.
 private struct Fields {
   let pairs: [(key: String, value: Field)]
-  subscript(key: String) -> Field? { pairs.first { $0.key == key }?.value }
+  /// A key without a value is as good as absent.
+  subscript(key: String) -> Field? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
 }
