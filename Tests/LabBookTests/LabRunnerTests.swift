@@ -161,6 +161,7 @@ import Testing
     let runner = LabRunner(document, file: "x", on: ScriptedHost(nodes: []) { _, _ in .printed("new\n") })
     let report = runner.run()
     #expect(
-      document.blessed(with: report.steps) == "# T\n```console\n$ docker ps\nnew\n$ echo kept...\nkept...\n```\nend\n")
+      try document.blessed(with: report.steps).text
+        == "# T\n```console\n$ docker ps\nnew\n$ echo kept...\nkept...\n```\nend\n")
   }
 }

@@ -49,4 +49,16 @@ import Testing
     #expect(hashes[0].traceHash == hashes[1].traceHash)
     #expect(hashes[0].traceHash != hashes[2].traceHash)
   }
+
+  @Test("a quiet rotation prints nothing, and leaves another root") func quietRotation() throws {
+    let document = try LabDocument(
+      """
+      nodes: {managers: 1, workers: 0}
+      ```console
+      $ old=$(docker swarm ca); docker swarm ca --rotate --quiet; test "$old" != "$(docker swarm ca)"
+      ```
+      """)
+    let report = LabRunner(document, file: "ca.lab.md", on: try SimulatedLab(document, seed: 7)).run()
+    #expect(report.steps.map(\.actual) == [[]])
+  }
 }

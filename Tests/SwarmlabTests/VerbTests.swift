@@ -260,8 +260,7 @@ import Testing
     let right = try command.run("lab", "run", file)
     #expect(right.code == 0 && right.out.contains("2 passed, 0 failed"))
     #expect(
-      try String(contentsOfFile: file, encoding: .utf8) == text.replacingOccurrences(of: "Asleep", with: "Ready") + "\n"
-    )
+      try String(contentsOfFile: file, encoding: .utf8) == text.replacingOccurrences(of: "Asleep", with: "Ready"))
     #expect(try command.run("lab", "run", command.home + "/none.md").code == 1)
     try "# Words\n\nand no command\n".write(toFile: file, atomically: true, encoding: .utf8)
     let empty = try command.run("lab", "run", file)

@@ -18,8 +18,10 @@ public struct LabDocument: Sendable, Equatable {
   public var daemons = Table<String, DaemonFlags>()
   /// What is to be done, in the order of the file.
   public var items: [LabItem]
-  /// The file's lines, for rewriting it.
-  public var lines: [String]
+  /// The file as it is saved, for showing and rewriting it.
+  public var source: SavedText
+  /// The lines, from 1, that are there to be read: all but the head, commands, outputs and checks.
+  var prose: [Int] = []
 
   /// The checks, in the order of the file.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
@@ -82,6 +84,9 @@ public enum LabPlace: Sendable, Hashable, Comparable {
     case .node(let name): name
     }
   }
+
+  /// What stands before a command there: `node1#`.
+  var prompt: String { name + (self == .laptop ? "$" : "#") }
 
   /// The laptop first, then nodes by name.
   public static func < (a: LabPlace, b: LabPlace) -> Bool {

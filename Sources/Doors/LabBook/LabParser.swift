@@ -12,18 +12,15 @@ struct LabParser {
   private var document: LabDocument
   private var prompts: [(prefix: String, place: LabPlace)] = []
 
-  static func parse(_ text: String) throws(LabError) -> LabDocument {
+  static func parse(_ text: SavedText) throws(LabError) -> LabDocument {
     var parser = LabParser(text)
     try parser.readAll()
     return parser.document
   }
 
-  private init(_ text: String) {
-    var lines = text.replacing("\r\n", with: "\n").split(separator: "\n", omittingEmptySubsequences: false).map(
-      String.init)
-    if lines.last == "" { lines.removeLast() }
-    self.lines = lines
-    document = LabDocument(title: "", nodes: .bare([]), items: [], lines: lines)
+  private init(_ text: SavedText) {
+    lines = text.lines.map(\.text)
+    document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
   }
 
   private mutating func readAll() throws(LabError) {
@@ -40,6 +37,7 @@ struct LabParser {
         document.nodes = try nodes(line.dropFirst(6).trimmed(), line: at + 1)
       }
       at += 1
+      document.prose.append(at)
     }
     try checkNames()
   }
@@ -185,6 +183,7 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
+    if !["console", "check", "solution", "wrong"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
     case "console": document.items += commands(in: range).map(LabItem.command)
     case "file":
@@ -371,5 +370,8 @@ struct Prompt: Equatable {
 
 extension LabDocument {
   /// Reads a lab's Markdown.
-  public init(_ text: String) throws(LabError) { self = try LabParser.parse(text) }
+  public init(_ text: SavedText) throws(LabError) { self = try LabParser.parse(text) }
+
+  /// Reads a lab that is in no file.
+  public init(_ text: String) throws(LabError) { try self.init(SavedText(Array(text.utf8))) }
 }

@@ -27,7 +27,7 @@ public struct LabStep: Sendable, Equatable {
 
   /// The step as a reader of a failure needs it: where, what, and the lines that differ.
   public var text: String {
-    let head = "\(file):\(line): \(place.name)\(place == .laptop ? "$" : "#") \(script)"
+    let head = "\(file):\(line): \(place.prompt) \(script)"
     if verdict == .passed { return head }
     let lines = Difference.lines(Unifier.tidy(expected), Unifier.tidy(actual))
     return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
@@ -110,13 +110,16 @@ extension LabDocument {
   /// The file with the outputs of these steps in place of those that it shows: `lab bless`.
   ///
   /// A step that passed keeps its lines, so that dots, ages and the author's own names stay.
-  public func blessed(with steps: [LabStep]) -> String {
-    var text = lines
+  public func blessed(with steps: [LabStep]) throws(LabError) -> SavedText {
+    var text = source
     for command in commands.reversed() {
       guard let step = steps.first(where: { $0.line == command.line }), step.verdict == .failed else { continue }
       let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
-      text.replaceSubrange(range, with: step.actual)
+      if !text.replace(range, with: step.actual) {
+        throw LabError(
+          line: command.line, "this prints a character that a file in Latin-1 cannot hold; save the lab as UTF-8")
+      }
     }
-    return text.joined(separator: "\n") + "\n"
+    return text
   }
 }

@@ -109,7 +109,11 @@ public final class LabRunner {
     try? session.files.tree.write(path, Array(unifier.substituted(file.text).utf8), at: host.now)
   }
 
-  private func run(_ command: LabCommand) -> LabStep {
+  /// A command behind its prompt, with what earlier output has bound.
+  func typed(_ command: LabCommand) -> String { "\(command.place.prompt) \(unifier.substituted(command.script))" }
+
+  /// Runs a command at its prompt and judges it, wherever the lab stands.
+  func run(_ command: LabCommand) -> LabStep {
     let script = unifier.substituted(command.script)
     var step = LabStep(
       file: file, line: command.line, place: command.place, script: script,

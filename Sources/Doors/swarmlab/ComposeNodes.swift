@@ -13,10 +13,7 @@ struct ComposeNodes {
 
   /// Reads the file at a path.
   init(at path: String) throws {
-    try self.init(try Files.read(path), path: path)
-  }
-
-  init(_ bytes: [UInt8], path: String) throws {
+    let bytes = Array(try UserFile(path: path).readYAML().utf8)
     let document: JSON
     do throws(YAMLTrouble) {
       document = try JSON(yaml: bytes)

@@ -36,7 +36,7 @@ struct ImageOptions: ParsableArguments {
     }
     var files: [PersonaFile] = []
     for path in paths {
-      files.append(PersonaFile(name: path, text: String(decoding: try Files.read(path), as: UTF8.self)))
+      files.append(PersonaFile(name: path, text: try UserFile(path: path).readYAML()))
     }
     return files
   }

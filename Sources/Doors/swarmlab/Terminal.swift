@@ -87,7 +87,8 @@ enum Terminal {
     #endif
   }()
 
-  private static func resolved(_ path: String) -> String {
+  /// Where a path leads once its links are followed.
+  static func resolved(_ path: String) -> String {
     guard let found = realpath(path, nil) else { return path }
     defer { free(found) }
     return String(cString: found)

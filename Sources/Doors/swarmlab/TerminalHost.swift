@@ -70,7 +70,15 @@ final class TerminalHost: CLIHost {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
   }
 
-  func list(_ folder: String) -> [String] { Files.names(in: folder) }
+  func list(_ folder: String) -> [String] { Files.allNames(in: folder).sorted() }
+
+  func resolved(_ path: String) -> String { Terminal.resolved(path) }
+
+  func linkTarget(_ path: String) -> String? {
+    var buffer = [CChar](repeating: 0, count: 4_096)
+    let count = readlink(path, &buffer, buffer.count)
+    return count < 0 ? nil : String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
 
   func environment(_ name: String) -> String? {
     if let value = variables[name] { return value }

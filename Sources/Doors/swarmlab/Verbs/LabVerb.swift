@@ -8,8 +8,8 @@ import SimBase
 /// Labs as files: Markdown that reads as a tutorial and runs as a test.
 struct LabVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "lab", abstract: "Run, test and rewrite labs: Markdown files that are tutorials and tests.",
-    subcommands: [Run.self, Test.self, Bless.self, Listing.self])
+    commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
+    subcommands: [Run.self, Test.self, Play.self, Check.self, Bless.self, Listing.self])
 
   /// Its verbs.
   static var innerVerbs: [String] { configuration.subcommands.map { $0._commandName } }
@@ -24,11 +24,7 @@ struct LabVerb: ParsableCommand {
     func run() throws {
       var failed = false
       for file in options.files {
-        let document = try LabSources.read(file)
-        let host = try LabSources.host(
-          document, seed: options.seed ?? LabSources.seed(of: document),
-          shelf: options.shelf(of: document, in: file))
-        let report = LabRunner(document, file: file, on: host, options: try options.settings).run { step in
+        let report = try options.runner(of: file).run { step in
           if verbose { Terminal.say(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
         if options.files.count > 1 { Terminal.say("\(file): \(report.title)") }
@@ -78,12 +74,13 @@ struct LabVerb: ParsableCommand {
 
     func run() throws {
       for file in options.files {
-        let document = try LabSources.read(file)
-        let host = try LabSources.host(
-          document, seed: options.seed ?? LabSources.seed(of: document),
-          shelf: options.shelf(of: document, in: file))
-        let report = LabRunner(document, file: file, on: host, options: try options.settings).run()
-        if report.failed > 0 { try Files.write(Array(document.blessed(with: report.steps).utf8), to: file) }
+        let runner = try options.runner(of: file)
+        let report = runner.run()
+        let blessed: SavedText
+        do throws(LabError) { blessed = try runner.document.blessed(with: report.steps) } catch {
+          throw error.refusal(of: file)
+        }
+        if report.failed > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
         Terminal.say("\(file): \(report.failed) of \(report.steps.count) outputs rewritten")
       }
     }
@@ -112,6 +109,14 @@ struct LabRunOptions: ParsableArguments {
   var commandTimeout = "90s"
   @OptionGroup var images: ImageOptions
 
+  /// A lab on a simulated cluster of its own, before its first command.
+  func runner(of file: String) throws -> LabRunner {
+    let document = try LabSources.read(file)
+    let host = try LabSources.host(
+      document, seed: seed ?? LabSources.seed(of: document), shelf: shelf(of: document, in: file))
+    return LabRunner(document, file: file, on: host, options: try settings)
+  }
+
   /// The images of a lab; files that it names are looked for beside it.
   func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
@@ -135,12 +140,12 @@ struct LabRunOptions: ParsableArguments {
 enum LabSources {
   /// Reads a lab; an error names the file and the line.
   static func read(_ file: String) throws -> LabDocument {
-    let text = String(decoding: try Files.read(file), as: UTF8.self)
+    let text = try UserFile(path: file).read()
     let document: LabDocument
     do throws(LabError) {
       document = try LabDocument(text)
     } catch {
-      throw DoorError.refused("\(file):\(error.line): \(error.message)")
+      throw error.refusal(of: file)
     }
     // No commands, nothing to be wrong: whoever named the wrong file must not read that all passed.
     if document.commands.isEmpty {
@@ -162,4 +167,8 @@ enum LabSources {
       throw DoorError.refused("the lab's swarm could not be formed: \(error.reason)")
     }
   }
+}
+
+extension LabError {
+  fileprivate func refusal(of file: String) -> DoorError { .refused("\(file):\(line): \(message)") }
 }
