@@ -32,7 +32,8 @@ final class MachineSession {
   /// The name that docker-machine was called by, and its words as typed.
   let line: [String]
   let store: MachineStore
-  private let address: String?
+  /// Where the engine is that has the machines.
+  let address: String?
   private let door: (String) -> String?
   /// Where messages go: `env` and `config` keep standard output for the shell.
   var messages = CLIStream.output
@@ -48,7 +49,8 @@ final class MachineSession {
   }
 
   /// The machines; the first look at them says hello to the engine.
-  private(set) lazy var fleet = Fleet(engine: EngineCalls(address: address, host: host), store: store, door: door)
+  private(set) lazy var inventory = Inventory(
+    engine: EngineCalls(address: address, host: host), store: store, door: door)
 
   /// The name that the program was called by, for hints.
   var program: String { line[0] }
