@@ -41,7 +41,7 @@ final class Gathering {
     guard let dockerfile else {
       return session.fail(SolveFault("failed to read dockerfile: open \(wish.filename): no such file or directory"))
     }
-    order.dockerfile = String(decoding: dockerfile, as: UTF8.self)
+    order.dockerfile = Dockerfile.text(of: dockerfile)
     order.isPartial = !wantsAll && wish.upload == nil
     do throws(SolveFault) {
       let graph = try StageGraph(order)
@@ -87,10 +87,7 @@ final class Gathering {
 
   /// The patterns of a `.dockerignore`. The client obeys them, and so never opens what it may not be allowed to.
   private static func patterns(in file: [UInt8]) -> [String] {
-    let text = String(decoding: file, as: UTF8.self).unicodeScalars.filter {
-      !"\0\u{FEFF}\u{FFFD}".unicodeScalars.contains($0)
-    }
-    return String(text).split(whereSeparator: \.isNewline).filter { $0.first != "#" }.compactMap { line in
+    SavedText(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""
       let pattern = tidied(line.trimmed().dropFirst(sign.count).trimmed())
       return pattern.isEmpty ? nil : sign + pattern

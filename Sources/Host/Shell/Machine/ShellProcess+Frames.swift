@@ -349,8 +349,10 @@ extension ShellProcess {
   ) {
     guard let file = strand.descriptors[0] else { return }
     if configuration.isTerminal && !hasPrompted {
-      let prompt =
-        pending.isEmpty ? "\(strand.directory == strand.variables["HOME"] ? "~" : strand.directory) # " : "> "
+      let place = strand.directory == strand.variables["HOME"] ? "~" : strand.directory
+      let first = (strand.variables["PS1"] ?? #"\w \$ "#).replacing(
+        #"\$"#, with: configuration.user.userID == 0 ? "#" : "$")
+      let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: place) : "> "
       write(Array(prompt.utf8), to: 1, &strand, &turn)
     }
     switch plumbing.readLine(file, files: turn.files, dice: &turn.dice) {
