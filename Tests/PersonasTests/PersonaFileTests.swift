@@ -152,7 +152,7 @@ struct PersonaFileTests {
     ])
   func nothing(rest: String) throws { #expect(try entry("\u{FEFF}image: a/b\r\n" + rest) == entry("image: a/b")) }
 
-  @Test("a variable without a name is refused") func nameless() {
-    #expect(trouble("image: a/b\nenv: [=1]") == "web.yml:2: `env`: an entry has no name; write NAME=value.")
+  @Test("a variable without a name is left out") func nameless() throws {
+    #expect(try entry("image: a/b\nenv: [=1, A=2]") == entry("image: a/b\nenv: [A=2]"))
   }
 }

@@ -128,8 +128,8 @@ struct Field {
         return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
       }
     }
-    if pairs.contains(where: \.key.isEmpty) { throw trouble("an entry has no name; write NAME=value.") }
-    return pairs
+    // An entry without a name says nothing. It is no fault either: labs have stored such files, and must open.
+    return pairs.filter { !$0.key.isEmpty }
   }
 
   /// A key that nobody reads here.
