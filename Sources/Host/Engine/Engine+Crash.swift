@@ -13,7 +13,7 @@ extension Engine {
   public mutating func crash() { memory = EngineMemory() }
 
   /// What a container is said to have ended with whose end nobody saw.
-  private static let lostExitCode: Int32 = 255
+  static let lostExitCode: Int32 = 255
 
   /// The engine starts on what its disk holds. Containers that ran are found dead; restart policies then start theirs
   /// again.

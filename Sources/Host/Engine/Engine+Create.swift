@@ -54,12 +54,14 @@ extension Engine {
     try validate(spec)
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try image(spec.config.value.image)
-    let filled = fill(spec.config, from: image)
-    if filled.value.commandLine.isEmpty { throw .noCommand }
+    // What a simulated image says is not true of the real one of its name.
+    let isLeftOpen = asksToBeReal(spec.config.value) && !image.isReal
+    let filled = isLeftOpen ? spec.config : fill(spec.config, from: image)
+    if filled.value.commandLine.isEmpty && !isLeftOpen { throw .noCommand }
     let id: ContainerID = drawID()
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
-    let mounts = try resolveMounts(filled.value, spec.host.value, at: now)
+    let mounts = try resolveMounts(filled.value, spec.host.value, isReal: isLeftOpen || image.isReal, at: now)
     var container = Container(
       id: id, name: name, created: now, config: filled, host: shared(spec.host), task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)

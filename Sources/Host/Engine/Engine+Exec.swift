@@ -89,7 +89,7 @@ extension Engine {
     if exec.exitCode != nil { throw .execHasRun(exec.id) }
     if exec.isRunning { throw .execIsRunning(exec.id) }
     if !exec.spec.user.isEmpty { _ = try identity(exec.spec.user, of: exec.host, at: now) }
-    let beginsAt = now + drawCost(config.costs.exec)
+    let beginsAt = isReal(exec.host) ? now : now + drawCost(config.costs.exec)
     memory.execs.update(number) { exec in
       exec.isRunning = true
       exec.isDetached = detach
@@ -134,6 +134,7 @@ extension Engine {
         let setting = setting(for: exec, number: number, at: now)
         let launch = try launch(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
         memory.execs[existing: number].process = Process(launch, setting, at: now)
+        orderExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
         let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
@@ -158,7 +159,7 @@ extension Engine {
       memory.execs[existing: number].earlyInput.bytes += bytes
       return
     }
-    if exec.spec.tty {
+    if exec.spec.tty && !isReal(exec.host) {
       for effect in memory.execs[existing: number].terminal.type(bytes) {
         switch effect {
         case .echo(let shown): if !exec.isDetached { out.post(.execOutput(exec.id, .output, shown)) }

@@ -74,7 +74,7 @@ extension Engine {
     do {
       var setting = setting(for: disk.containers[existing: number], of: number, tty: false, at: now)
       var launch = try launch(probe.command, in: number, directory: setting.directory, at: now)
-      if !config.behavesAsInFormat1 {
+      if !config.behavesAsInFormat1, !isReal(number) {
         // A server's own program, `traefik healthcheck`, is here to ask and not to serve.
         let verdict = Shared(Program(ending: .exit(checkCode(of: number))))
         if case .program(let program) = launch, setting.persona.value.serves(by: program) { launch = .program(verdict) }
@@ -83,6 +83,7 @@ extension Engine {
       (setting.isInit, setting.isMain) = (false, false)
       setting.processID = 7
       memory.running[existing: number].probe?.process = Process(launch, setting, at: now)
+      orderExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
       step(.probe(number), .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)"

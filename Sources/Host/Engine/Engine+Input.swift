@@ -13,7 +13,7 @@ extension Engine {
       memory.earlyInput[number, default: EarlyInput()].bytes += bytes
       return
     }
-    if !config.tty {
+    if !config.tty || isReal(number) {
       step(.main(number), .bytes(bytes), at: now, into: &out)
       reschedule(number)
       return

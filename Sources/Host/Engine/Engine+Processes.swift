@@ -16,6 +16,7 @@ extension Engine {
   mutating func step(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
+    if passOn(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
       var orders = Outbox<ProcessOrder>()
@@ -98,7 +99,7 @@ extension Engine {
   }
 
   /// Obeys an order; what the process is to be told at once comes back.
-  private mutating func obey(
+  mutating func obey(
     _ order: ProcessOrder, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch order {
@@ -154,7 +155,7 @@ extension Engine {
   ) {
     switch owner {
     case .main(let number):
-      let tty = disk.containers[existing: number].config.value.tty
+      let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
       write(tty ? Terminal.shown(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
     case .probe(let number):
       // More than is shown need not be kept.
@@ -164,7 +165,7 @@ extension Engine {
       let exec = memory.execs[existing: number]
       let isWanted = stream == .output || exec.spec.tty ? exec.spec.attachStdout : exec.spec.attachStderr
       if !isWanted || exec.isDetached { return }
-      let shown = exec.spec.tty ? Terminal.shown(bytes) : bytes
+      let shown = exec.spec.tty && !isReal(exec.host) ? Terminal.shown(bytes) : bytes
       out.post(.execOutput(exec.id, exec.spec.tty ? .output : stream, shown))
     }
   }

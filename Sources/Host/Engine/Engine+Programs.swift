@@ -32,6 +32,8 @@ struct RunningProgram: Sendable {
     case server(Int)
     /// The command that started it has left it behind.
     case daemon
+    /// It stands for the network of a real container.
+    case real(RealProcessID)
   }
 
   let container: ContainerNumber
@@ -158,6 +160,7 @@ extension Engine {
 
   /// A process is gone, and with it the commands that ran for it.
   mutating func endTools(of owner: ProcessOwner) {
+    endRealProcess(of: owner)
     if memory.programs.isEmpty { return }
     endPrograms { program in
       if case .command(let starter, _) = program.role { starter == owner } else { false }
@@ -187,7 +190,7 @@ extension Engine {
     hear(.due, for: id, at: now, into: &out)
   }
 
-  private mutating func add(_ program: RunningProgram) -> ProgramID {
+  mutating func add(_ program: RunningProgram) -> ProgramID {
     memory.nextProgram += 1
     let id = ProgramID(number: memory.nextProgram)
     memory.programs[id] = program
@@ -199,6 +202,10 @@ extension Engine {
     _ id: ProgramID, _ event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
+    if case .real(let process) = program.role {
+      memory.real.orders.append(.carry(process, event))
+      return []
+    }
     if memory.running[program.container]?.pausedAt != nil {
       // The kernel takes what comes for a frozen process, and hands it on later.
       memory.running.update(program.container) { $0.heldEvents.append((id, event)) }
@@ -268,8 +275,8 @@ extension Engine {
   }
 }
 
-/// Stands for a program while it is stepped.
-private struct Silent: NetProgram {
+/// Stands for a program while it is stepped, and for one that is real.
+struct Silent: NetProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {}
 }

@@ -81,7 +81,7 @@ extension Engine {
         EngineEvent(.image, "push", actor: name, attributes: [("name", push.reference.familiarName)], at: now),
         into: &out)
       out.post(.pushed(id, nil))
-    case .elsewhere, .found, .tags, .absent: finishPush(id, .stored(known: []), at: now, into: &out)
+    case .elsewhere, .found, .tags, .absent, .failed: finishPush(id, .stored(known: []), at: now, into: &out)
     }
   }
 }

@@ -48,6 +48,8 @@ public enum RegistryReply: Sendable, Equatable {
   case unauthorized
   /// No machine has the name.
   case unknownHost
+  /// Why the real engine could not get the image.
+  case failed(String)
 }
 
 /// What has been pushed to a registry.
@@ -152,6 +154,7 @@ extension Engine {
     case .unauthorized:
       let place = "\(reference.path)/manifests/\(reference.digest.map(\.description) ?? reference.tag ?? "latest")"
       throw .noCredentials("Head \"http://\(reference.domain)/v2/\(place)\": ")
+    case .failed(let why): throw .real(why)
     case .unknownHost: throw .registryUnreachable(reference.domain)
     case .refused:
       // Tutorials copy images to registries of their own, and leave out the registry.

@@ -55,7 +55,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     let text = asked.isEmpty ? container.config.value.user : asked
     let groups = container.host.value.groupAdd ?? []
-    if text.isEmpty && groups.isEmpty { return UserIdentity() }
+    if text.isEmpty && groups.isEmpty || isReal(number) { return UserIdentity() }
     let files = takeFiles(number, at: now)
     putFiles(files, number, at: now)
     do {
@@ -86,6 +86,7 @@ extension Engine {
   mutating func launch(
     _ words: [String], in number: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
   ) throws(LaunchRefusal) -> Launch {
+    if isReal(number) { return Engine.standIn }
     let own = disk.containers[existing: number].config.value.workingDirectory
     // A container's own directory is made for it.
     if !isMain, !["", "/", own].contains(directory) {

@@ -37,6 +37,7 @@ extension Engine {
 
   /// The command that has opened a port of a container; nil if none has.
   func command(on port: ContainerPort, of number: ContainerNumber) -> ProgramID? {
+    if let real = realProgram(of: number) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == number && $0.value.machine.openPort == wanted }?.key
   }

@@ -65,7 +65,7 @@ extension Engine {
     do throws(EngineError) {
       try checkLinks(of: number)
       try checkRuntimeSettings(of: number, at: now)
-      launch = permitted(try resolveCommand(of: number, at: now), in: number)
+      launch = try isReal(number) ? Engine.standIn : permitted(resolveCommand(of: number, at: now), in: number)
     } catch {
       leaveNetworks(number, at: now, into: &out)
       var code: Int32 = 128
@@ -75,6 +75,7 @@ extension Engine {
     noteMounts("mount", number, at: now, into: &out)
     let ready = now + drawCost(config.costs.start) + gossipDelay(of: number)
     memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
+    if isReal(number) { orderStart(of: number) }
     reschedule(number)
   }
 
@@ -90,7 +91,7 @@ extension Engine {
     return isFirst ? .seconds(10) : .zero
   }
 
-  private mutating func refuseStart(
+  mutating func refuseStart(
     _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> EngineError {
@@ -130,7 +131,7 @@ extension Engine {
       run.phase = .running
       run.process = Process(run.launch, setting, at: now)
     }
-    findServices(of: number, at: now)
+    if !isReal(number) { findServices(of: number, at: now) }
     scheduleProbe(number, after: now)
     post(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
@@ -181,7 +182,8 @@ extension Engine {
   /// The process is gone; the engine hears of it a little later.
   mutating func processEnded(_ number: ContainerNumber, code: Int32, at now: Instant) {
     noteMachine(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
-    let reportedAt = now + drawCost(config.costs.exit)
+    let reportedAt = isReal(number) ? now : now + drawCost(config.costs.exit)
+    endRealProcess(of: .main(number))
     endPrograms(of: number)
     memory.running.update(number) { run in
       run.phase = .ending(code: code, reportedAt: reportedAt)

@@ -79,6 +79,7 @@ extension Engine {
     case .created, .removing, .exited, .dead: throw .notRunning(container.id)
     }
     disk.containers[existing: number].state.status = .paused
+    endRealProcess(of: .probe(number))
     memory.running.update(number) { run in
       run.pausedAt = now
       run.probe = nil

@@ -102,7 +102,7 @@ extension Engine {
   /// The mounts of a container, with volumes made and named: `-v` options, `--mount` options, `--tmpfs`, then for paths that
   /// nothing else covers those of other containers, and the image's volumes.
   mutating func resolveMounts(
-    _ config: ContainerConfig, _ host: HostConfig, at now: Instant
+    _ config: ContainerConfig, _ host: HostConfig, isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {
     var asked: [Mount] = []
     for bind in host.binds ?? [] {
@@ -129,7 +129,7 @@ extension Engine {
       if mount.kind == .npipe { throw .invalidConfig(.unknownMountType(mount.kind.text)) }
       if FileTree.normal(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
     }
-    for mount in host.mounts ?? [] where mount.kind == .bind && !disk.hasOnMachine(mount.source) {
+    for mount in host.mounts ?? [] where mount.kind == .bind && !isReal && !disk.hasOnMachine(mount.source) {
       guard mount.details.switches.contains("CreateMountpoint"), mount.source.hasPrefix("/") else {
         throw .invalidConfig(.missingBindSource(mount.source))
       }

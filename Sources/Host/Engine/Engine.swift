@@ -172,6 +172,7 @@ struct EngineMemory: Sendable {
   /// How much containers have written to the disk, or a little more; nil where that has to be counted.
   var fileUse: Int?
   var isShuttingDown = false
+  var real = RealMemory()
 }
 
 /// Who watches a container.

@@ -30,6 +30,8 @@ public struct EngineConfig: Sendable {
   public var machineAuthority: UInt64?
   /// Programs that machines have beside their own: `docker`.
   public var commands = CommandShelf()
+  /// Which containers a real engine runs; nil if there is none.
+  public var real: RealChoice?
   /// How long `docker stop` waits if neither it nor the container says.
   public var stopTimeout = Duration.seconds(10)
   /// Whether the swarm behaves as it did in labs of format 1, whose histories are repeated: tasks stop without the pause of

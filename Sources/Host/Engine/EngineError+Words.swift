@@ -14,7 +14,7 @@ extension EngineError {
     case .invalidSignal(_, .stop), .invalidSignal(_, .restart): .system
     case .emptyIdentifier, .ambiguousPrefix, .invalidContainerName, .noCommand, .invalidReference, .invalidConfig,
       .duplicateMountPoint, .invalidSignal, .emptyRename, .sameName, .launch, .noExecCommand, .invalidVolumeName,
-      .shortVolumeName, .volumeOptions, .unknownUser, .unknownGroup, .sharedSysctl:
+      .shortVolumeName, .volumeOptions, .unknownUser, .unknownGroup, .sharedSysctl, .real:
       .invalid
     case .containerNameInUse, .startOfPaused, .markedForRemoval, .notRunning, .cannotKill, .alreadyPaused,
       .isRestarting, .sharesWithStopped,
@@ -88,6 +88,7 @@ extension EngineError {
       EngineError.runc + "unable to start container process: error during container init: \(refusal.sentence)"
     case .unknownUser(let name): "unable to find user \(name): no matching entries in passwd file"
     case .unknownGroup(let name): "unable to find group \(name): no matching entries in group file"
+    case .real(let why): why
     case .sharedSysctl(let name): EngineError.runc + "sysctl \"\(name)\" is not in a separate kernel namespace"
     case .noSuchDevice(let path):
       "error gathering device information while adding custom device \(path.goQuoted): no such file or directory"

@@ -81,6 +81,8 @@ public enum EngineError: Error, Sendable, Hashable {
   case unknownGroup(String)
   /// A kernel setting that a container has no copy of its own of.
   case sharedSysctl(String)
+  /// What the real engine has said, or why it could not be asked.
+  case real(String)
   /// A device that the machine does not have.
   case noSuchDevice(String)
   /// A device with a limit that the machine does not have.

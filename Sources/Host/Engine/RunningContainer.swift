@@ -59,7 +59,7 @@ struct RunningContainer: Sendable {
   /// When something is due.
   var nextDeadline: Instant? {
     switch phase {
-    case .starting(let instant): instant
+    case .starting(let instant): instant == .distantFuture ? nil : instant
     case .ending(_, let instant): instant
     case .running:
       pausedAt != nil

@@ -20,6 +20,7 @@ extension Agent {
     var config = ContainerConfig()
     config.image = spec.image
     config.labels = spec.labels
+    if let real = task.serviceSpec.value.annotations.labels[RealChoice.label] { config.labels[RealChoice.label] = real }
     config.hostname = spec.hostname
     config.env = spec.env + task.assignedGenericResources.environment
     config.user = spec.user

@@ -24,6 +24,9 @@ extension SwarmNode {
     return try change(&engine, &out)
   }
 
+  /// Takes out what its engine wants of the real one.
+  public mutating func drainRealOrders() -> [RealOrder] { engine.drainRealOrders() }
+
   /// The networks on which the swarm has given this node an address of its own, as its agent last heard.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
 

@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import SimBase
 import SimKernel
@@ -22,21 +23,28 @@ public enum Input: Sendable {
   case fault(Fault, for: Duration? = nil)
   /// Something becomes of a node that is a `dockerd` of the user's machine.
   case daemon(HostID, DaemonEvent)
+  /// Something has happened at the real engine that runs containers for a node.
+  case real(HostID, RealReport)
 
-  /// The node that a new request is for.
-  var host: HostID? { if case .request(_, let node, _) = self { node } else { nil } }
+  /// The node that a new request or a report is for.
+  var host: HostID? {
+    switch self {
+    case .request(_, let node, _), .real(let node, _): node
+    case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon: nil
+    }
+  }
   /// The request that it begins with; nil for one that goes on, and for a fault.
   public var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _, _, _), .run(let id, _, _): id
-    case .bytes, .closeWriting, .hangUp, .fault, .daemon: nil
+    case .bytes, .closeWriting, .hangUp, .fault, .daemon, .real: nil
     }
   }
   /// The request that it goes on with.
   var request: RequestID? {
     switch self {
     case .bytes(let id, _), .closeWriting(let id), .hangUp(let id): id
-    case .request, .connect, .run, .fault, .daemon: nil
+    case .request, .connect, .run, .fault, .daemon, .real: nil
     }
   }
 }

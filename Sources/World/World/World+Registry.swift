@@ -14,6 +14,7 @@ extension World {
     while self[host].engine.hasRegistryCalls {
       for call in drainedRegistryCalls(of: host) {
         let reply = reply(to: call, from: host)
+        if reply == .elsewhere, orderFetch(call, from: host) { continue }
         let now = now
         connected(host) { site in
           site.node.changeEngine(at: now) { engine, notices in
@@ -52,7 +53,7 @@ extension World {
 
   /// Registries out in the world keep what was made here and pushed there; of all else they have what they always had.
   private mutating func askOutside(_ call: RegistryCall) -> RegistryReply {
-    if let image = call.image, !image.isOwn { return .elsewhere }
+    if let image = call.image, !image.isOwn, !image.isReal { return .elsewhere }
     if call.image == nil && outside.isEmpty { return .elsewhere }
     let reply = outside.answer(call)
     return reply == .absent ? .elsewhere : reply

@@ -118,6 +118,7 @@ public struct World: Sendable {
   var outside = RegistryShelf()
   private var hostsByRequest = Table<RequestID, HostID>()
   private var outputs: [EngineOutput] = []
+  var realOrders: [(host: HostID, order: RealOrder)] = []
   private var hasher = TraceHasher()
 
   /// A world of machines that have just been switched on: new ones, in no swarm, or those that were kept.
@@ -167,6 +168,7 @@ public struct World: Sendable {
     engine.surroundings = node.subnet.map { [$0] } ?? []
     if host == laptop {
       engine.hostsMachines = true
+      engine.real = nil
       engine.machineAuthority = plan.authoritySeed ?? plan.seed
       engine.imagesAtHand += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
     }
@@ -223,7 +225,7 @@ public struct World: Sendable {
     case .bytes(_, let bytes): hasher.mix(bytes)
     case .connect(_, _, let target, _): hasher.mix(UInt64(target.ip.raw) << 16 | UInt64(target.port))
     case .run(_, _, let words): for word in words { hasher.mix(word.utf8) }
-    case .closeWriting, .hangUp, .fault, .daemon: break
+    case .closeWriting, .hangUp, .fault, .daemon, .real: break
     }
     if !hasLaptop, input.host == laptop { raiseLaptop() }
     perform(input)
@@ -268,6 +270,7 @@ public struct World: Sendable {
       }
     case .fault(let fault, let span): befall(fault, for: span)
     case .daemon(let host, let event): befall(event, host)
+    case .real(let host, let report): take(report, at: host)
     }
   }
 
@@ -397,6 +400,7 @@ public struct World: Sendable {
     if self[host].engine.hasRegistryCalls { carryRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointNews { takeEndpointNews(of: host) }
     if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
+    if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
     if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }
     publish(&out)
     scheduleNetwork(cause: cause)

@@ -56,6 +56,9 @@ extension ImageConfig {
     shell = try fields.optionalTexts("Shell")
   }
 
+  /// Settings as a real engine shows them; nil where they cannot be read.
+  public init?(shown json: JSON) { try? self.init(json) }
+
   /// What an image takes over of a container's settings.
   init(_ config: ContainerConfig) {
     self.init()

@@ -126,6 +126,8 @@ struct Flow: Sendable {
   var listener: Listener?
   var way = Way()
   var isOpen = false
+  /// Whether a real container has yet to say if somebody listens.
+  var isOffered = false
   /// Whether the other side has died without a word.
   var isDead = false
   /// How often the caller has knocked.

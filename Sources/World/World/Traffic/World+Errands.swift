@@ -110,7 +110,7 @@ extension World {
       }
       defer { endErrand(id) }
       return traffic.errands[id] != nil
-    case .request, .fault, .connect, .run, .daemon: return false
+    case .request, .fault, .connect, .run, .daemon, .real: return false
     }
   }
 

@@ -105,8 +105,27 @@ extension World {
       traffic.sockets[end] = id
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
-      tell(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+      if let run = self[listener.host].engine.realRun(of: container) {
+        let offer = RealOffer(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
+        realOrders.append((listener.host, .offer(run, offer)))
+        if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
+      } else {
+        tell(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+      }
     }
+    establish(id, flow)
+  }
+
+  /// A real container has taken a connection, or refused it.
+  private mutating func settleOffer(_ id: FlowID, _ flow: Flow, by cargo: Cargo, from end: FlowEnd) {
+    traffic.flows.update(id) { $0.isOffered = false }
+    if case .bytes = cargo { return establish(id, flow) }
+    traffic.sockets[end] = nil
+    if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
+    fail(id, .refused, at: now + travelTime(flow.way))
+  }
+
+  private mutating func establish(_ id: FlowID, _ flow: Flow) {
     traffic.flows.update(id) { $0.isOpen = true }
     traffic.deliver(
       Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
@@ -120,6 +139,7 @@ extension World {
   mutating func send(_ cargo: Cargo, from end: FlowEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
+    if flow.isOffered, !fromCaller { return settleOffer(id, flow, by: cargo, from: end) }
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(cargo)

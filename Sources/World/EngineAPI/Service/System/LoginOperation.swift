@@ -42,7 +42,7 @@ struct LoginOperation: EngineOperation {
     case .plainText: .refusal(APIError(.registrySpeaksNoTLS(host)))
     case .unauthorized:
       .refusal(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
-    case .elsewhere, .absent, .tags, .found, .stored:
+    case .elsewhere, .absent, .tags, .found, .stored, .failed:
       .json { writer in
         writer.object { writer in
           writer.field("IdentityToken", "")

@@ -1,0 +1,159 @@
+import EngineTypes
+import SimBase
+import Sockets
+import Workloads
+
+/// What an engine remembers of its real processes.
+struct RealMemory: Sendable {
+  var owners: Table<RealProcessID, ProcessOwner> = [:]
+  var orders: [RealOrder] = []
+
+  func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }
+}
+
+/// Containers whose processes a real engine runs.
+///
+/// All else about them stays this engine's: names, states, logs, events, restart policies, grace periods and the counting of
+/// health checks. In the place of each real process stands one that does nothing. What that is told goes out as an order,
+/// and what is reported is taken as its own doing. SIGKILL needs no report, so a real engine that hangs holds up no node.
+extension Engine {
+  /// What stands for a real process.
+  static let standIn = Launch.program(Shared(Program(onStop: .none)))
+
+  /// Whether something is wanted of the real engine.
+  public var hasRealOrders: Bool { !memory.real.orders.isEmpty }
+
+  /// Takes out what is wanted, in order.
+  public mutating func drainRealOrders() -> [RealOrder] {
+    defer { memory.real.orders = [] }
+    return memory.real.orders
+  }
+
+  /// Whether a container is real.
+  public func isReal(_ id: ContainerID) -> Bool { config.real != nil && disk.numbers[id].map(isReal) ?? false }
+
+  func isReal(_ number: ContainerNumber) -> Bool {
+    guard config.real != nil, let container = disk.containers[number], !memory.buildSteps.contains(number) else {
+      return false
+    }
+    return asksToBeReal(container.config.value) || disk.images[container.image]?.isReal ?? false
+  }
+
+  func asksToBeReal(_ asked: ContainerConfig) -> Bool { config.real != nil && asked.labels[RealChoice.label] == "true" }
+
+  /// The present run of a real container; nil for any other.
+  public func realRun(of id: ContainerID) -> RealProcessID? {
+    config.real == nil ? nil : disk.numbers[id].flatMap { memory.real.process(of: .main($0)) }
+  }
+
+  /// What its real containers are to be like.
+  public var realPlans: [RealPlan] { disk.containers.keys.filter(isReal).map(realPlan) }
+
+  private func realPlan(of number: ContainerNumber) -> RealPlan {
+    let container = disk.containers[existing: number]
+    let endpoints = container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
+    let interfaces: [RealPlan.Interface] = endpoints.compactMap { endpoint in
+      guard let address = endpoint.address, let subnet = disk.networks[endpoint.network]?.subnet else { return nil }
+      return RealPlan.Interface(address: address, subnet: subnet)
+    }
+    // The digest of a simulated image is made up.
+    let name = String(container.config.value.image.prefix { $0 != "@" })
+    return RealPlan(
+      container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
+      files: memory.handedFiles[number] ?? [], namespace: namespace(of: container.id)?.id ?? container.id,
+      interfaces: interfaces, leadsOut: leadsOut(container), hosts: hosts(of: container),
+      run: memory.real.process(of: .main(number)))
+  }
+
+  // MARK: Orders
+
+  /// Has a container started; it is starting until that is reported.
+  mutating func orderStart(of number: ContainerNumber) {
+    let id: RealProcessID = drawID()
+    memory.real.owners[id] = .main(number)
+    memory.real.orders.append(.start(id, disk.containers[existing: number].id))
+    memory.running[existing: number].phase = .starting(.distantFuture)
+  }
+
+  /// Has a command run, if its container is real.
+  mutating func orderExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
+    guard isReal(number) else { return }
+    memory.real.owners[id] = owner
+    memory.real.orders.append(.exec(id, disk.containers[existing: number].id, spec))
+  }
+
+  /// Passes on what is meant for a real process; false where a simulated one is to take it.
+  mutating func passOn(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
+    guard let id = memory.real.process(of: owner) else { return false }
+    if case .wake = input { return false }
+    if case .signal(.kill) = input { return false }
+    memory.real.orders.append(.tell(id, input))
+    return true
+  }
+
+  /// A process is over; nothing more is heard of it.
+  mutating func endRealProcess(of owner: ProcessOwner) {
+    guard let id = memory.real.process(of: owner) else { return }
+    memory.real.owners[id] = nil
+    memory.real.orders.append(.end(id))
+  }
+
+  /// The program that stands for all that talks in a real container.
+  func realProgram(of number: ContainerNumber) -> ProgramID? {
+    memory.real.process(of: .main(number)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
+  }
+
+  // MARK: Reports
+
+  /// Takes what has happened at the real engine. What concerns a process that is over here is passed over.
+  public mutating func take(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    switch report {
+    case .image(let image, let name): if let name = try? ImageReference(name) { add(image, as: name, at: now) }
+    case .fetched(let call, let image): registryReplied(.init(number: call), .found(image), at: now, into: &out)
+    case .notFetched(let call, let why): registryReplied(.init(number: call), .failed(why), at: now, into: &out)
+    case .started(let id):
+      guard case .main(let number)? = memory.real.owners[id] else { return }
+      _ = add(RunningProgram(container: number, role: .real(id), machine: Silent()))
+      becomeRunning(number, at: now, into: &out)
+    case .failed(let id, let why): fail(id, why, at: now, into: &out)
+    case .wrote(let id, let stream, let bytes): act(as: id, [.write(stream, bytes)], at: now, into: &out)
+    case .exited(let id, let code, let isOutOfMemory):
+      act(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
+    case .talked(let id, let order):
+      guard case .main(let number)? = memory.real.owners[id], let program = realProgram(of: number) else { return }
+      memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
+    }
+  }
+
+  private mutating func act(
+    as id: RealProcessID, _ deeds: [ProcessOrder], at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
+    guard let owner = memory.real.owners[id] else { return }
+    for deed in deeds { _ = obey(deed, of: owner, at: now, into: &out) }
+    rescheduleOwner(owner)
+  }
+
+  private mutating func fail(
+    _ id: RealProcessID, _ why: String, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
+    let words = ProcessOrder.write(.error, Array((why + "\n").utf8))
+    guard case .main(let number)? = memory.real.owners[id] else {
+      return act(as: id, [words, .exit(126)], at: now, into: &out)
+    }
+    disk.containers[existing: number].state.error = why
+    guard let run = memory.running[number], case .starting = run.phase else {
+      return act(as: id, [words, .exit(Engine.lostExitCode)], at: now, into: &out)
+    }
+    // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
+    let isMissing = why.includes("executable file not found") || why.includes("no such file or directory")
+    let code: Int32 = isMissing ? 127 : why.includes("permission denied") ? 126 : 128
+    endRealProcess(of: .main(number))
+    out.post(.startFailed(disk.containers[existing: number].id, .real(why)))
+    // Who has asked it to stop meanwhile waits for its end.
+    if !run.asked.isEmpty { return finish(number, code: code, at: now, into: &out) }
+    memory.running[number] = nil
+    cancelRestart(number, at: now)
+    leaveNetworks(number, at: now, into: &out)
+    _ = refuseStart(number, .real(why), code: code, at: now, into: &out)
+  }
+}
