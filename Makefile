@@ -44,7 +44,7 @@ golden:  ## rewrite the expected texts of the tests; read the difference before 
 	@UPDATE_GOLDEN=1 swift test
 	@git --no-pager diff --stat -- Tests
 
-bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, nginx and haproxy
+bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, nginx, haproxy, docker.io and busybox-static
 	@swift build -c release --static-swift-stdlib --product swarmlab-bench
 	@$$(swift build -c release --static-swift-stdlib --show-bin-path)/swarmlab-bench --write docs/BENCHMARKS.md
 

@@ -98,13 +98,18 @@ let package = Package(
       settings: unhurried),
     room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"], settings: unhurried),
     room(
-      "Doors", "EngineServer", node + swarm + ["Aboard", "BuildKit", "Personas", "Lab", "World", "EngineAPI"] + nio),
+      "Doors", "RealContainers",
+      ["World", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio,
+      settings: unhurried),
+    room(
+      "Doors", "EngineServer",
+      node + swarm + ["Aboard", "BuildKit", "Personas", "RealContainers", "Lab", "World", "EngineAPI"] + nio),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
         "SimBase", "Engine", "EngineTypes", "EngineServer", "Compose", "DockerCLI", "Machines", "LabBook", "Personas",
         "Lab",
-        "World", "Chaos",
+        "World", "Chaos", "RealContainers",
         "YAML",
         argumentParser,
       ],
@@ -157,6 +162,7 @@ let package = Package(
     tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
     tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
     tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
+    tests("RealContainersTests", node + ["RealContainers", "Lab", "World", "Workloads"]),
     tests("TidyTests", []),
   ],
   swiftLanguageModes: [.v6]

@@ -57,9 +57,9 @@ class Lab:
 class Node(http.client.HTTPConnection):
     """A connection to an engine over its socket."""
 
-    def __init__(self, path):
+    def __init__(self, path, version="/v1.51"):
         super().__init__("docker", timeout=60)
-        self.path = path
+        self.path, self.version = path, version
 
     def connect(self):
         self.sock = socket.socket(socket.AF_UNIX)
@@ -69,7 +69,7 @@ class Node(http.client.HTTPConnection):
     def ask(self, method, path, body=None):
         """The status and the document of an answer; of one that streams, the last document."""
         text = json.dumps(body) if body is not None else None
-        self.request(method, "/v1.51" + path, text, {"Content-Type": "application/json"})
+        self.request(method, self.version + path, text, {"Content-Type": "application/json"})
         answer = self.getresponse()
         content = answer.read()
         return answer.status, json.loads(content.splitlines()[-1]) if content.startswith((b"{", b"[")) else None

@@ -53,6 +53,7 @@ struct EchoWorld: Sendable {
       hasher.mix(Array(words.joined(separator: " ").utf8))
     case .connect(let id, let port): if !published.contains(port) { outputs.append(.closed(id)) }
     case .run(let id, _, let words): outputs.append(.exited(id, Int32(words.count)))
+    case .real: break
     }
   }
 

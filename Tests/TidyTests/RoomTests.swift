@@ -20,8 +20,8 @@ enum Rooms {
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "BuildKit": ["Builder"],
-    "EngineServer": ["Aboard", "BuildKit", "Personas", "Lab"],
+    "BuildKit": ["Builder"], "RealContainers": ["World"],
+    "EngineServer": ["Aboard", "BuildKit", "Personas", "RealContainers", "Lab"],
     "Bench": ["Chaos"],
     "swarmlab": ["LabBook", "EngineServer", "Machines", "Chaos"],
   ]
@@ -29,6 +29,7 @@ enum Rooms {
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.
   static let outside: [String: Set<String>] = [
     "EngineServer": ["NIOCore", "NIOPosix", "NIOHTTP1"], "swarmlab": ["ArgumentParser"],
+    "RealContainers": ["NIOCore", "NIOPosix"],
   ]
   static let system: Set<String> = ["Glibc", "Darwin", "Musl", "Synchronization"]
 

@@ -21,7 +21,15 @@ extension Rows {
       published("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
       published("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
       published("real memory", "memory (PSS) of the real nginx and haproxy after that"),
+      start("lab", "`docker run -d` of a real container through a lab, its plug included"),
+      start("plain", "the same on that engine itself, on its bridge"),
     ]
+  }
+
+  private static func start(_ way: String, _ what: String) -> Table.Row {
+    .init(key: "start-" + way, what: what, reference: "none", referenceValue: nil, hold: "none", unit: .seconds) {
+      try figure(of: "real.py", way)
+    }
   }
 
   private static func published(_ words: String, _ what: String, hold: String = "none") -> Table.Row {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EngineServer
+import RealContainers
 
 /// The command `swarmlab`: it only lists its verbs; each has a file of its own.
 @main
@@ -42,6 +43,7 @@ struct Swarmlab: ParsableCommand {
       if let program = Program(calledAs: CommandLine.arguments.first) {
         throw try program.run(words, calledAs: CommandLine.arguments[0])
       }
+      if CommandLine.arguments.first == PlugProgram.path { PlugProgram.run() }
       if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
       // Its words are dockerd's to read, `--help` and `--version` too.
       if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }

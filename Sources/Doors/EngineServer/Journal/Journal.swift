@@ -1,4 +1,5 @@
 import EngineTypes
+import RealContainers
 import SimBase
 import SwarmNode
 
@@ -174,6 +175,12 @@ extension Journal {
       var place = node.map { $0 + 1 } ?? 0
       archive.field(&place)
       archive.field(&words)
+    case .real(var node, let report):
+      kind = 8
+      var record = ReportRecord(report)
+      archive.field(&kind)
+      archive.field(&node)
+      archive.field(&record)
     }
   }
 
@@ -196,7 +203,7 @@ extension Journal {
     var kind: UInt64 = 0
     archive.field(&kind)
     var number: UInt64 = 0
-    if kind != 5 { archive.field(&number) }
+    if kind != 5 && kind != 8 { archive.field(&number) }
     let id = RequestID(number)
     switch kind {
     case 1:
@@ -223,6 +230,11 @@ extension Journal {
       archive.field(&place)
       archive.field(&words)
       record.input = .run(id, node: place == 0 ? nil : place - 1, words)
+    case 8:
+      var (node, kept) = (0, ReportRecord())
+      archive.field(&node)
+      archive.field(&kept)
+      if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }
     default: archive.markBroken()
     }
     if !archive.isWhole { throw .damaged(path, why: "a record is of no known kind") }

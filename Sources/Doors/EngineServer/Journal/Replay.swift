@@ -61,6 +61,7 @@ struct Replay {
 
   private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
     while world.run(instant, 1_024) == 1_024 {}
+    _ = world.real.drainOrders()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 

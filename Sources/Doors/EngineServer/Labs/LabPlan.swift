@@ -1,6 +1,7 @@
 import Engine
 import EngineTypes
 import Personas
+import RealContainers
 import SimBase
 
 /// What a lab is made of. It is decided when the lab is made, and kept in its folder as `lab.json`.
@@ -36,13 +37,15 @@ public struct LabPlan: Sendable, Equatable {
   public var block: Int
   /// The images that there are.
   public var shelf: PersonaShelf
+  /// Which containers are real; nil if none.
+  public var real: RealSettings?
   /// The format of its folder when it was made.
   var firstFormat = LabFormat.current
 
   /// A plan.
   public init(
     name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,
-    shelf: PersonaShelf = PersonaShelf()
+    shelf: PersonaShelf = PersonaShelf(), real: RealSettings? = nil
   ) {
     self.name = name
     self.seed = seed
@@ -51,7 +54,11 @@ public struct LabPlan: Sendable, Equatable {
     self.speed = speed
     self.block = block
     self.shelf = shelf
+    self.real = real
   }
+
+  /// The engine that runs its real containers.
+  public var realEngine: RealEngine? { real.map { RealEngine($0, lab: name) } }
 
   /// Whether the nodes form no swarm by themselves.
   public var isBare: Bool { managers == 0 }
@@ -87,6 +94,7 @@ extension LabPlan {
       $0.field("managers", managers)
       $0.field("speed", speed)
       $0.field("block", block)
+      if let real { $0.field("real") { real.write(to: &$0) } }
       if shelf.isStrict { $0.field("strictImages", true) }
       if !shelf.files.isEmpty {
         $0.field("personas") {
@@ -142,6 +150,7 @@ extension LabPlan {
     guard let shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
+    real = RealSettings(document["real"])
     firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)
   }
 }

@@ -36,6 +36,8 @@ struct Awakening {
     }
     // Until its agents have said what became of their tasks, the swarm takes them for running.
     server.runUnpaced(to: server.world.now() + .seconds(1))
+    // Real containers take real time, and come when the lab is open.
+    if plan.real != nil { return }
     wait(on: manager, "/v1.51/services?status=true") { services in
       services.allSatisfy { $0["ServiceStatus"]["RunningTasks"].int == $0["ServiceStatus"]["DesiredTasks"].int }
     }

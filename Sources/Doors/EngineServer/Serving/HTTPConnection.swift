@@ -32,6 +32,8 @@ final class HTTPConnection: ChannelInboundHandler {
   var request: RequestID?
   /// Who has its bytes instead, once it speaks BuildKit's protocol.
   var link: Link?
+  /// Where they go while the real engine answers.
+  var passage: AsyncStream<[UInt8]>.Continuation?
 
   private let service: any HTTPService
   private let gate: EarlyBytesGate

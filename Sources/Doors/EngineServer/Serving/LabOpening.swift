@@ -10,7 +10,7 @@ import World
 /// | nothing, or a start that never came to its end | new |
 /// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
 /// | one whose server was killed, and that has not done much since its last start | its history is repeated, and it goes on as if nothing had happened |
-/// | one whose server was killed, and that has done more, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
+/// | one whose server was killed, and that has done more, has real containers, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
 /// | a folder of format 1 | its history is repeated, to the byte or, where this build does otherwise, as requests |
 struct LabOpening {
   /// A lab that is ready to be served.
@@ -60,7 +60,7 @@ struct LabOpening {
       return try repeatDespite(error.description)
     }
     if let damage = state.damage { return try repeatDespite(damage) }
-    if !state.door.isStopped, !state.door.hasGap, state.door.work < LabOpening.repeatLimit {
+    if plan.real == nil, !state.door.isStopped, !state.door.hasGap, state.door.work < LabOpening.repeatLimit {
       if let lab = try? repeatEpoch(state) { return lab }
     }
     return try startFromDisks(state)

@@ -13,6 +13,10 @@ extension LabServer: HTTPService {
       control(request, connection)
       return
     }
+    askReal(about: request, from: connection, on: node) { [self] in hand(request, from: connection, to: node) }
+  }
+
+  private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
     if takeForBuildKit(request, from: connection, on: node) { return }
     storing(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // It has hung up meanwhile.
@@ -49,16 +53,19 @@ extension LabServer: HTTPService {
 
   func received(_ bytes: [UInt8], from connection: HTTPConnection) {
     connection.link?.receive(bytes)
+    connection.passage?.yield(bytes)
     if let id = connection.request { submit(.bytes(id, bytes)) }
   }
 
   func closedWriting(_ connection: HTTPConnection) {
     connection.link?.close()
+    connection.passage?.finish()
     if let id = connection.request { submit(.closeWriting(id)) }
   }
 
   func hungUp(_ connection: HTTPConnection) {
     connection.link?.close()
+    connection.passage.take()?.finish()
     waiting.removeAll { $0.connection === connection }
     if jump?.connection === connection { endJump() }  // ^C ends an `advance` where it has got to.
     guard let id = connection.request else { return }

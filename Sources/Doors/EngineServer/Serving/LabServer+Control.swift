@@ -167,6 +167,7 @@ extension LabServer {
   private func pause(_ connection: HTTPConnection) {
     endJump()
     pace.pause(at: world.now(), clock)
+    passRealOrders()
     answerKept(connection)
   }
 
@@ -180,6 +181,7 @@ extension LabServer {
     guard let speed, Pace.speeds.contains(speed) else {
       return refuse(connection, 400, "a speed is a number from 0.001 to 1000000")
     }
+    if speed != 1, refuseForRealTime("run at another speed", connection) { return }
     pace.setSpeed(speed, at: world.now(), clock)
     pump()
     answerKept(connection)
@@ -189,6 +191,7 @@ extension LabServer {
     guard let span = span.flatMap(Duration.init(span:)), span >= .zero else {
       return refuse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
     }
+    if refuseForRealTime("jump ahead", connection) { return }
     if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
     jump = Jump(from: world.now(), target: world.now() + span, connection: connection)
     pump()
@@ -196,6 +199,7 @@ extension LabServer {
 
   private func step(_ events: Int64, _ connection: HTTPConnection) {
     guard (1...1_000_000).contains(events) else { return refuse(connection, 400, "a step takes 1 to 1000000 events") }
+    if refuseForRealTime("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
       guard let next = world.nextEventAt(), world.run(next, 1) > 0 else { break }

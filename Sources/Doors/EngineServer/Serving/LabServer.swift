@@ -2,6 +2,7 @@ import BuildKit
 import EngineAPI
 import EngineTypes
 import NIOCore
+import RealContainers
 import SimBase
 import SwarmNode
 
@@ -26,6 +27,9 @@ final class LabServer {
   var doors: NodeDoors?
   /// The BuildKit of each node that has been asked for it.
   var buildDoors: [Int: BuildDoor] = [:]
+  /// What runs its real containers, and the mark of the last picture that this was given.
+  var real: RealRuntime?
+  var realMark: UInt64?
   /// The published ports on the laptop; set with the doors.
   var ports: PublishedPorts?
   /// Writes a line about a fault of swarmlab's into the server's log.
@@ -227,6 +231,7 @@ final class LabServer {
   private func deliver() {
     let outputs = world.drainOutputs()
     followMachines()
+    passRealOrders()
     if outputs.isEmpty { return }
     let epoch = epoch
     var kept: [EngineOutput] = []
@@ -362,6 +367,9 @@ final class LabServer {
     isPumping = true
     world.shutDown()
     ledger?.door.isStopped = true
+    defer {
+      do { try real?.close() } catch { log("real containers could not be stopped: \(error)") }
+    }
     if let trouble = keep(synced: true) { throw trouble }
   }
 }

@@ -106,6 +106,7 @@ public struct ServerProcess: Sendable {
       try Files.write([], to: folder.formedPath)
     }
     // A folder of an earlier format is one of this build's from here on: its state is there.
+    if let engine = plan.realEngine { server.open(engine) }
     server.begin()
     if try LabFormat.of(folder.planPath) < LabFormat.current {
       try Files.write(folder.plan().json, to: folder.planPath)

@@ -4,6 +4,7 @@ import EngineAPI
 import EngineTypes
 import Lab
 import Personas
+import RealContainers
 import SimBase
 import SimKernel
 import Sockets
@@ -27,12 +28,14 @@ enum DoorInput: Sendable, Equatable {
   case connect(RequestID, LabPort)
   /// Somebody runs a network command on a node, or with nil on a machine beside them.
   case run(RequestID, node: Int?, [String])
+  /// What has happened at the real engine that runs containers for a node.
+  case real(node: Int, RealReport)
 
   /// The request that it begins with; nil for one that goes on, and for a fault.
   var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _), .run(let id, _, _): id
-    case .bytes, .closeWriting, .hangUp, .fault: nil
+    case .bytes, .closeWriting, .hangUp, .fault, .real: nil
     }
   }
 }
@@ -105,6 +108,8 @@ public struct WorldHandle {
   var machinesMark: () -> Int = { 0 }
   /// The paths of the laptop that containers on its own Docker have mounted.
   var mountedPaths: () -> [String] = { [] }
+  /// What concerns its real containers.
+  var real = RealHandle()
 }
 
 extension WorldHandle {
@@ -165,7 +170,8 @@ extension WorldHandle {
       },
       shutDown: { box.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
       machinesMark: { box.world.fleetMark },
-      mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] })
+      mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] },
+      real: RealHandle(box))
   }
 
   private static func machines(in world: World) -> [LabMachine] {
@@ -194,6 +200,7 @@ extension WorldHandle {
     whole.engine.behavesAsInFormat1 = isFormat1
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
     whole.engine.commands = .docker
+    whole.engine.real = plan.real?.choice
     self.init(World(whole, from: kept), kept: kept)
   }
 
@@ -205,6 +212,7 @@ extension WorldHandle {
     case .bytes(let id, let bytes): [.bytes(id, bytes)]
     case .closeWriting(let id): [.closeWriting(id)]
     case .hangUp(let id): [.hangUp(id)]
+    case .real(let node, let report): [.real(HostID(node), report)]
     case .fault(let words):
       ((try? FaultWords.orders(words, in: world)) ?? []).map { .fault($0.fault, for: $0.span) }
     case .connect(let id, let port):

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EngineServer
+import RealContainers
 
 /// Ends a lab and leaves nothing behind.
 struct Down: ParsableCommand {
@@ -10,7 +11,13 @@ struct Down: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existing()
+    let engine = (try? folder.plan())?.realEngine
     let remainders = try folder.clear()
+    do throws(RealTrouble) { try engine?.clear() } catch {
+      throw DoorError.refused(
+        "lab \(folder.name) is gone, but what has the label swarmlab.lab=\(folder.name) on its real engine is not: \(error). "
+          + "The next lab of this name with real containers clears it away.")
+    }
     Terminal.say("Lab \(folder.name) is gone.")
     for remainder in remainders { Terminal.complain("\(remainder)") }
   }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Engine
 import EngineServer
 import Personas
+import RealContainers
 import SimBase
 
 /// Makes a lab, or resumes one.
@@ -30,6 +31,7 @@ struct Up: ParsableCommand {
       valueName: "nodes=flags"))
   var dockerd: [String] = []
   @OptionGroup var images: ImageOptions
+  @OptionGroup var real: RealOptions
   @Option(parsing: .unconditional, help: "What all chance comes from, 0 or more; drawn and printed if left out.")
   var seed: UInt64?
   @Option(parsing: .unconditional, help: "Virtual seconds per second.") var speed: Double?
@@ -53,6 +55,9 @@ struct Up: ParsableCommand {
     if let speed, !(0.001...1_000_000).contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
+    if let speed, speed != 1, real.areWanted {
+      throw ValidationError("--speed \(speed): real containers live in real time; leave out one of the two.")
+    }
     if bare && node.isEmpty && file == nil {
       throw ValidationError("--bare needs nodes: --node node1 --node node2=10.99.0.12")
     }
@@ -75,6 +80,7 @@ struct Up: ParsableCommand {
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil { Terminal.complain("seed \(plan.seed)") }
     do {
+      do throws(RealTrouble) { try plan.realEngine?.check() } catch { throw DoorError.refused("\(error).") }
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
@@ -133,6 +139,7 @@ struct Up: ParsableCommand {
   private func checkMake(_ folder: LabFolder, _ plan: LabPlan) throws {
     let asksForAnother =
       managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
+      || real.areGiven
     let isSame =
       try !asksForAnother || isLarger(than: plan)
       || sameMake(plan, try newPlan(folder, block: plan.block, seed: plan.seed))
@@ -144,7 +151,8 @@ struct Up: ParsableCommand {
   /// Whether nothing is asked for but at least as many nodes as there are: the lab grows then.
   private func isLarger(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
-    return !plan.isBare && !bare && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven && asksForMore
+    return !plan.isBare && !bare && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
+      && !real.areGiven && asksForMore
   }
 
   /// Whether the start did not fail but is somebody else's by now: the server's own, or of who ended it.
@@ -162,7 +170,7 @@ struct Up: ParsableCommand {
   }
 
   private func sameMake(_ kept: LabPlan, _ asked: LabPlan) -> Bool {
-    kept.nodes == asked.nodes && kept.managers == asked.managers && kept.shelf == asked.shelf
+    kept.nodes == asked.nodes && kept.managers == asked.managers && kept.shelf == asked.shelf && kept.real == asked.real
   }
 
   private func newPlan(_ folder: LabFolder, block: Int, seed: UInt64) throws -> LabPlan {
@@ -180,7 +188,7 @@ struct Up: ParsableCommand {
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: leading, speed: speed ?? 1, block: block,
-      shelf: try images.shelf())
+      shelf: try images.shelf(), real: try real.settings(for: folder))
   }
 
   private func splitNode(_ text: String) throws -> (String, String?) {
@@ -217,6 +225,7 @@ struct Up: ParsableCommand {
 
   private func welcome(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
     Terminal.say("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
+    if let real = plan.real { Terminal.say("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.plan(), now.block != plan.block {
       Terminal.complain(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopback(of: 0)):2375 "

@@ -1,0 +1,92 @@
+"""A real Docker of a test's own: its socket, its data root and its network go with it. Needs root, dockerd and a static busybox."""
+
+import contextlib
+import io
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+
+from lab import Node
+
+CANNOT_RUN = 77
+# An address for documentation (RFC 5737), which plays the internet.
+OUTSIDE = "203.0.113.1"
+
+
+def skip(why):
+    print(f"no Docker can run here: {why}")
+    sys.exit(CANNOT_RUN)
+
+
+def isolate():
+    """Goes on with a network of loopback alone, and with mounts and processes that end with this one."""
+    os.environ["PATH"] += ":/usr/sbin:/sbin"
+    if sys.argv[-1] != "isolated":
+        if not all(map(shutil.which, ["dockerd", "busybox", "unshare"])) or not os.path.exists("/dev/net/tun"):
+            skip("it takes the packages docker.io and busybox-static, and /dev/net/tun")
+        unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
+        if subprocess.run(unshare + ["true"], capture_output=True).returncode:
+            skip("it takes root")
+        # The shell stays as the first process, which has to bury orphans.
+        os.execvp("unshare", unshare + ["sh", "-c", '"$@"; exit $?', "sh", sys.executable, *sys.argv, "isolated"])
+    sys.argv.pop()
+    for words in ["mount -t tmpfs tmpfs /run", "ip link set lo up", f"ip address add {OUTSIDE}/32 dev lo"]:
+        subprocess.run(["busybox", *words.split()], check=True)
+
+
+def busybox():
+    """The files of an image with busybox and nothing else."""
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", dereference=True) as archive:
+        archive.add(shutil.which("busybox"), "bin/busybox")
+        for name in set(subprocess.check_output(["busybox", "--list"], text=True).split()) - {"busybox"}:
+            link = tarfile.TarInfo("bin/" + name)
+            link.type, link.linkname = tarfile.SYMTYPE, "busybox"
+            archive.addfile(link)
+    return packed.getvalue()
+
+
+class Dockerd:
+    """An engine that has the image `busybox`, and has shown that it can run it."""
+
+    def __enter__(self):
+        # Its own folder in memory: overlays need a file system below them that is no overlay.
+        self.root = tempfile.mkdtemp(dir="/run")
+        self.socket = self.root + "/docker.sock"
+        self.host = "unix://" + self.socket
+        with open(self.root + "/daemon.json", "w") as file:
+            file.write("{}")
+        self.start()
+        loading = Node(self.socket)
+        loading.request("POST", "/images/create?fromSrc=-&repo=busybox", busybox(), {"Content-Type": "application/x-tar"})
+        loading.getresponse().read()
+        self.ask("POST", "/containers/create?name=stranger", {"Image": "busybox", "Cmd": ["true"]})
+        refusal = self.ask("POST", "/containers/stranger/start")
+        if refusal or self.ask("POST", "/containers/stranger/wait")["StatusCode"]:
+            skip(f"busybox does not run in a container: {refusal or 'it is not static'}")
+        return self
+
+    def start(self):
+        places = {"data-root": "data", "exec-root": "exec", "pidfile": "pid", "config-file": "daemon.json"}
+        words = ["dockerd", "-H", self.host, "--iptables=false"] + [f"--{k}={self.root}/{v}" for k, v in places.items()]
+        with open(self.root + "/log", "w+") as log:
+            self.process = subprocess.Popen(words, stdout=log, stderr=log)
+            for _ in range(600):
+                with contextlib.suppress(OSError):
+                    return self.ask("GET", "/version")
+                if self.process.poll() is not None:
+                    break
+                time.sleep(0.1)
+            log.seek(0)
+            skip(log.read()[-300:])
+
+    def ask(self, method, path, body=None):
+        return Node(self.socket, version="").ask(method, path, body)[1]
+
+    def __exit__(self, *_):
+        self.process.terminate()
+        self.process.wait(60)

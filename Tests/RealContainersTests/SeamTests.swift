@@ -1,0 +1,57 @@
+import Engine
+import EngineTypes
+import SimBase
+import Testing
+import Workloads
+
+@testable import RealContainers
+
+/// An engine of the lab whose one container has been ordered to start; the tests play the real engine.
+@Suite struct SeamTests {
+  private var engine = Engine(hostname: "node", dice: Dice(seed: 1, label: "test"))
+  private var out = Outbox<EngineNotice>()
+  private var run = RealProcessID()
+  private var state: ContainerState? { engine.containers.first?.state }
+
+  init() throws {
+    engine.config.real = .all
+    let image = Image(real: ImageID(hashOf: "app"), digest: "d", config: ImageConfig(), size: 1, created: .zero)
+    engine.take(.image(image, name: "app"), at: .zero, into: &out)
+    let id = try engine.create(ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
+    try engine.start("one", at: .zero, into: &out)
+    run = try #require(engine.realRun(of: id))
+  }
+
+  @Test("a start that the real engine refuses leaves its words and Docker's code")
+  mutating func refused() {
+    engine.take(.failed(run, "executable file not found"), at: .zero, into: &out)
+    #expect(state?.status == .created && state?.exitCode == 127 && state?.error == "executable file not found")
+    #expect(!engine.hasRunningContainers)
+  }
+
+  @Test("a reported end is the container's own")
+  mutating func ended() {
+    engine.take(.started(run), at: .zero, into: &out)
+    engine.take(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)
+    engine.advance(to: .zero, into: &out)
+    #expect(state?.status == .exited && state?.isOOMKilled == true)
+  }
+
+  @Test("a stop ends after its grace even if the real engine is silent, and a late report changes nothing")
+  mutating func silent() throws {
+    engine.take(.started(run), at: .zero, into: &out)
+    try engine.stop("one", at: .zero, into: &out)
+    engine.advance(to: .zero + .seconds(9), into: &out)
+    #expect(state?.status == .running)
+    engine.advance(to: .zero + .seconds(10), into: &out)
+    engine.take(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
+    #expect(state?.status == .exited && state?.exitCode == 137)
+  }
+
+  @Test("a shared folder covers what is below it, and nothing beside it")
+  func shared() {
+    let settings = RealSettings(host: "", choice: .all, shared: ["/srv/app/"], owner: "")
+    let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
+    #expect(paths.filter(settings.shares) == ["/srv/app", "/srv/app/x"])
+  }
+}

@@ -1,0 +1,67 @@
+import Engine
+import SimBase
+import Sockets
+import Testing
+import Workloads
+
+@testable import RealContainers
+
+@Suite struct WireTests {
+  private func opened(window: UInt16) -> TCPEnd {
+    var end = TCPEnd(.own(1), calledBy: Segment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
+    end.hear(.connected(.own(1)))
+    end.segments = []
+    return end
+  }
+
+  @Test("a container is sent what its window holds, and again what it leaves unanswered")
+  func window() {
+    var end = opened(window: 2)
+    end.hear(.received(.own(1), [1, 2, 3]))
+    end.hear(.finished(.own(1)))
+    end.tick()
+    end.tick()
+    end.take(Segment(flags: .ack, number: .max, acknowledged: 3))
+    #expect(end.segments.map(\.data) == [[1, 2], [1, 2], [3], []])
+    #expect(end.segments.map(\.number) == [1, 1, 3, 4])
+    end.take(Segment(flags: [.ack, .fin], number: .max, acknowledged: 5))
+    #expect(end.orders == [.finish(.own(1)), .close(.own(1))])
+  }
+
+  @Test("the world hears each byte once and in order, also where the numbers wrap")
+  func order() {
+    var end = opened(window: 9)
+    let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
+    for (number, data) in pieces { end.take(Segment(flags: .ack, number: number, acknowledged: 1, data: data)) }
+    #expect(end.orders == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
+  }
+
+  @Test("a packet or a question that is cut short is passed over")
+  func short() {
+    var orders: [NetOrder] = []
+    let board = Switchboard(toPlug: { _, _ in }, order: { orders.append($0) })
+    let body: [UInt8] = [0, 9, 0, 80] + Segment(flags: .syn, number: 0, acknowledged: 0).bytes
+    let packet = Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
+    let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
+    for count in 0...packet.count { board.take(packet: Array(packet[..<count])) }
+    for count in 0...question.count { board.take(question: Array(question[..<count])) }
+    #expect(orders == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameQuestion("db", .a))])
+  }
+
+  @Test("every report comes back from the journal as it was")
+  func records() {
+    let id = RealProcessID(hashOf: "one")
+    let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
+    let orders: [NetOrder] = [
+      .resolve(NameQuestion("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
+      .send(.accepted(0), [1]), .finish(.own(0)), .close(.accepted(7)), .reset(.own(7)), .echo(4, to: .loopback),
+    ]
+    let reports: [RealReport] = [
+      .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),
+      .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
+    ]
+    for report in reports + orders.map({ .talked(id, $0) }) {
+      #expect(ReportRecord(archived: ReportRecord(report).archived())?.report == report)
+    }
+  }
+}
