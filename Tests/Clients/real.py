@@ -100,15 +100,15 @@ def processes():
     has(docker("run --rm busybox nosuch"), "executable file not found", "[exit 127]")
     has(docker("run --rm --privileged busybox true"), "cannot have --privileged")
     has(docker(f"run --rm -v {lab.root}:/x busybox true"), "--share")
-    do("run -d --name one -e A=b -v v:/v busybox sh -c", "trap 'echo bye $A; exit 7' TERM; touch /v/f; sleep 999 & wait")
+    do("run -d --name one -e A=b -v kept:/v busybox sh -c", "trap 'echo bye $A; exit 7' TERM; touch /v/f; sleep 999 & wait")
     soon(lambda: docker("exec one ls /v"), "f")
     has(docker("exec -t one tty"), "/dev/pts/")
     do(f"cp {folder}/count one:/copy")
     do("restart -t 100 one")
     has(do("logs one") + do("exec one cat /copy"), "bye b", "/data/hits")
-    assert do("run --rm -v v:/v busybox ls /v", on="worker1") == ""
+    assert do("run --rm -v kept:/v busybox ls /v", on="worker1") == ""
     do("rm -f one")
-    assert do("run --rm -v v:/v busybox ls /v") == "f"
+    assert do("run --rm -v kept:/v busybox ls /v") == "f"
 
 
 def stackdemo():
