@@ -162,7 +162,7 @@ let package = Package(
     tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
     tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
     tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
-    tests("RealContainersTests", node + ["RealContainers", "Lab", "World", "Workloads"]),
+    tests("RealContainersTests", ["RealContainers", "Engine", "EngineTypes", "Sockets", "Workloads", "SimBase"]),
     tests("TidyTests", []),
   ],
   swiftLanguageModes: [.v6]

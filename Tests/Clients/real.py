@@ -129,7 +129,7 @@ def stackdemo():
 def network():
     do("run -d --name tool --network demo_default busybox sleep 999", on="worker1")
     do("run -d --name simulated --network demo_default -h made-up lab/whoami")
-    soon(lambda: "made-up" in sh("wget -qO- simulated"), True)
+    soon(lambda: "made-up" in sh("wget -qO- simulated/cgi-bin/who"), True)
     assert sh("wget -qO- web:8000/cgi-bin/hello", "simulated", "manager1") == "Hello 7"
     assert sh("nslookup -type=a tasks.web | grep -c 'Address: 10'") == "3"
     has(sh("ping -c1 counter; nc counter 1"), "1 packets received", "Connection refused")
@@ -146,9 +146,9 @@ def network():
 
 def faults():
     lab.verb("chaos", "cut", "worker1")
-    has(sh("nc -w1 counter 8000"), "[exit 1]")
-    lab.verb("chaos", "heal")
-    for halt, go in [("chaos freeze worker1", "chaos thaw worker1"), ("clock pause", "clock resume")]:
+    has(sh("nc -w1 counter 8000"), "nc: ", "[exit 1]")
+    lab.verb("chaos", "heal", "worker1")
+    for halt, go in [("clock pause", "clock resume"), ("chaos freeze worker1", "chaos thaw worker1")]:
         lab.verb(*halt.split())
         soon(lambda: len(real("paused", "tool")), 1)
         lab.verb(*go.split())
@@ -159,7 +159,7 @@ def faults():
     soon(lambda: visit().rstrip("0123456789"), "Hello ")
     assert int(visit().split()[1]) >= 9
     has(lab.verb("replay"), "inputs replayed")
-    do("stack rm demo")
+    do("service rm demo_web demo_counter")
 
 
 def killed():

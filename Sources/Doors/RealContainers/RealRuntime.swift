@@ -39,6 +39,8 @@ public struct RealNode: Sendable {
   private(set) var processes: [RealProcessID: RealProcess] = [:]
   /// Whether the real engine may have something that the picture lacks.
   var needsSweep = true
+  /// What each node waits for, by the number of its call.
+  private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
   private var isClosed = false
   private let inbox = AsyncStream<@RealActor () -> Void>.makeStream()
@@ -93,18 +95,27 @@ public struct RealNode: Sendable {
 
   private func obey(_ order: RealOrder, of node: Int) {
     switch order {
-    case .fetch(let call, let reference, let login):
-      Task {
-        do { report(node, .fetched(call: call, try await images.fetch(reference, login: login))) } catch {
-          report(node, .notFetched(call: call, "\(error)"))
-        }
-      }
+    case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
     case .start(let id, let container): begin(id, in: container, nil)
     case .exec(let id, let container, let spec): begin(id, in: container, spec)
     case .tell(let id, let input): processes[id]?.take(input)
     case .carry(let id, let event): processes[id]?.container.plug?.hear(event)
     case .offer(let id, let offer): processes[id]?.container.plug?.board.accept(offer)
     case .end(let id): end(id)
+    }
+  }
+
+  private func fetch(_ reference: ImageReference, login: String, call: Int, for node: Int) {
+    fetching[node, default: [:]][call] = reference
+    Task {
+      let outcome: RealReport
+      do { outcome = .fetched(call: call, try await images.fetch(reference, login: login)) } catch {
+        outcome = .notFetched(call: call, "\(error)")
+      }
+      // A node that has started again numbers its calls anew.
+      guard fetching[node]?[call] == reference else { return }
+      fetching[node]?[call] = nil
+      report(node, outcome)
     }
   }
 

@@ -158,7 +158,8 @@ extension Engine {
     case .unknownHost: throw .registryUnreachable(reference.domain)
     case .refused:
       // Tutorials copy images to registries of their own, and leave out the registry.
-      if config.library.value.likeness(of: reference) != nil { return try resolve(reference) }
+      let isReal = config.real?.includes(reference) ?? false
+      if !isReal, config.library.value.likeness(of: reference) != nil { return try resolve(reference) }
       throw .registryRefused(reference.domain)
     }
   }
