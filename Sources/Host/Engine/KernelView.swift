@@ -11,6 +11,7 @@ struct KernelView: Sendable {
   let hostname: String
   let config: Shared<ContainerConfig>
   let host: Shared<HostConfig>
+  let hasInit: Bool
   let mounts: [Mount]
   let handedFiles: [HandedFile]
   let cpus: Int
@@ -48,7 +49,7 @@ struct KernelView: Sendable {
   }
 
   private var process: Table<String, String> {
-    let words = (host.value.usesInit == true ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
+    let words = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
     let name = String(words.first?.split(separator: "/").last?.prefix(15) ?? "")
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
@@ -99,7 +100,8 @@ extension Engine {
     let container = disk.containers[existing: number]
     return KernelView(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
-      mounts: container.mounts, handedFiles: memory.handedFiles[number] ?? [], cpus: config.cpus, memory: config.memory,
+      hasInit: hasInit(container), mounts: container.mounts, handedFiles: memory.handedFiles[number] ?? [],
+      cpus: config.cpus, memory: config.memory,
       now: now)
   }
 }

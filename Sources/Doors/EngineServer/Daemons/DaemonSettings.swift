@@ -69,7 +69,7 @@ struct DaemonSettings {
 
   /// Takes in a `daemon.json`.
   private mutating func add(configuration bytes: [UInt8]) throws(DoorError) {
-    let bytes = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(bytes.dropFirst(3)) : bytes
+    let bytes = Array(SavedText(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     guard let fields = (try? JSON.parse(bytes))?.fields else { throw .refused("it does not hold a JSON object") }
     for field in fields where !field.value.isNull {
