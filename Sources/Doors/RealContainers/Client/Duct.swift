@@ -4,6 +4,7 @@ import NIOPosix
 /// A connection that carries bytes both ways. Nothing is read from it until somebody asks, so a fast writer has to wait.
 @RealActor final class Duct {
   private let channel: any Channel
+  private let reader: NIOLoopBound<DuctReader>
   /// What was read too early, and comes first.
   var unread: [UInt8] = []
 
@@ -20,8 +21,6 @@ import NIOPosix
       NIOLoopBound(try channel.pipeline.syncOperations.handler(type: DuctReader.self), eventLoop: loop)
     }.get()
   }
-
-  private let reader: NIOLoopBound<DuctReader>
 
   /// The next bytes; nil at the end.
   func read() async -> [UInt8]? {
