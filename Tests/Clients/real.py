@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 from dockerd import OUTSIDE, Dockerd, isolate
-from lab import Lab
+from lab import Lab, Node
 
 NODES = ["manager1", "worker1", "worker2"]
 IMAGE = "127.0.0.1:5000/stackdemo"
@@ -44,10 +44,10 @@ secrets: {{key: {{file: ./count}}}}
 }
 
 
-def run(*words, text="", **variables):
+def run(*words, text=""):
     """What a command of swarmlab prints, and its status if that is not 0."""
     done = subprocess.run(
-        [lab.binary, *words], env=dict(lab.environment, **variables), input=text.encode(), stdout=subprocess.PIPE,
+        [lab.binary, *words], env=lab.environment, input=text.encode(), stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT, timeout=120)
     return done.stdout.decode().strip() + (f" [exit {done.returncode}]" if done.returncode else "")
 
@@ -191,11 +191,13 @@ def belongings():
         engine.ask("GET", "/volumes")["Volumes"] or [], [row for row in engine.ask("GET", "/images/json") if row["Labels"]])
 
 
-def start_seconds(host):
+def start_seconds(node):
+    """What the two requests of `docker run -d` take."""
+
     def once():
         before = time.monotonic()
-        said = run("docker", *"run -d --stop-signal KILL busybox sleep 999".split(), DOCKER_HOST=host)
-        assert "[exit" not in said, said
+        _, made = node.ask("POST", "/containers/create", {"Image": "busybox", "Cmd": ["sleep", "999"], "StopSignal": "KILL"})
+        assert node.ask("POST", f"/containers/{made['Id']}/start") == (204, None)
         return time.monotonic() - before
 
     return statistics.median(once() for _ in range(11))
@@ -221,7 +223,7 @@ with Dockerd() as engine:
                 part()
                 print(f"{part.__name__}: {time.monotonic() - began:.0f} s", flush=True)
         else:
-            print(start_seconds(engine.host if mode == "plain" else "unix://" + lab.node().path))
+            print(start_seconds(Node(engine.socket, version="") if mode == "plain" else lab.node()))
     finally:
         lab.remove()
     assert mode == "plain" or belongings() == before, belongings()
