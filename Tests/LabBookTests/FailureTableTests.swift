@@ -73,7 +73,7 @@ import Testing
     Row("\(chaos)block-port worker3 8080/tcp", (0, [.entrance(false), .payload(true)])),
     Row("\(chaos)block-port worker3 8080/udp", (0, [.entrance(true)])),
     Row(
-      "$ docker stop worker3 > /dev/null", (1, [.names(3), .node("ready"), .payload(false)]),
+      "$ docker-machine stop worker3 > /dev/null", (1, [.names(3), .node("ready"), .payload(false)]),
       (21, [.names(4), .node("down")])),
     Row(
       "\(manager)docker node update --availability drain worker3 > /dev/null", (0, [.names(4)]),

@@ -188,7 +188,6 @@ public struct Container: Sendable {
     for index in endpoints.indices {
       endpoints[index].isUp = false
       endpoints[index].address = nil
-      endpoints[index].address6 = nil
     }
     gatewayEndpoint?.isUp = false
     gatewayEndpoint?.address = nil

@@ -65,19 +65,25 @@ public struct Endpoint: Equatable, Sendable {
   public internal(set) var settings: Shared<EndpointSettings>?
   /// Its address while the container runs; none on the networks `host` and `none`.
   public internal(set) var address: IPv4Address?
-  /// Its IPv6 address while the container runs: shown, and no traffic goes there. Not archived.
-  public internal(set) var address6: NetworkAddress?
   /// How often it has been set up. Its ID and drawn hardware address follow from this, so they need no room.
   public internal(set) var generation: UInt64 = 0
   /// Whether it is set up: the container runs or starts.
   public internal(set) var isUp = false
   /// Whether the resolver's names for it are settled: since its first start, or since it was added by hand.
   public internal(set) var isNamed = false
+  /// Which address of its network's IPv6 block it has, unless it asked for one. Not archived.
+  var place6: UInt16 = 0
 
   /// A foothold that is yet to be set up.
   public init(_ network: EngineNetworkID, settings: Shared<EndpointSettings>? = nil) {
     self.network = network
     self.settings = settings
+  }
+
+  /// Its IPv6 address while it is set up: it is shown, and no traffic goes there.
+  public func address6(on record: NetworkRecord?) -> NetworkAddress? {
+    guard isUp, let block = record?.block6 else { return nil }
+    return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(place6))
   }
 
   /// Its ID while it is set up.

@@ -92,13 +92,13 @@ extension Engine {
     guard let record = endpoint.wanted == nil ? disk.networks[endpoint.network] : try? network(name) else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
-    let address6 = try freeAddress6(on: record, asked: endpoint.settings?.value.address6 ?? "")
+    let place6 = try freePlace6(on: record, asked: endpoint.settings?.value.address6 ?? "")
     let address = try takeAddress(on: record, asked: endpoint.settings?.value.address)
     disk.containers.update(number) { container in
       container.endpoints[index].network = record.id
       container.endpoints[index].wanted = nil
       container.endpoints[index].address = address
-      container.endpoints[index].address6 = address6
+      container.endpoints[index].place6 = place6
       container.endpoints[index].generation += 1
       container.endpoints[index].isNamed = true
       container.endpoints[index].isUp = true
@@ -119,14 +119,17 @@ extension Engine {
     return free
   }
 
-  private func freeAddress6(on record: NetworkRecord, asked: String) throws(EngineError) -> NetworkAddress? {
-    guard !record.hasSwarmAddresses, let (subnet, gateway) = record.block6 else { return nil }
+  /// The lowest free place in a network's IPv6 block; 0 where it has none, or a free address was asked for.
+  private func freePlace6(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
+    guard let (subnet, gateway) = record.block6 else { return 0 }
     let taken = [gateway.ipv6Text] + members(of: record.id).compactMap(\.address6)
-    let candidates = NetworkAddress(asked).map { [$0] } ?? (1...taken.count + 1).map(subnet.address)
-    guard let free = candidates.first(where: { subnet.contains($0) && !taken.contains($0.ipv6Text) }) else {
-      throw .network(.addressInUse)
+    func isFree(_ address: NetworkAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
+    if let address = NetworkAddress(asked) {
+      if isFree(address) { return 0 }
+    } else if let place = (1...taken.count + 1).first(where: { isFree(subnet.address(at: $0)) }) {
+      return UInt16(clamping: place)
     }
-    return free
+    throw .network(.addressInUse)
   }
 
   /// A container on overlays alone gets a foothold on `docker_gwbridge`.

@@ -94,7 +94,7 @@ extension Engine {
           NetworkMember(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
             endpoint: endpointID, macAddress: endpoint.macAddress(in: container.id, isOverlay: isOverlay) ?? "",
-            address: address, address6: endpoint.address6?.ipv6Text))
+            address: address, address6: endpoint.address6(on: disk.networks[id])?.ipv6Text))
       }
     }
     return members.sorted { $0.key < $1.key }

@@ -103,9 +103,9 @@ public struct NetworkRecord: Equatable, Sendable {
   public var gateway: IPv4Address? {
     subnets.lazy.compactMap { IPv4Address($0.gateway) }.first ?? impliedGateway
   }
-  /// Its IPv6 block with its gateway; nil where it has none.
+  /// Its IPv6 block with its gateway; nil where the engine hands out no such addresses.
   public var block6: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
-    guard hasIPv6, let block = subnets.first(where: { $0.subnet.contains(":") }),
+    guard hasIPv6, !hasSwarmAddresses, let block = subnets.first(where: { $0.subnet.contains(":") }),
       let subnet = NetworkPrefix(block.subnet)
     else { return nil }
     return (subnet, NetworkAddress(block.gateway) ?? subnet.address(at: 1))

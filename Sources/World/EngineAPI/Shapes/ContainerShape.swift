@@ -196,9 +196,9 @@ extension JSONWriter {
     field("Gateway", hasGateway ? record?.gateway?.description ?? "" : "")
     field("IPAddress", endpoint.address?.description ?? "")
     field("IPPrefixLen", endpoint.address == nil ? 0 : record?.subnet?.prefixLength ?? 0)
-    let block6 = endpoint.address6 == nil ? nil : record?.block6
+    let block6 = endpoint.isUp ? record?.block6 : nil
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
-    field("GlobalIPv6Address", endpoint.address6?.ipv6Text ?? "")
+    field("GlobalIPv6Address", endpoint.address6(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
     orNull("DNSNames", inList ? nil : view.names(on: foothold))
   }
