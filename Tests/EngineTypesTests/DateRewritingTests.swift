@@ -19,6 +19,7 @@ import Testing
       // Before the world began: everything for `since`, nothing for `until`.
       ("/events?since=1700000000", "/events?since=0.000000000"),
       ("/events?until=1800000000", "/events?until=-0.500000000"),
+      ("/events?since=1700000000&until=1800000000", "/events?since=-0.500000000&until=-0.500000000"),
     ])
   func query(from: String, to: String) { #expect(rewritten(from) == to) }
 

@@ -19,19 +19,20 @@ public enum DateRewriting {
       sent.first { $0.hasPrefix(name) }.flatMap { unixSeconds(String($0.dropFirst(name.count))) }
     }
     if let since = ends[0], let until = ends[1], until.unixNanoseconds < since.unixNanoseconds { return request }
-    let parts = sent.map { rewrite(part: $0, epoch) }
+    // A `since` before the world began is its beginning, unless the `until` is earlier still.
+    let earliest = min(.zero, ends[1].map(epoch.instant) ?? .zero)
+    let parts = sent.map { rewrite(part: $0, epoch, notBefore: earliest) }
     request.target = request.target[...mark] + parts.joined(separator: "&")
     return request
   }
 
-  private static func rewrite(part: Substring, _ epoch: Epoch) -> String {
+  private static func rewrite(part: Substring, _ epoch: Epoch, notBefore earliest: Instant) -> String {
     guard let equals = part.firstIndex(of: "=") else { return String(part) }
     let name = part[..<equals]
     let value = part[part.index(after: equals)...]
     switch name {
     case "since", "until":
-      // A moment before the world began is its beginning.
-      let moved = unixSeconds(String(value)).map { max(epoch.instant($0), .zero) }
+      let moved = unixSeconds(String(value)).map { max(epoch.instant($0), earliest) }
       return "\(name)=\(moved.map(text) ?? String(value))"
     case "filters":
       return "\(name)=\(filters(String(value), epoch) ?? String(value))"
