@@ -1,6 +1,6 @@
 # `make` alone lists what there is to make.
 .DEFAULT_GOAL := help
-.PHONY: help setup build test fmt lint labs released kills clients chaos replay golden bench history docs
+.PHONY: help setup build test fmt lint labs released real kills clients chaos replay golden bench history docs
 SWIFT_SOURCES := Sources Tests Package.swift
 LABS := $(wildcard labs/*.lab.md)
 
@@ -27,6 +27,9 @@ labs: $(if $(LABS),build)  ## run every lab of labs/ against the release build
 
 released: build  ## open the lab folders of earlier builds, and look whether all is there
 	@sh scripts/released $(ARGS)
+
+real: build  ## run real containers on a Docker of the test's own; skipped, with a line, where none can run
+	@sh scripts/real
 
 kills: build  ## kill a lab's server at random under load and look for what is lost; needs python3; ARGS="ROUNDS SEED"
 	@python3 Tests/Clients/kills.py .build/release/swarmlab $(ARGS)

@@ -2,24 +2,6 @@ import Foundation
 import Testing
 
 @Suite struct RealContainerTests {
-  private static func script(_ mode: String) throws -> Command.Result {
-    let path = URL(fileURLWithPath: #filePath + "/../../Clients/real.py").standardized.path
-    let command = try Command()
-    return try command.run(
-      ["python3", "-B", path, Command.binary, mode],
-      environment: ["PATH": ProcessInfo.processInfo.environment["PATH"] ?? ""], program: "/usr/bin/env")
-  }
-
-  @Test(
-    "real containers run, talk, outlive faults and leave nothing behind",
-    .enabled("no Docker can run here: it takes root, python3, docker.io and busybox-static") {
-      try script("probe").code == 0
-    })
-  func whole() throws {
-    let result = try Self.script("test")
-    #expect(result.code == 0, "\(result.out)\(result.error)")
-  }
-
   @Test(
     "a lab that cannot have its real containers is not made, and says why",
     arguments: [
