@@ -163,10 +163,21 @@ public struct Container: Sendable {
   public internal(set) var boundPorts: [BoundPort] = []
   /// What its health checks found; nil if it has none or never ran.
   public internal(set) var health: Health?
-  /// Its files, once somebody has touched them; before, they are the image's.
-  var files: FileTree?
+  /// `files` as a list of one or none: a tree is large, and most containers have none.
+  var storedFiles: [FileTree] = []
   /// What it has printed.
   public internal(set) var log = ContainerLog()
+
+  /// Its files, once somebody has touched them; before, they are the image's.
+  var files: FileTree? {
+    get { storedFiles.first }
+    _modify {
+      // Taken out meanwhile, so that a change copies nothing.
+      var tree = storedFiles.popLast()
+      defer { if let tree { storedFiles.append(tree) } }
+      yield &tree
+    }
+  }
 
   /// Its host name: as told, else the first twelve digits of its ID.
   public var hostname: String { config.value.hostname.isEmpty ? id.short : config.value.hostname }

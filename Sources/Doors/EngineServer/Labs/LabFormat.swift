@@ -8,7 +8,7 @@ import SimBase
 /// | 1 | `lab.json`, `journal`, `bodies`, `reached`: the whole history, and no state |
 /// | 2 | `lab.json` with its format; `disks`, the lab's state (`StateFile`); `start`, the state that the present epoch began with; `journal`, with one epoch behind the other |
 /// | 3 | the same; the state also has the machines that have come since the lab was made |
-/// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), and `lab.json` says in which format the lab was made |
+/// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), `lab.json` says in which format the lab was made and where its containers are real, and the journal has what a real engine reported |
 public enum LabFormat {
   /// The form that this build writes.
   public static let current = 4
