@@ -55,14 +55,14 @@ enum Table {
     "| What | Reference | Target | Measured | Ratio to the reference |", "|---|---|---|---|---|",
   ]
 
-  /// Measures the rows that are asked for. All of them are measured in a process each, so that none finds another's heap.
+  /// Measures the rows that are asked for, or all: in a process each, so that none finds another's heap.
   static func measure(only keys: [String], writingTo file: String?) throws {
-    if !keys.isEmpty {
+    if keys.count == 1 {
       for row in Rows.all where keys.contains(row.key) { print(try line(of: row)) }
       return
     }
     var lines = head
-    for row in Rows.all {
+    for row in Rows.all where keys.isEmpty || keys.contains(row.key) {
       let line = try runAlone(row.key)
       print(line)
       lines.append(line)
