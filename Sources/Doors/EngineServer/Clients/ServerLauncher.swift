@@ -23,15 +23,9 @@ public struct ServerLauncher {
   /// Starts the server and waits until clients can come. `progress` gets what a long start has to say, `remark` what a person
   /// should know of how the lab came back. After ^C the server goes on by itself.
   public func launch(_ hold: LabHold, progress: (String) -> Void, remark: (String) -> Void) throws(DoorError) {
-    var ends: [Int32] = [0, 0]
-    if pipe(&ends) != 0 { throw .system(doing: "make", "a pipe", errno) }
-    let (reading, writing) = (ends[0], ends[1])
-    _ = fcntl(reading, F_SETFD, FD_CLOEXEC)
-    _ = fcntl(writing, F_SETFD, FD_CLOEXEC)
+    let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
-    let (child, failure) = spawn(report: writing, hold)
-    close(writing)
-    if failure != 0 { throw .system(doing: "start", ProcessFacts.executable, failure) }
+    let child = try spawn(report: writing, hold)
     var pending: [UInt8] = []
     while let more = try readMore(reading) {
       pending += more
@@ -80,6 +74,7 @@ public struct ServerLauncher {
   public static func detach() {
     setsid()
     signal(SIGPIPE, SIG_IGN)  // Whoever started it may be gone before it has said all.
+    signal(SIGXFSZ, SIG_IGN)  // A file that may not grow is a full disk, and no reason to die.
     #if canImport(Darwin)
       let folder = "/dev/fd"
     #else
@@ -89,36 +84,15 @@ public struct ServerLauncher {
     _ = fcntl(reportDescriptor, F_SETFD, FD_CLOEXEC)
   }
 
-  private func spawn(report: Int32, _ hold: LabHold) -> (child: pid_t, failure: Int32) {
-    #if canImport(Darwin)
-      var files: posix_spawn_file_actions_t?
-      var attributes: posix_spawnattr_t?
-      let ownSession = Int16(POSIX_SPAWN_SETSID)
-    #else
-      var files = posix_spawn_file_actions_t()
-      var attributes = posix_spawnattr_t()
-      let ownSession: Int16 = 0x80  // POSIX_SPAWN_SETSID, which the system's module does not show.
-    #endif
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    // From its first moment: the ^C that ends `up` is for all processes of the terminal's session.
-    posix_spawnattr_setflags(&attributes, ownSession)
-    posix_spawn_file_actions_init(&files)
-    defer { posix_spawn_file_actions_destroy(&files) }
-    // Out of the way first: one may have the number that the other is to get.
-    let (report, held) = (fcntl(report, F_DUPFD_CLOEXEC, 10), fcntl(hold.file, F_DUPFD_CLOEXEC, 10))
-    defer { for file in [report, held] { close(file) } }
-    posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0)
-    posix_spawn_file_actions_addopen(&files, 1, folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
-    posix_spawn_file_actions_adddup2(&files, 1, 2)
-    posix_spawn_file_actions_adddup2(&files, report, ServerLauncher.reportDescriptor)
-    posix_spawn_file_actions_adddup2(&files, held, LabHold.descriptor)
-    let words = [ProcessFacts.executable, "serve", "--name", folder.name]
-    var arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
-    defer { for argument in arguments { free(argument) } }
-    var child: pid_t = 0
-    let failure = posix_spawn(&child, ProcessFacts.executable, &files, &attributes, &arguments, environ)
-    return (child, failure)
+  /// Starts the server, and leaves the pipe's end to it alone.
+  private func spawn(report: Int32, _ hold: LabHold) throws(DoorError) -> pid_t {
+    defer { close(report) }
+    let log = open(folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
+    if log < 0 { throw .system(doing: "write", folder.logPath, errno) }
+    defer { close(log) }
+    let program = ProcessFacts.executable
+    return try ChildProcess.start(
+      program, [program, "serve", "--name", folder.name], files: [nil, log, log, report, hold.file])
   }
 
   /// The end of the log, for a server that died without a word over the pipe.

@@ -53,10 +53,10 @@ struct DaemonWorldLink {
   }
 
   private func startWorld() throws(DoorError) {
-    let (nothing, log) = (open("/dev/null", O_RDONLY), open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600))
+    let log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder + "/log", errno) }
-    defer { for file in [nothing, log] { close(file) } }
-    let world = try ThisMachine.start(ProcessFacts.executable, [DaemonWorld.programName], input: nothing, output: log)
+    defer { close(log) }
+    let world = try ChildProcess.start(ProcessFacts.executable, [DaemonWorld.programName], files: [nil, log, log])
     while !SocketProbe.isListening(DaemonWorld.socket) {
       if waitpid(world, nil, WNOHANG) != 0 { throw loss }
       usleep(2_000)

@@ -23,7 +23,7 @@ final class StandIns {
   private var children: Set<pid_t> = []
 
   init() throws(DoorError) {
-    (leash, reports) = (try ThisMachine.makePipe(), try ThisMachine.makePipe())
+    (leash, reports) = (try ChildProcess.makePipe(), try ChildProcess.makePipe())
     _ = fcntl(reports.reading, F_SETFL, O_NONBLOCK)
   }
 
@@ -31,7 +31,7 @@ final class StandIns {
   func start() -> Int? {
     let words = ["swarmlab-container", "-c", StandIns.script]
     guard children.count < StandIns.limit,
-      let pid = try? ThisMachine.start("/bin/sh", words, input: leash.reading, output: reports.writing)
+      let pid = try? ChildProcess.start("/bin/sh", words, files: [leash.reading, reports.writing, reports.writing])
     else { return nil }
     children.insert(pid)
     return Int(pid)

@@ -40,47 +40,4 @@ enum ThisMachine {
   static func environment(_ name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
   }
-
-  /// A new pipe.
-  static func makePipe() throws(DoorError) -> (reading: Int32, writing: Int32) {
-    var ends: [Int32] = [0, 0]
-    if pipe(&ends) != 0 { throw .system(doing: "make", "a pipe", errno) }
-    return (ends[0], ends[1])
-  }
-
-  /// Starts a program that has nothing of this process but its environment and these two files: no other file, no session,
-  /// no signal that is blocked or ignored. `words` begin with the name that it is called by.
-  static func start(_ program: String, _ words: [String], input: Int32, output: Int32) throws(DoorError) -> pid_t {
-    #if canImport(Darwin)
-      var files: posix_spawn_file_actions_t?
-      var attributes: posix_spawnattr_t?
-      let ownSession = POSIX_SPAWN_SETSID
-    #else
-      var files = posix_spawn_file_actions_t()
-      var attributes = posix_spawnattr_t()
-      let ownSession: Int32 = 0x80  // POSIX_SPAWN_SETSID, which the system's module does not show.
-    #endif
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    posix_spawnattr_setsigmask(&attributes, &signals)
-    sigfillset(&signals)
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(&attributes, Int16(ownSession | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
-    posix_spawn_file_actions_init(&files)
-    defer { posix_spawn_file_actions_destroy(&files) }
-    for (own, file) in [input, output, output].enumerated() {
-      posix_spawn_file_actions_adddup2(&files, file, Int32(own))
-    }
-    for file in Files.allNames(in: "/dev/fd").compactMap({ Int32($0) }) where file > 2 {
-      _ = fcntl(file, F_SETFD, FD_CLOEXEC)
-    }
-    var arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
-    defer { for argument in arguments { free(argument) } }
-    var child: pid_t = 0
-    let failure = posix_spawn(&child, program, &files, &attributes, &arguments, environ)
-    if failure != 0 { throw .system(doing: "start", program, failure) }
-    return child
-  }
 }
