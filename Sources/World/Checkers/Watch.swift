@@ -110,6 +110,7 @@ public struct Watch: Sendable {
       case .dealt(let node, let container, let owner):
         if !world.shouldKnow(node, thatGone: container, on: owner) { continue }
         report(.rotation, at: node, in: world, "container \(container.short) on \(world[owner].hostname)")
+      case .exchanged: break
       case .named(let name, let addresses, let node):
         for address in addresses where !world.isKnown(address, as: name, by: node) {
           report(.names, at: node, in: world, "\(name) is said to be \(address)")

@@ -132,6 +132,9 @@ struct Flow: Sendable {
   var isDead = false
   /// How often the caller has knocked.
   var knocks = 0
+  /// For those who watch: the container that a knock was meant for in vain, and whether the caller spoke last.
+  var missed: (host: HostID, container: ContainerID)?
+  var awaitsAnswer = false
   /// What the caller sends, and what comes back.
   var there = Stream()
   var back = Stream()

@@ -4,12 +4,14 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// In whose hands a connection or a name has come, for those who check the laws.
+/// In whose hands a connection or a name has come, for those who watch.
 public enum TrafficSighting: Sendable {
   /// A node dealt a connection to a container of a node.
   case dealt(by: HostID, to: ContainerID, on: HostID)
   /// A node said what a name stands for.
   case named(String, [IPv4Address], by: HostID)
+  /// Something has come of a request.
+  case exchanged(Exchange)
 }
 
 extension World {

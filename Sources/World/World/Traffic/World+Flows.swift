@@ -68,6 +68,7 @@ extension World {
       traffic.schedule.append((.arrive(id), now + travelTime(way)))
     case .refused(let way):
       guard passes(way) else { return knockLater(id) }
+      noteMiss(of: id)
       fail(id, .refused, at: now + travelTime(way) + travelTime(way))
     case .silence: knockLater(id)
     case .noRoute: fail(id, .noRoute, at: now + World.addressPatience)
@@ -77,6 +78,7 @@ extension World {
 
   /// The kernel knocks again after 1, 3, 7, … seconds, and gives up after 127.
   private mutating func knockLater(_ id: FlowID) {
+    noteMiss(of: id)
     let knocks = traffic.flows[id]?.knocks ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, knocks - 1)))
     if knocks > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.knock(id), now + wait)) }
@@ -143,7 +145,11 @@ extension World {
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(cargo)
-      if case .bytes = cargo {} else { flow[fromCaller].isFinished = true }
+      if case .bytes = cargo {
+        flow.awaitsAnswer = flow.awaitsAnswer || fromCaller
+      } else {
+        flow[fromCaller].isFinished = true
+      }
     }
     pump(id, fromCaller: fromCaller)
   }
@@ -152,6 +158,7 @@ extension World {
   mutating func close(_ end: FlowEnd, with cargo: Cargo) {
     send(cargo, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
+    if flow.caller == end, flow.transport == .tcp { settle(id, flow, as: .unanswered) }
     // Nobody is left to tell.
     if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
       traffic.flows[id] = nil
@@ -197,6 +204,7 @@ extension World {
     let isForgotten = flow.way.legs.contains { !traffic.gossip.knows($0.from, $0.to, at: now) }
     if isForgotten || flow[fromCaller].resends > World.mostResends {
       let end = fromCaller ? flow.caller : flow.answerer
+      settle(id, flow, as: .reset)
       traffic.flows[id] = nil
       guard let end, traffic.sockets.removeValue(end) != nil else { return }
       return tell(end.recipient, .reset(end.socket), cause: 0)
@@ -215,6 +223,7 @@ extension World {
       }
       return
     }
+    if toCaller { sight(delivery.event, on: id, flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
