@@ -59,7 +59,9 @@ public struct FaultBook: Sendable, Equatable {
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
   /// Whether one of them keeps a machine down.
-  func keepsDown(_ host: HostID) -> Bool { contains(.kill(host)) || contains(.powerCut(host)) || contains(.wipe(host)) }
+  public func keepsDown(_ host: HostID) -> Bool {
+    contains(.kill(host)) || contains(.powerCut(host)) || contains(.wipe(host))
+  }
 
   /// Begins to count anew what they do: the network that had counted is gone.
   mutating func forgetCounts() {
