@@ -41,6 +41,12 @@ let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package
 let node: [Target.Dependency] = ["SwarmNode", "Engine", "EngineTypes", "Sockets", "SimKernel", "SimBase"]
 let swarm: [Target.Dependency] = ["SwarmManager", "SwarmWorker", "SwarmStore", "SwarmModel"]
 
+/// The dashboard's files, which become part of the program.
+let pageFiles = [
+  "page.html", "page.css", "stage.css", "dom.js", "film.js", "picture.js", "machines.js", "wires.js", "services.js",
+  "why.js", "timeline.js", "board.js", "controls.js", "partition.js", "live.js", "report.js",
+]
+
 let package = Package(
   name: "swarmlab",
   // Pinned to the version: a build today and one in a year take the same sources. docs/adr says why each is here.
@@ -79,6 +85,7 @@ let package = Package(
     room("World", "EngineAPI", node + swarm + ["Builder", "Workloads", "Shell", "GoTemplate"]),
     room("World", "World", node + ["EngineAPI", "Dataplane", "NetTools", "Workloads", "SwarmModel", "SwarmStore"]),
     room("World", "Checkers", node + swarm + ["World", "Raft"]),
+    room("World", "Chronicle", node + swarm + ["World", "Raft"]),
     room("World", "Lab", node + ["Checkers", "World", "EngineAPI", "Workloads", "SwarmModel", "SwarmStore"]),
     room("World", "Chaos", node + swarm + ["Lab", "Checkers", "World", "Raft"]),
 
@@ -96,6 +103,9 @@ let package = Package(
         "Aboard", "Compose", "DockerCLI", "Machines", "Personas", "Lab", "World", "NetTools", "Workloads", "Shell",
       ],
       settings: unhurried),
+    .target(
+      name: "Page", dependencies: ["SimBase"], path: "Sources/Doors/Page",
+      resources: pageFiles.map { .embedInCode("Files/\($0)") }, swiftSettings: unhurried),
     room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"], settings: unhurried),
     room(
       "Doors", "RealContainers",
@@ -103,14 +113,14 @@ let package = Package(
       settings: unhurried),
     room(
       "Doors", "EngineServer",
-      node + swarm + ["Aboard", "BuildKit", "Personas", "RealContainers", "Lab", "World", "EngineAPI"] + nio),
+      node + swarm + [
+        "Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab", "World", "EngineAPI",
+      ] + nio),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
         "SimBase", "Engine", "EngineTypes", "EngineServer", "Compose", "DockerCLI", "Machines", "LabBook", "Personas",
-        "Lab",
-        "World", "Chaos", "RealContainers",
-        "YAML",
+        "Lab", "World", "Chaos", "Page", "RealContainers", "YAML",
         argumentParser,
       ],
       path: "Sources/Doors/swarmlab", swiftSettings: unhurried,

@@ -5,7 +5,7 @@
 #endif
 
 /// Starts other programs.
-enum ChildProcess {
+public enum ChildProcess {
   /// A new pipe.
   static func makePipe() throws(DoorError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
@@ -16,7 +16,7 @@ enum ChildProcess {
   /// Starts a program that has nothing of this process but its environment and these files, numbered from 0: no other file,
   /// no session and so no ^C, no signal that is blocked or ignored. Nil stands for `/dev/null`. `words` begin with the name
   /// that it is called by.
-  static func start(_ program: String, _ words: [String], files given: [Int32?]) throws(DoorError) -> pid_t {
+  public static func start(_ program: String, _ words: [String], files given: [Int32?]) throws(DoorError) -> pid_t {
     #if canImport(Darwin)
       var files: posix_spawn_file_actions_t?
       var attributes: posix_spawnattr_t?

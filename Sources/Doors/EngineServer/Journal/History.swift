@@ -11,6 +11,15 @@ struct PastEpoch {
   /// What its beginning needs of the state's bodies.
   let startBodies: Set<[UInt8]>
 
+  /// The folder with the journal that a path means: itself, or the one that the file at the path is in.
+  static func folder(of path: String) throws(DoorError) -> String {
+    let around = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+    if Files.exists(path + "/journal") { return path }
+    if Files.exists(path) && Files.exists(around + "/journal") { return around }
+    throw .refused(
+      "there is no journal at \(path): give a lab's folder or the journal in it, or name a lab with --name.")
+  }
+
   /// Reads the last epoch in a folder.
   init(_ folder: String, _ plan: LabPlan) throws(DoorError) {
     let bodies = Bodies(folder + "/bodies")
@@ -44,20 +53,10 @@ public struct History: Sendable {
   /// The seed that it began with.
   public var seed: UInt64
 
-  /// The folder with the journal that a path means: itself, or the one that the file at the path is in.
-  private static func folder(of path: String) -> String? {
-    let around = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-    if Files.exists(path + "/journal") { return path }
-    return Files.exists(path) && Files.exists(around + "/journal") ? around : nil
-  }
-
   /// Runs a journal again in a new world: the one in this folder of a lab, or this file in such a folder; of a lab that was
   /// stopped, what came after its last start. Throws where the history parts from what the journal says of it.
   public static func replay(_ path: String, report: @escaping (String) -> Void) throws(DoorError) -> History {
-    guard let folder = folder(of: path) else {
-      throw .refused(
-        "there is no journal at \(path): give a lab's folder or the journal in it, or name a lab with --name.")
-    }
+    let folder = try PastEpoch.folder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
     let past = try PastEpoch(folder, plan)
     if past.journal.isDamaged {

@@ -26,6 +26,8 @@ struct Replay {
   let world: WorldHandle
   let build: String
   let report: (String) -> Void
+  /// Called after every stretch of events, for whoever watches.
+  var watch: () -> Void = {}
 
   /// Brings the world to where the journal ends, or to `reached` if that is later. The answers go nowhere: they were
   /// given.
@@ -60,7 +62,8 @@ struct Replay {
   }
 
   private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
-    while world.run(instant, 1_024) == 1_024 {}
+    while world.run(instant, 1_024) == 1_024 { watch() }
+    watch()
     _ = world.real.drainOrders()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }

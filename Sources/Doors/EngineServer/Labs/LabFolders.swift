@@ -147,6 +147,8 @@ public struct LabFolder: Sendable {
     guard let bytes = try? Files.read(reachedPath) else { return .zero }
     return Instant(nanoseconds: Int64(String(decoding: bytes, as: UTF8.self).trimmed()) ?? 0)
   }
+  /// The port and the key of its dashboard.
+  public var pagePath: String { path + "/page" }
   /// Names the folder of the lab's sockets, for sessions whose environment asks for another.
   var socketsNotePath: String { path + "/sockets" }
 

@@ -66,6 +66,7 @@ extension LabServer {
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
       clockFields(&$0)
+      if let page { $0.field("dashboard", page.address.url) }
       $0.field("heldUp", isHeldUp)
       $0.field("bugs") { $0.array(bugs) { $0.string($1) } }
       $0.field("trace", TraceText.hex(world.traceHash()))

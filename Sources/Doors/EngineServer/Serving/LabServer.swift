@@ -32,6 +32,8 @@ final class LabServer {
   var realMark: UInt64?
   /// The published ports on the laptop; set with the doors.
   var ports: PublishedPorts?
+  /// The dashboard; set with the doors.
+  var page: PageDoor?
   /// Writes a line about a fault of swarmlab's into the server's log.
   var tellBug: (String) -> Void = { ProcessFacts.log($0) }
   /// Writes a line into the server's log.
@@ -365,6 +367,7 @@ final class LabServer {
   func close() throws(DoorError) {
     wake?.cancel()
     isPumping = true
+    page?.stop()
     world.shutDown()
     ledger?.door.isStopped = true
     defer {

@@ -107,6 +107,7 @@ public struct ServerProcess: Sendable {
     }
     // A folder of an earlier format is one of this build's from here on: its state is there.
     if let engine = plan.realEngine { server.open(engine) }
+    server.page = try PageDoor(server, folder)
     server.begin()
     if try LabFormat.of(folder.planPath) < LabFormat.current {
       try Files.write(folder.plan().json, to: folder.planPath)

@@ -1,4 +1,5 @@
 import Aboard
+import Chronicle
 import Engine
 import EngineAPI
 import EngineTypes
@@ -110,6 +111,8 @@ public struct WorldHandle {
   var mountedPaths: () -> [String] = { [] }
   /// What concerns its real containers.
   var real = RealHandle()
+  /// What concerns those who watch it; nil for a world that has nothing to show.
+  var chronicle: ChronicleHandle?
 }
 
 extension WorldHandle {
@@ -122,6 +125,8 @@ extension WorldHandle {
   final class Box {
     var world: World
     var kept: KeptWorld
+    /// Only while somebody watches.
+    var chronicler: Chronicler?
     init(_ world: World, _ kept: KeptWorld) { (self.world, self.kept) = (world, kept) }
   }
 
@@ -130,9 +135,12 @@ extension WorldHandle {
     self.init(
       now: { box.world.now }, nextEventAt: { box.world.nextEventAt },
       accept: { input in
-        for input in WorldHandle.inputs(input, in: box.world) { box.world.accept(input) }
+        for input in WorldHandle.inputs(input, in: box.world) {
+          box.chronicler?.accept(input, into: &box.world) ?? box.world.accept(input)
+        }
       },
-      run: { box.world.run(until: $0, atMost: $1) }, drainOutputs: { box.world.drainOutputs() },
+      run: { box.chronicler?.run(&box.world, until: $0, atMost: $1) ?? box.world.run(until: $0, atMost: $1) },
+      drainOutputs: { box.world.drainOutputs() },
       traceHash: { box.world.traceHash },
       isUp: { node in
         let host = HostID(node)
@@ -171,7 +179,7 @@ extension WorldHandle {
       shutDown: { box.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
       machinesMark: { box.world.fleetMark },
       mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] },
-      real: RealHandle(box))
+      real: RealHandle(box), chronicle: ChronicleHandle(box: box))
   }
 
   private static func machines(in world: World) -> [LabMachine] {

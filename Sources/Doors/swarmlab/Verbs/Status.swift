@@ -28,6 +28,7 @@ struct Status: ParsableCommand {
     }
     Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.say("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
+    if let page = status["dashboard"].string { Terminal.say("dashboard     \(page)") }
     ClockText.show(status)
     if status["heldUp"].bool == true {
       Terminal.say("held up       a client has stopped reading, and what it is sent waits for it; time goes on")

@@ -241,6 +241,7 @@ struct Up: ParsableCommand {
       Terminal.say("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.typed)")
     }
     Terminal.say("")
+    if let page = try? Dashboard.address(of: folder) { Terminal.say("Dashboard: \(page)") }
     Terminal.say("Next:")
     let first = plan.nodes[0].name
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"

@@ -1,0 +1,107 @@
+import EngineTypes
+import NIOCore
+import NIOPosix
+import Page
+import SimBase
+
+/// Serves a lab's dashboard; docs/FEED.md has the routes.
+///
+/// It belongs to no node, so it goes on whichever of them dies. Beyond what `PageGuard` asks at every door, a request needs the
+/// key, and may come from no other page than this one: what a container serves on `localhost:8080` is another site, too.
+final class PageDoor: HTTPService {
+  let address: PageAddress
+  private unowned let server: LabServer
+  private let feed: PageFeed
+  private let past: PagePast
+
+  /// What the page may ask of the control socket's API.
+  private static let commands: Set<String> = [
+    "/chaos", "/run", "/clock/pause", "/clock/resume", "/clock/speed", "/clock/advance", "/clock/step",
+  ]
+
+  /// Opens the door.
+  init(_ server: LabServer, _ folder: LabFolder) throws(DoorError) {
+    self.server = server
+    address = try PageAddress(of: folder)
+    feed = PageFeed(server)
+    past = PagePast(folder: folder.path, loop: server.loop)
+    let door = Door(node: nil, pages: PageGuard(nodes: []), folder: folder.path)
+    let service = NIOLoopBound(self, eventLoop: server.loop)
+    // No half-closure: a browser that closes its side has gone, and what it asked for ends.
+    _ = ServerBootstrap(group: server.loop)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(Doorkeeper(service.value.server.crowd, staysOpen: false))
+        }
+      }
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try HTTPConnection.install(on: channel, door: door, service: service.value)
+        }
+      }
+      .withBoundSocket(address.socket.file)
+  }
+
+  func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    guard let path = address.rest(of: request.target.prefix { $0 != "?" }) else {
+      return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
+    }
+    if !request.isFromOwnPage {
+      return connection.refuse(
+        403, "other pages may not reach the dashboard: type its address into the browser yourself")
+    }
+    switch (request.method, path) {
+    case ("GET", ""):
+      let folder = HTTPHeader("Location", request.target.prefix { $0 != "?" } + "/")
+      connection.answer(EngineResponse(status: 307, headers: [folder]), [])
+    case ("GET", "/"), ("HEAD", "/"): connection.answer(.page("text/html; charset=utf-8"), Page.dashboard)
+    case ("GET", "/events"): feed.admit(connection)
+    case ("GET", "/history"): past.tell(connection, until: server.world.now())
+    case ("GET", "/next"):
+      let events = server.world.chronicle?.eventsUntilNews ?? 0
+      connection.answer(.page("application/json"), server.json { $0.field("events", events) })
+    case ("POST", _) where PageDoor.commands.contains(path):
+      server.control(EngineRequest("POST", path, body: request.body), connection)
+    default: connection.refuse(404, "page not found")
+    }
+  }
+
+  /// The lab stops, and leaves no process behind.
+  func stop() { past.stop() }
+
+  func hungUp(_ connection: HTTPConnection) {
+    feed.dismiss(connection)
+    past.forget(connection)
+    server.hungUp(connection)
+  }
+
+  func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
+  func closedWriting(_ connection: HTTPConnection) {}
+  func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  /// Who reads slowly is hung up on; a browser then comes back by itself, and begins with a fresh scene.
+  var unreadLimit: Int { 64 << 20 }
+  var log: (String) -> Void { server.log }
+  var date: Timestamp { server.date }
+}
+
+extension EngineRequest {
+  /// Whether it comes from the dashboard itself, from the address bar, or from a program that is no browser.
+  fileprivate var isFromOwnPage: Bool {
+    let own = "http://" + (headers.value(of: "Host") ?? "")
+    return headers.value(of: "Origin") ?? own == own
+      && ["same-origin", "none"].contains(headers.value(of: "Sec-Fetch-Site") ?? "none")
+  }
+}
+
+extension EngineResponse {
+  /// The head of an answer that no browser keeps, guesses at, or puts into another page.
+  static func page(_ type: String) -> EngineResponse {
+    EngineResponse(
+      status: 200,
+      headers: [
+        HTTPHeader("Content-Type", type), HTTPHeader("Cache-Control", "no-store"),
+        HTTPHeader("X-Content-Type-Options", "nosniff"), HTTPHeader("Cross-Origin-Resource-Policy", "same-origin"),
+        HTTPHeader("Content-Security-Policy", "frame-ancestors 'none'"),
+      ])
+  }
+}

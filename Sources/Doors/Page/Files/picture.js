@@ -1,0 +1,95 @@
+// Makes sense of a scene's rows: which machine has which tasks, who leads, and where belief and truth part.
+import { groupBy } from './dom.js';
+
+const endedStates = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
+// Red is for what is broken.
+const serviceHues = [212, 150, 275, 38, 185, 315, 85];
+const nameOrder = new Intl.Collator('en', { numeric: true }).compare;
+
+export const plural = (count, thing) => `${count} ${thing}${count === 1 ? '' : 's'}`;
+export const faultVerb = fault => fault.words.split(' ')[0];
+
+export class Picture {
+  // The truth of a scene or, given a manager's name, what that manager believes.
+  constructor(scene, witness) {
+    this.scene = witness ? believedScene(scene, witness) : scene;
+    this.witness = witness && scene.nodes.get(witness);
+    const all = kind => [...this.scene[kind].values()];
+    this.faults = all('faults');
+    this.networks = all('networks').sort((a, b) => nameOrder(a.name, b.name));
+    this.containers = new Map(all('nodes').flatMap(node => node.containers.map(own => [own.task, own])));
+    const services = all('services').sort((a, b) => a.created - b.created);
+    this.hues = new Map(services.map((service, place) => [service.id, serviceHues[place % serviceHues.length]]));
+    this.tasks = all('tasks').map(task => this.#task(task))
+      .sort((a, b) => a.isPast - b.isPast || a.isPast && b.created - a.created || nameOrder(a.name, b.name));
+    const [byNode, byService] = ['node', 'service'].map(field => groupBy(this.tasks, task => task[field]));
+    const members = groupBy(all('members').sort((a, b) => b.created - a.created), member => member.node);
+    const faults = groupBy(this.faults.flatMap(fault => fault.sides.flat().map(id => [id, fault])), ([id]) => id);
+    this.machines = all('nodes').sort((a, b) => a.number - b.number).map(node => {
+      const member = this.scene.members.get(node.member) ?? members.get(node.id)?.[0];
+      return {
+        ...node, member, isManager: member ? member.role === 'manager' : Boolean(node.raft),
+        tasks: byNode.get(node.id) ?? [], faults: faults.get(node.id)?.map(([, fault]) => fault) ?? [],
+        others: node.containers.filter(container => !this.scene.tasks.has(container.task)),
+      };
+    });
+    this.services = services.map(service => ({ ...service, tasks: byService.get(service.id) ?? [] }));
+    this.unplaced = (byNode.get(null) ?? []).filter(task => !task.isPast);
+    this.mostTasks = this.machines.reduce((most, machine) => Math.max(most, machine.containers.length), 4);
+    // One that is cut off may still think that it leads, in an older term.
+    this.leader = this.machines.filter(machine => machine.raft?.role === 'leader')
+      .sort((a, b) => b.raft.term - a.raft.term)[0];
+  }
+
+  // Whether nothing passes between two machines on this port.
+  isSevered(one, other, port) {
+    return this.faults.some(fault => {
+      const [a, b] = [one, other].map(id => fault.sides.findIndex(side => side.includes(id)));
+      if (fault.sides.length === 2) return a >= 0 && b >= 0 && a !== b;
+      const [verb, , blocked] = fault.words.split(' ');
+      const isBlocked = verb === 'block-port' && [port, port.split('/')[0]].includes(blocked);
+      return (a >= 0 || b >= 0) && (verb === 'cut' || isBlocked);
+    });
+  }
+
+  // How the swarm stands, as a tone and a sentence.
+  get standing() {
+    const managers = this.machines.filter(machine => machine.isManager);
+    const isAwake = machine => machine.raft && !machine.frozen;
+    const need = ((managers.find(isAwake)?.raft.managers ?? managers).length >> 1) + 1;
+    const hasQuorum = one => isAwake(one)
+      && managers.filter(other => isAwake(other) && (one === other || !this.isSevered(one.id, other.id, '2377/tcp')))
+        .length >= need;
+    if (this.machines.every(machine => machine.up && machine.swarm === 'inactive')) return ['muted', 'No swarm yet'];
+    if (this.leader && hasQuorum(this.leader)) return ['good', `${this.leader.id} leads, term ${this.leader.raft.term}`];
+    if (managers.some(hasQuorum)) return ['warn', 'No working leader: an election is due'];
+    if (!managers.some(isAwake)) return ['bad', 'No quorum: no manager is at work'];
+    return ['bad', `No quorum: ${need} managers must reach each other`];
+  }
+
+  #task(task) {
+    const service = this.scene.services.get(task.service);
+    const container = this.containers.get(task.id);
+    const runs = this.witness ? task.state === 'running' : Boolean(container);
+    const isUnwanted = ['shutdown', 'remove'].includes(task.desired);
+    const hasEnded = endedStates.includes(task.state);
+    const isOld = service?.template !== task.template;
+    let [look, word] = ['coming', task.state];
+    if (hasEnded) look = ['failed', 'rejected'].includes(task.state) ? 'broken' : 'past';
+    else if (isUnwanted) [look, word] = runs ? ['coming', 'to stop'] : ['past', 'given up'];
+    else if (task.state === 'running') [look, word] = runs ? ['running', isOld ? 'old' : ''] : ['broken', 'dead'];
+    if (!this.witness && container?.health === 'unhealthy') [look, word] = ['broken', 'unhealthy'];
+    const hue = this.hues.get(task.service) ?? serviceHues[0];
+    return { ...task, look, word, runs, isOld, hue, isPast: hasEnded || look === 'past' };
+  }
+}
+
+function believedScene(scene, witness) {
+  const believed = Object.fromEntries(Object.entries(scene).map(([kind, rows]) => [kind, new Map(rows)]));
+  for (const { manager, kind, of, row } of scene.beliefs.values()) {
+    if (manager !== witness) continue;
+    if (row) believed[kind].set(of, { ...row, id: of });
+    else believed[kind].delete(of);
+  }
+  return believed;
+}

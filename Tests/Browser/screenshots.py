@@ -1,0 +1,36 @@
+"""Takes the pictures of the README: `make screenshots`."""
+
+import unittest
+
+from stage import ROOT, Stage
+
+
+class Screenshots(Stage):
+    def shoot(self, name):
+        self.page.screenshot(path=ROOT / f"docs/pictures/{name}.png", animations="disabled")
+
+    def test_failover(self):
+        self.up()
+        self.serve_web()
+        page = self.open(viewport={"width": 1400, "height": 840})
+        self.click("Send requests to web")
+        self.shows("#services", "answered")
+        self.advance("20s")
+        self.click("Kill manager1")
+        self.shows("#why", "marks manager1 Down")
+        slot = page.locator("#truth .dead .task").get_attribute("data-task")
+        page.locator(f"#truth .running[data-task='{slot}']").click()
+        self.shoot("failover")
+
+    def test_partition(self):
+        self.up()
+        self.serve_web()
+        page = self.open(viewport={"width": 1700, "height": 840}, color_scheme="dark")
+        self.lab.verb("chaos", "partition", "manager1 worker1 | manager2 manager3 worker2 worker3")
+        self.advance("70s")
+        page.get_by_label("As seen by").select_option("manager1")
+        self.shows("#belief", "out of date")
+        self.shoot("partition")
+
+
+unittest.main()
