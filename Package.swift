@@ -160,6 +160,7 @@ let package = Package(
       "EngineOperationTests", node + ["Lab", "World", "EngineAPI", "Workloads", "Shell"],
       resources: [.copy("Fixtures")]),
     tests("CheckersTests", node + swarm + ["Checkers", "Lab", "World", "Raft"]),
+    tests("ChronicleTests", node + ["Chronicle", "Lab", "World", "EngineAPI"]),
     tests("HistoryTests", node + swarm + ["Chaos", "Lab", "Checkers", "World", "Raft"]),
     tests("DataplaneTests", ["Dataplane", "Engine", "Sockets", "SimKernel", "SimBase"]),
     tests("LabTests", node + swarm + ["Lab", "World"]),

@@ -176,7 +176,7 @@ class OtherSites(Stage):
     def test_a_page_that_a_container_serves_can_neither_read_nor_command_even_with_the_key(self):
         self.up()
         self.serve_web()
-        port = json.loads(self.lab.verb("ports", "--json"))["nodes"][0]["ports"][0]
+        port = json.loads(self.lab.verb("ports", "--json"))[0]["ports"][0]
         site = next(place for place in port["answersOn"] if place.startswith(("127.0.0.1:", "localhost:")))
         other = self.open().context.new_page()
         other.goto(f"http://{site}/")

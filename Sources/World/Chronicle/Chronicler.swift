@@ -38,7 +38,18 @@ public struct Chronicler: Sendable {
   public init(_ world: World) {
     (faults, fleetMark) = (world.faults.active, world.fleetMark)
     lookAtAll(in: world)
+    if swarms.isEmpty { askDeadManagers(in: world) }
     _ = takeFrames(of: world)
+  }
+
+  /// Where no manager lives, the swarm's state is on their disks: a copy of the world starts them and reads it.
+  private mutating func askDeadManagers(in world: World) {
+    var copy = world
+    for host in world.machines where !world[host].isUp {
+      copy.accept(.fault(.restart(host)))
+      roster.note(host, in: copy)
+      followStore(of: host, in: copy)
+    }
   }
 
   /// All rows as the last frame has left them.

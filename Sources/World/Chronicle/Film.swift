@@ -21,11 +21,13 @@ public struct Film: Sendable {
     frames.append(frame)
     weight += frame.weight
     if weight <= limit { return }
-    joinQuietFrames()
-    dropBeginning(downTo: limit * 7 / 8)
+    let room = limit * 7 / 8
+    while weight > room, joinQuietFrames() {}
+    dropBeginning(downTo: room)
   }
 
-  private mutating func joinQuietFrames() {
+  /// Joins them in pairs; whether there were any.
+  private mutating func joinQuietFrames() -> Bool {
     var joined: [Frame] = []
     var isOpen = false
     for frame in frames {
@@ -33,8 +35,9 @@ public struct Film: Sendable {
       if isOpen && isQuiet { joined[joined.count - 1].absorb(frame) } else { joined.append(frame) }
       isOpen = isQuiet && !isOpen
     }
-    frames = joined
-    weight = frames.reduce(0) { $0 + $1.weight }
+    defer { frames = joined }
+    weight = joined.reduce(0) { $0 + $1.weight }
+    return joined.count < frames.count
   }
 
   private mutating func dropBeginning(downTo room: Int) {

@@ -12,7 +12,7 @@ struct Happening: Sendable {
   }
 
   /// What later happenings call one that has led to them.
-  struct Key: Sendable {
+  struct Key: Sendable, Equatable {
     enum Topic: String, Sendable {
       /// Of a fault.
       case fault

@@ -31,7 +31,7 @@ public enum FaultWords {
     Verb(word: "restart", usage: "NODES", sentence: "the nodes start again"),
     Verb(word: "freeze", usage: "NODES", sentence: "the nodes' processes stand still; connections stay"),
     Verb(word: "thaw", usage: "NODES", sentence: "the nodes' processes go on"),
-    Verb(word: "wipe", usage: "NODES", sentence: "the nodes die, and come back with empty disks"),
+    Verb(word: "wipe", usage: "NODES", sentence: "the nodes die, and have empty disks when they restart"),
     Verb(word: "cut", usage: "NODES", sentence: "the nodes' cables are pulled"),
     Verb(word: "block", usage: "NODES NODES", sentence: "nothing passes between the one and the other"),
     Verb(word: "unblock", usage: "NODES NODES", sentence: "everything passes between them again"),

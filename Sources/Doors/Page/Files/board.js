@@ -88,7 +88,8 @@ export class Board {
     if (this.#picture?.scene !== scene) this.#drawMachines(this.#picture = new Picture(scene));
     const picture = this.#picture;
     const first = Math.ceil(at / 1000) * 1000 - 60_000;
-    const seconds = Array.from({ length: 60 }, (_, n) => film.requests(first + n * 1000, Math.min(at, first + n * 1000 + 1000)));
+    const seconds = Array.from({ length: 60 }, (_, number) => first + number * 1000)
+      .map(from => film.requests(from, Math.min(at, from + 1000)));
     patch(byId('services'), servicesView(this, picture, seconds));
     patch(byId('networks'), networksView(picture, film.requests(at - 10_000, at)));
     patch(byId('why'), whyView(this, picture));
@@ -98,12 +99,15 @@ export class Board {
 
   #drawMachines(picture) {
     const [tone, words] = picture.standing;
-    patch(byId('standing'), this.isPast && this.liveControls && [tag('warn', 'the past'), ' '], el('span', { class: tone }, words));
+    patch(byId('standing'),
+      this.isPast && this.liveControls && [tag('warn', 'the past'), ' '], el('span', { class: tone }, words));
     patch(byId('faults'), this.controls?.onStage(picture));
     const witness = byId('witness').value;
     const managers = picture.machines.filter(machine => machine.isManager || machine.id === witness);
-    patch(byId('witness'), el('option', { value: '' }, 'the lab'), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
-    patch(byId('belief'), picture.scene.nodes.has(witness) && beliefView(this, new Picture(picture.scene, witness), picture));
+    patch(byId('witness'),
+      el('option', { value: '' }, 'the lab'), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
+    patch(byId('belief'),
+      picture.scene.nodes.has(witness) && beliefView(this, new Picture(picture.scene, witness), picture));
     byId('stage').classList.toggle('cutting', Boolean(this.picked));
     flyTasks(byId('truth'), () => patch(byId('truth'), truthView(this, picture)));
   }

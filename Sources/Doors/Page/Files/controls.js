@@ -25,7 +25,8 @@ export class Controls {
     patch(byId('pace'),
       deed(paused ? 'Resume' : 'Pause', () => this.#clock(paused ? 'resume' : 'pause')),
       el('button', { title: 'Pause, and go to the next thing that happens', onclick: () => this.#step() }, 'Step'),
-      el('select', { 'aria-label': 'Speed', onchange: setSpeed }, speeds.map(value => el('option', { value }, `${value}×`))),
+      el('select', { 'aria-label': 'Speed', onchange: setSpeed },
+        speeds.map(value => el('option', { value }, `${value}×`))),
       ['10s', '1m', '1h'].map(span => deed(`+${span}`, () => this.#clock('advance', { for: span }), 'ahead')));
     byId('pace').querySelector('select').value = speed;
   }
@@ -68,8 +69,9 @@ export class Controls {
 
   onService(service, picture) {
     const port = service.ports.find(own => own.protocol === 'tcp' && own.published > 0);
-    if (this.#load?.service === service.id) return deed('Stop requests', () => this.#load.abort(), `to ${service.name}`);
-    return port && deed('Send requests', () => this.#send(service, port, picture), `to ${service.name}`);
+    const whom = `to ${service.name}`;
+    if (this.#load?.service === service.id) return deed('Stop requests', () => this.#load?.abort(), whom);
+    return port && deed('Send requests', () => this.#send(service, port, picture), whom);
   }
 
   onLogs(thing, picture) {
@@ -93,7 +95,8 @@ export class Controls {
 
   // Requests come in at the last node that is well, which is the least likely to be the one that is killed.
   async #send(service, port, picture) {
-    const hasPort = machine => port.mode === 'ingress' || machine.tasks.some(task => task.runs && task.service === service.id);
+    const hasPort = machine =>
+      port.mode === 'ingress' || machine.tasks.some(task => task.runs && task.service === service.id);
     const doors = picture.machines.filter(machine => machine.swarm === 'active' && hasPort(machine));
     const door = doors.findLast(machine => machine.faults.length === 0) ?? doors[0] ?? picture.machines[0];
     const words = ['load', `http://${door.id}:${port.published}/`, '--rate', '10', '--for', '1h', '--timeout', '900ms'];
@@ -123,7 +126,9 @@ export class Controls {
 
   #chaos(...words) { return this.#post('chaos', { words }, ['chaos', ...words]); }
 
-  #clock(verb, body = {}) { return this.#post(`clock/${verb}`, body, ['clock', verb, ...Object.values(body).map(String)]); }
+  #clock(verb, body = {}) {
+    return this.#post(`clock/${verb}`, body, ['clock', verb, ...Object.values(body).map(String)]);
+  }
 
   // Whether it was done.
   async #post(path, body, [verb, ...words], signal) {

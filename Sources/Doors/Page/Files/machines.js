@@ -7,13 +7,17 @@ export const roomyLimit = 16;
 const tileLimit = 600;
 const faultWords = { kill: 'killed', 'power-cut': 'no power', wipe: 'wiped', freeze: 'frozen', cut: 'cut off' };
 
+// The larger side of a partition is not drawn as broken.
+const hurts = ({ sides }, id) => sides.some(own => own.includes(id) && sides.every(side => own.length <= side.length));
+const isHurt = machine => machine.faults.some(fault => hurts(fault, machine.id));
+
 export const tag = (tone, text) => el('span', { class: ['tag', tone] }, text);
 export const gauge = share => el('div', { class: 'gauge' }, el('span', { style: { width: `${share * 100}%` } }));
 
 export function truthView(board, picture) {
   const [managers, workers] = ranks(picture, machine => trueCard(board, picture, machine));
   return [
-    managers, el('div', { class: 'gap' }, el('span', { class: 'tag muted', 'data-place': '' }, 'clients')), workers,
+    managers, el('div', { class: 'gap' }, el('span', { class: 'tag muted', 'data-place': '' }, 'outside')), workers,
     picture.machines.length > tileLimit && el('p', { class: 'muted' },
       `Of ${picture.machines.length} nodes the first ${tileLimit} are shown, and those in trouble.`),
     tray(board, picture),
@@ -32,7 +36,8 @@ export function beliefView(board, belief, truth) {
     title,
     el('p', {},
       raft.leader ? `It takes ${raft.leader === id ? 'itself' : raft.leader} for the leader` : 'It knows of no leader',
-      ` in term ${raft.term}. `, behind > 0 ? `It has missed ${plural(behind, 'decision')}. ` : 'It has missed nothing. ',
+      ` in term ${raft.term}. `,
+      behind > 0 ? `It has missed ${plural(behind, 'decision')}. ` : 'It has missed nothing. ',
       belief.services.length > 0 && `It counts ${belief.services.map(replicas).join(', ')}.`),
     ranks(belief, machine => machine.member && believedCard(board, belief, truth, machine)), tray(board, belief),
   ];
@@ -61,7 +66,7 @@ export function loadOf(machine) {
 }
 
 function ranks(picture, card) {
-  const shown = picture.machines.filter((machine, place) => place < tileLimit || machine.faults.length > 0);
+  const shown = picture.machines.filter((machine, place) => place < tileLimit || isHurt(machine));
   return [true, false].map(isManager => {
     const rank = shown.filter(machine => machine.isManager === isManager).slice(0, 2 * tileLimit);
     return el('div', { class: ['rank', !isManager && shown.length > roomyLimit && 'dense'] }, rank.map(card));
@@ -74,9 +79,9 @@ function trueCard(board, picture, machine) {
     raft?.role === 'leader' && tag('warn', '★ Leader'), raft?.role === 'candidate' && tag('warn', 'asks for votes'),
     !up && machine.faults.length === 0 && tag('bad', 'off'),
     up && machine.swarm !== 'active' && tag('muted', machine.swarm === 'inactive' ? 'no swarm' : machine.swarm),
-    machine.faults.map(fault => tag('bad', faultLabel(fault, id))),
+    machine.faults.map(fault => tag(hurts(fault, id) ? 'bad' : 'muted', faultLabel(fault, id))),
   ];
-  const looks = [raft?.role === 'leader' && 'leads', machine.faults.length > 0 && 'hurt', !up && 'dead'];
+  const looks = [raft?.role === 'leader' && 'leads', isHurt(machine) && 'hurt', !up && 'dead'];
   return machineCard(board, picture, machine, looks, tags, () => [
     machine.others.length > 0 && el('p', { class: 'muted' },
       'Also ', machine.others.slice(0, 6).map(other => other.name.replace(/\.\w{25}$/, '')).join(', ')),
@@ -109,7 +114,8 @@ function machineCard(board, picture, machine, looks, tags, more) {
     class: ['card machine', ...looks, (board.chosen === id || board.picked?.has(id)) && 'chosen'],
     'data-key': id, 'data-place': id, onclick: event => event.target.closest('button') || board.choose(id),
   }, head, isTile ? taskDots(machine) : [
-    el('p', { class: 'muted' }, [member?.role, picture.witness ? member.status : loadOf(machine)].filter(Boolean).join(' · ')),
+    el('p', { class: 'muted' },
+      [member?.role, picture.witness ? member.status : loadOf(machine)].filter(Boolean).join(' · ')),
     !picture.witness && gauge(machine.containers.length / picture.mostTasks),
     taskChips(board, machine.tasks, 24, 3), more(),
   ]);

@@ -61,7 +61,8 @@ export class Picture {
       && managers.filter(other => isAwake(other) && (one === other || !this.isSevered(one.id, other.id, '2377/tcp')))
         .length >= need;
     if (this.machines.every(machine => machine.up && machine.swarm === 'inactive')) return ['muted', 'No swarm yet'];
-    if (this.leader && hasQuorum(this.leader)) return ['good', `${this.leader.id} leads, term ${this.leader.raft.term}`];
+    const { leader } = this;
+    if (leader && hasQuorum(leader)) return ['good', `${leader.id} leads, term ${leader.raft.term}`];
     if (managers.some(hasQuorum)) return ['warn', 'No working leader: an election is due'];
     if (!managers.some(isAwake)) return ['bad', 'No quorum: no manager is at work'];
     return ['bad', `No quorum: ${need} managers must reach each other`];

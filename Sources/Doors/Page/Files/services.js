@@ -9,7 +9,8 @@ const failing = routes => routes.filter(route => route.outcome !== 'answered');
 // `seconds` holds the requests of each of the last seconds, oldest first.
 export function servicesView(board, picture, seconds) {
   if (picture.services.length === 0) {
-    return el('div', { class: 'card' }, el('p', { class: 'bar' }, 'None yet.', board.controls?.withoutServices(picture)));
+    return el('div', { class: 'card' },
+      el('p', { class: 'bar' }, 'None yet.', board.controls?.withoutServices(picture)));
   }
   const asked = seconds.map(routes => groupBy(routes, route => route.to));
   return firstCards(picture.services, service => {
@@ -43,7 +44,8 @@ export function networksView(picture, requests) {
         el('h3', {}, network.name || 'the machines’ own'), el('span', { class: 'muted' }, network.subnets.join(' '))),
       services.length > 0 && el('p', { class: 'muted' }, 'Joins ', services.map(service => service.name).join(', ')),
       cutsIn(network, services, picture).map(fault => el('p', { class: 'bad' }, 'Cut by ', fault.words.slice(0, 120))),
-      [...talks.keys()].sort().slice(0, 12).map(talk => el('p', {}, talk, ': ', outcomes(talks.get(talk)), ' in 10 s')));
+      [...talks.keys()].sort().slice(0, 12)
+        .map(talk => el('p', {}, talk, ': ', outcomes(talks.get(talk)), ' in 10 s')));
   });
 }
 

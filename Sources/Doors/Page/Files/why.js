@@ -32,10 +32,11 @@ export function whyView(board, picture) {
 }
 
 function sentences(board, happenings) {
-  return el('ol', {}, happenings.map(({ kind, text, at, shownAt, number }) => el('li', { class: kind, 'data-key': number },
+  const line = ({ kind, text, at, shownAt, number }) => el('li', { class: kind, 'data-key': number },
     el('button', { class: 'plain', title: 'Show this moment', onclick: () => board.seek(shownAt) },
       el('time', {}, clockText(at, 1))),
-    el('span', { class: 'sign', 'aria-hidden': true }, markSigns[kind] ?? '·'), el('span', {}, text))));
+    el('span', { class: 'sign', 'aria-hidden': true }, markSigns[kind] ?? '·'), el('span', {}, text));
+  return el('ol', {}, happenings.map(line));
 }
 
 function machineFacts(board, picture, machine) {
@@ -68,7 +69,8 @@ function taskFacts(board, picture, task) {
   };
   return [
     el('p', { class: 'muted' }, el('code', {}, task.id.slice(0, 12)), ` · ${task.image}`),
-    el('p', {}, `The swarm has it as ${task.state}${task.node ? ` on ${task.node}` : ''}, and wants it ${task.desired}. `,
+    el('p', {},
+      `The swarm has it as ${task.state}${task.node ? ` on ${task.node}` : ''}, and wants it ${task.desired}. `,
       asides[task.word]),
     task.error && el('p', { class: 'bad' }, task.error),
     task.state === 'pending' && !task.isPast && obstacleLines(picture, task.service),

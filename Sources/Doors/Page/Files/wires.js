@@ -7,25 +7,26 @@ const mostFlows = 60;
 export function drawWires(picture, requests, isStill) {
   const places = new Map([...byId('truth').querySelectorAll('[data-place]')].map(own => [own.dataset.place, own]));
   const frame = byId('stage').getBoundingClientRect();
-  const clients = places.get('').getBoundingClientRect();
-  const middle = clients.y + clients.height / 2 - frame.y;
+  const outside = places.get('').getBoundingClientRect();
+  const middle = outside.y + outside.height / 2 - frame.y;
 
-  // Every wire leaves its machine towards the gap between managers and workers.
-  function plug(id, shift) {
-    if (id === '') return [clients.right - frame.x, middle];
-    const box = places.get(id).getBoundingClientRect();
-    return [box.x + box.width / 2 + shift - frame.x, (box.y < clients.y ? box.bottom : box.y) - frame.y];
+  // A wire leaves its machine towards the gap between managers and workers, on the side of its other end.
+  function plug(id, other, shift) {
+    if (id === '') return [outside.right - frame.x, middle];
+    const [box, far] = [id, other].map(own => places.get(own).getBoundingClientRect());
+    const x = box.x + box.width * (.5 + .4 * (far.x - box.x) / frame.width + shift);
+    return [x - frame.x, (box.y < outside.y ? box.bottom : box.y) - frame.y];
   }
   function wire(from, to, look, shift) {
     if (!places.has(from) || !places.has(to)) return null;
-    const [[x1, y1], [x2, y2]] = [plug(from, shift), plug(to, shift)];
+    const [[x1, y1], [x2, y2]] = [plug(from, to, shift), plug(to, from, shift)];
     const d = `M${x1} ${y1}C${x1} ${middle} ${x2} ${middle} ${x2} ${y2}`;
     return el('path', { 'data-key': `${from} ${to} ${look}`, class: look, d });
   }
 
   const paths = [
-    links(picture).map(([from, to, isCut]) => wire(from, to, isCut && 'severed', -14)),
-    flows(requests).map(([from, to, fails]) => wire(from, to, fails ? 'flow bad' : 'flow good', 14)),
+    links(picture).map(([from, to, isCut]) => wire(from, to, isCut && 'severed', -.05)),
+    flows(requests).map(([from, to, fails]) => wire(from, to, fails ? 'flow bad' : 'flow good', .05)),
   ];
   patch(byId('wires'), paths);
   byId('wires').classList.toggle('still', isStill);

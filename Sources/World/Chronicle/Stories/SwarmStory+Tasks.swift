@@ -34,7 +34,7 @@ extension SwarmStory {
 
   private func birth(of task: SwarmTask, after holder: SwarmTask?) -> Happening {
     guard let holder else {
-      let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "has fewer than it wants"
+      let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
       return Happening(
         .detail, "The orchestrator makes the task \(label(task)): the service \(words).",
         because: task.serviceID.map { [.init(.size, $0)] } ?? [])

@@ -60,7 +60,7 @@ struct SwarmStory {
           ? [.init(.off, name)] : world.troubles(of: host)
       }
       return Happening(
-        .failure, "The leader marks \(name) Down: its heartbeats have stayed away.", keys: [.init(.down, name)],
+        .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
         because: (troubles ?? []) + (was == .unknown ? election : []))
     case .ready where was == .down: return Happening(.repair, "\(name) reports to the leader, and is Ready again.")
     case .ready: return Happening(.detail, "\(name) reports to the leader, and is Ready.")
