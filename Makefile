@@ -1,6 +1,6 @@
 # `make` alone lists what there is to make.
 .DEFAULT_GOAL := help
-.PHONY: help setup build test fmt lint labs released real kills clients chaos replay golden bench history docs
+.PHONY: help setup build test fmt lint labs released real browser screenshots kills clients chaos replay golden bench history docs
 SWIFT_SOURCES := Sources Tests Package.swift
 LABS := $(wildcard labs/*.lab.md)
 
@@ -30,6 +30,12 @@ released: build  ## open the lab folders of earlier builds, and look whether all
 
 real: build  ## run real containers on a Docker of the test's own; skipped, with a line, where none can run
 	@sh scripts/real
+
+browser: build  ## test the dashboard in headless Chromium; skipped, with a line, where that cannot be installed
+	@sh scripts/browser
+
+screenshots: build  ## take the pictures of the README anew
+	@sh scripts/browser screenshots.py
 
 kills: build  ## kill a lab's server at random under load and look for what is lost; needs python3; ARGS="ROUNDS SEED"
 	@python3 Tests/Clients/kills.py .build/release/swarmlab $(ARGS)

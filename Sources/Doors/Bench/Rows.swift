@@ -106,7 +106,7 @@ enum Rows {
         key: "build", what: "a newcomer's first build, its packages at hand", reference: "none", referenceValue: nil,
         hold: "240 s", unit: .seconds
       ) { try firstBuild },
-    ] + traffic
+    ] + traffic + page
   }
 
   private static func best(of runs: Int, _ body: () throws -> Void) rethrows -> Double {
@@ -318,13 +318,16 @@ enum Rows {
   static func figure(of script: String, _ words: String) throws -> Double {
     let folder = CommandLine.arguments[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
     let binary = folder.joined(separator: "/") + "/swarmlab"
-    guard let child = popen("python3 Tests/Clients/\(script) '\(binary)' \(words)", "r") else {
-      throw Unreached(what: "python3 could not be started")
-    }
+    return try figure(printedBy: "python3 Tests/Clients/\(script) '\(binary)' \(words)")
+  }
+
+  /// The number that a command prints.
+  static func figure(printedBy command: String) throws -> Double {
+    guard let child = popen(command, "r") else { throw Unreached(what: "`\(command)` could not be started") }
     var bytes = [CChar](repeating: 0, count: 64)
     let text = fgets(&bytes, 64, child).map { String(cString: $0) } ?? ""
     guard pclose(child) == 0, let figure = Double(text.prefix { $0 != "\n" }) else {
-      throw Unreached(what: "\(script) \(words) gave no figure")
+      throw Unreached(what: "`\(command)` gave no figure")
     }
     return figure
   }

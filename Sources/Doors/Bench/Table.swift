@@ -101,6 +101,9 @@ enum Table {
       same kind with real Docker 28.5 engines, or are the figures that others publish. A simulated container starts no process:
       rows that start tasks compare the waiting of their users, not the same work.
 
+      In a minute of class the leader of three managers is killed, with two tasks a node and ten requests a second. Chromium is
+      headless and draws without a graphics card.
+
       \(lines.joined(separator: "\n"))
 
       """
