@@ -202,8 +202,8 @@ extension SwarmNode {
     member.lockKey = swarm?.lockKey
     member.identity?.remotes = Remotes()
     member.advertisedIP = swarm?.advertisedIP ?? ip
+    // Docker waits here without a limit, and the election alone may take twenty seconds.
     member.waiting = id
-    member.waitDeadline = now + SwarmMember.joinPatience
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
     member.manager = Aside(
       .restarting(

@@ -1,0 +1,23 @@
+import EngineTypes
+import Lab
+import SimBase
+import SimKernel
+import Testing
+import World
+
+@Suite struct RecoveryTests {
+  @Test("a forced new cluster is answered with success, however long its election takes")
+  func forcedNewCluster() throws {
+    var longest = Duration.zero
+    for seed: UInt64 in 1...40 where longest <= .seconds(20) {
+      var lab = try Lab.formed(managers: 3, workers: 0, seed: seed)
+      lab.apply(.kill(HostID(0)))
+      lab.apply(.kill(HostID(1)))
+      let began = lab.now
+      let request: JSON = ["ListenAddr": "0.0.0.0:2377", "ForceNewCluster": true]
+      #expect(try lab.call("POST", "/swarm/init", request, at: HostID(2)).status == 200)
+      longest = max(longest, lab.now - began)
+    }
+    #expect(longest > .seconds(20), "no seed took longer than a join may")
+  }
+}
