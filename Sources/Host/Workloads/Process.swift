@@ -67,6 +67,8 @@ public struct ProcessSetting: Sendable {
   public var hasTerminal = false
   /// The signal that asks it to stop beside SIGTERM, SIGINT and SIGQUIT.
   public var stopSignal = Signal.terminate
+  /// Whether a server that a script has become gets its signals. In histories of format 1 it did not.
+  public var signalsSuccessor = true
   /// Whose it is.
   public var user = UserIdentity()
   /// How much memory it may fill; nil for as much as there is.
@@ -111,6 +113,7 @@ public struct Process: Sendable {
   private let isInit: Bool
   private let isMain: Bool
   private let stopSignal: Signal
+  private let signalsSuccessor: Bool
   /// The number of its user.
   public let user: UInt32
   private var frozenFor = Duration.zero
@@ -118,7 +121,7 @@ public struct Process: Sendable {
   /// A process that is about to begin; the first `step` is its first moment.
   public init(_ launch: Launch, _ setting: ProcessSetting, at now: Instant) {
     (isInit, isMain) = (setting.isInit, setting.isMain)
-    stopSignal = setting.stopSignal
+    (stopSignal, signalsSuccessor) = (setting.stopSignal, setting.signalsSuccessor)
     user = UInt32(clamping: setting.user.userID)
     switch launch {
     case .program(let steps): program = ProgramRun(steps, at: now)
@@ -203,6 +206,10 @@ public struct Process: Sendable {
       return
     }
     var inputs = [input.forShell]
+    if case .signal(let signal) = input, signalsSuccessor, let id = commands[0].shell.successor(for: Int(signal.number))
+    {
+      inputs = self.signal(signal, to: id, isInit: isInit, at: now) ?? inputs
+    }
     if startAt != nil { inputs.insert(.start, at: 0) }
     startAt = nil
     var orders = Outbox<ShellOrder>()
@@ -221,7 +228,7 @@ public struct Process: Sendable {
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
           let signal = Signal(number: UInt8(clamping: number))
-          inputs += self.signal(signal, to: id, at: now) ?? []
+          inputs += self.signal(signal, to: id, isInit: false, at: now) ?? []
           if commands.first?.programs[id] == nil { out.post(.signal(id, signal)) }
         case .exit(let status):
           // What the shell left behind dies with it: it is alone in its container, or nobody waits for it.
@@ -249,11 +256,11 @@ public struct Process: Sendable {
     return true
   }
 
-  private mutating func signal(_ signal: Signal, to id: ExternalID, at now: Instant) -> [ShellInput]? {
+  private mutating func signal(_ signal: Signal, to id: ExternalID, isInit: Bool, at now: Instant) -> [ShellInput]? {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessOrder>()
     commands[0].programs[existing: id].take(
-      signal, isInit: false, asksToStop: asksToStop(signal), at: now, into: &out)
+      signal, isInit: isInit, asksToStop: asksToStop(signal), at: now, into: &out)
     return inputs(from: out, of: id)
   }
 

@@ -204,6 +204,14 @@ extension ShellProcess {
     die(of: signal, &strand, &turn)
   }
 
+  /// The program that has taken the place of the shell itself, by `exec` or as its last command, and so gets this signal.
+  public func successor(for signal: Int) -> ExternalID? {
+    guard let strand = strands[configuration.processID], case .external(let id)? = strand.wait,
+      strand.frames.allSatisfy(\.isSpent), strand.traps[signal] == nil
+    else { return nil }
+    return id
+  }
+
   /// Whether a program stands in the strand's place that handles signals: one that it was started as, that `exec` put
   /// there, or that is a script's last command, for which a shell makes room as well.
   private func isMortal(_ strand: Strand) -> Bool {
