@@ -24,6 +24,8 @@ struct Traffic: Sendable {
   var balancer = Balancer()
   /// The ports that are open for services somewhere.
   var meshPorts: [MeshPort] = []
+  /// While the way of a repeated knock is decided: the container that the last one was dealt to.
+  var dealtBefore: ContainerID?
   /// Connections, by number.
   var flows = Table<FlowID, Flow>()
   var lastFlow: UInt64 = 0
@@ -132,8 +134,9 @@ struct Flow: Sendable {
   var isDead = false
   /// How often the caller has knocked.
   var knocks = 0
-  /// For those who watch: the container that a knock was meant for in vain, and whether the caller spoke last.
+  /// The container that its last knock was dealt to in vain.
   var missed: (host: HostID, container: ContainerID)?
+  /// Whether the caller spoke last; for those who watch.
   var awaitsAnswer = false
   /// What the caller sends, and what comes back.
   var there = Stream()

@@ -53,11 +53,13 @@ extension World {
     knock(id)
   }
 
-  /// The caller's first packet leaves, or leaves again. Each time its way is decided anew: a service that has lost a task
-  /// meanwhile deals it out to another.
+  /// The caller's first packet leaves, or leaves again. It goes to the same task each time, as long as the balancer knows
+  /// of that task; then to another.
   mutating func knock(_ id: FlowID) {
     guard let flow = traffic.flows[id], !flow.isOpen else { return }
     traffic.flows.update(id) { $0.knocks += 1 }
+    traffic.dealtBefore = flow.missed?.container
+    defer { traffic.dealtBefore = nil }
     switch route(flow.origin, to: flow.target, over: flow.transport) {
     case .reached(let listener, let way):
       guard passes(way) else { return knockLater(id) }

@@ -159,6 +159,9 @@ extension World {
   private mutating func deal(
     _ rotation: Rotation, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.Place? {
+    if let before = traffic.dealtBefore, let place = rotation.places.first(where: { $0.record.container == before }) {
+      return place
+    }
     guard let place = traffic.balancer.next(of: rotation, on: network, at: host) else { return nil }
     traffic.sightings.append(.dealt(by: host, to: place.record.container, on: place.owner))
     return place
