@@ -47,6 +47,8 @@ import World
   @Test("who comes when all managers are dead sees the swarm that they left")
   func deadManagers() throws {
     var lab = try Onlooker()
+    // A log that is too long to be applied in one piece.
+    lab.post("/configs/create", ["Name": "long", "Data": .string(String(repeating: "A", count: 200_000))])
     try lab.deploy(replicas: 5)
     try lab.chaos("kill managers")
     lab.wait(seconds: 5)

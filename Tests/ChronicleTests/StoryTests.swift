@@ -60,6 +60,15 @@ import Testing
       ])
   }
 
+  @Test("a task that is found dead after a quick restart names the kill")
+  func quickRestart() throws {
+    var lab = try Onlooker()
+    try lab.deploy(constraints: ["node.hostname==worker1"])
+    try lab.chaos("kill worker1 --for 2s")
+    lab.wait(seconds: 30)
+    #expect(try lab.story(of: "makes a new").first == "worker1 is killed, and its containers with it.")
+  }
+
   @Test("a worker that leaves is Down for that reason")
   func leaving() throws {
     var lab = try Onlooker()

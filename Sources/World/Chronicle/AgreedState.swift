@@ -6,18 +6,24 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What a swarm has agreed on: the store of the manager that has applied most. Managers apply only what a majority has.
+/// What a swarm has agreed on: the store of the manager that knows most to be committed.
 struct AgreedState: Sendable {
   let store: Store
   let index: UInt64
 
-  /// What this manager has applied; nil where that is no news.
+  /// What this manager knows to be committed; nil where that is no news.
   init?(at host: HostID, in world: World, after known: AgreedState?) {
-    guard let applied = world[host].raftStatus?.applied, applied != known?.index else { return nil }
+    guard let status = world[host].raftStatus else { return nil }
+    let known = known?.index ?? 0
     // After `--force-new-cluster` one manager's state counts, however old it is.
-    let rulesAlone = world[host].isLeading && world[host].raftMembers.count == 1
-    guard applied > known?.index ?? 0 || rulesAlone, let store = world[host].store else { return nil }
-    (self.store, index) = (store, applied)
+    let isForced = status.lastIndex < known && world[host].isLeading && world[host].raftMembers.count == 1
+    guard status.committed > known || isForced, var store = world[host].store else { return nil }
+    // One that has started again applies its log piece by piece, and those pieces are old news.
+    for index in stride(from: status.applied + 1, through: status.committed, by: 1) {
+      guard let entry = world[host].logEntry(at: index) else { return nil }
+      if case .changes(let changes)? = entry.payload?.value.body { for change in changes { _ = store.apply(change) } }
+    }
+    (self.store, index) = (store, status.committed)
   }
 }
 

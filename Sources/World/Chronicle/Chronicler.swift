@@ -11,7 +11,7 @@ import World
 /// Follows a world from outside, and writes down what is to be seen in it and why.
 ///
 /// After each event it takes the `Pulse` of the node that was touched. Where that has moved, the node is described anew;
-/// where a manager has applied more than any before it, its store is compared with the last one, and the differences become
+/// where a manager knows more to be committed than any before it, its store is compared with the last one, and the differences become
 /// rows (`Rows/`) and sentences (`Stories/`). What gathers within a tenth of a virtual second is one `Frame`.
 ///
 /// It changes nothing and draws none of the world's dice, so it may begin and end at any instant.

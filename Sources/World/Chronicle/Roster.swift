@@ -12,10 +12,13 @@ struct Roster: Sendable {
   private var clusters = Table<HostID, ClusterID>()
   /// Whom each manager followed last.
   private(set) var leaders = Table<HostID, NodeID>()
+  /// When each machine was last seen down.
+  private(set) var outages = Table<HostID, Instant>()
 
   /// Takes note of what a machine is now.
   mutating func note(_ host: HostID, in world: World) {
     if let member = world[host].nodeID { hosts[member] = host }
+    if !world[host].isUp { outages[host] = world.now }
     if let cluster = world[host].clusterID { clusters[host] = cluster }
     if world[host].isUp, world[host].localState == .inactive { clusters[host] = nil }
     if let leader = world[host].raftStatus?.leader {

@@ -84,7 +84,7 @@ function trueCard(board, picture, machine) {
   const looks = [raft?.role === 'leader' && 'leads', isHurt(machine) && 'hurt', !up && 'dead'];
   return machineCard(board, picture, machine, looks, tags, () => [
     machine.others.length > 0 && el('p', { class: 'muted' },
-      'Also ', machine.others.slice(0, 6).map(other => other.name.replace(/\.\w{25}$/, '')).join(', ')),
+      'Containers: ', machine.others.slice(0, 6).map(other => other.name.replace(/\.\w{25}$/, '')).join(', ')),
     el('div', { class: 'bar deeds' }, board.controls?.onCard(machine)),
   ]);
 }

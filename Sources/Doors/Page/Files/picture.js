@@ -81,7 +81,7 @@ export class Picture {
     else if (task.state === 'running') [look, word] = runs ? ['running', isOld ? 'old' : ''] : ['broken', 'dead'];
     if (!this.witness && container?.health === 'unhealthy') [look, word] = ['broken', 'unhealthy'];
     const hue = this.hues.get(task.service) ?? serviceHues[0];
-    return { ...task, look, word, runs, isOld, hue, isPast: hasEnded || look === 'past' };
+    return { ...task, look, word, runs, isOld, isUnwanted, hue, isPast: hasEnded || look === 'past' };
   }
 }
 

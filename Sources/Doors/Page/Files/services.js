@@ -14,7 +14,7 @@ export function servicesView(board, picture, seconds) {
   }
   const asked = seconds.map(routes => groupBy(routes, route => route.to));
   return firstCards(picture.services, service => {
-    const wanted = service.replicas ?? service.tasks.filter(task => !task.isPast || task.state === 'complete').length;
+    const wanted = service.replicas ?? service.tasks.filter(task => !task.isUnwanted).length;
     const isJob = service.mode.includes('job');
     const done = service.tasks.filter(task => isJob ? task.state === 'complete' : task.look === 'running');
     const ports = service.ports.map(port => `${port.published}→${port.target}/${port.protocol} ${port.mode}`);
@@ -63,7 +63,7 @@ function cutsIn(network, services, picture) {
 
 function updateProgress({ state, message }, done, wanted) {
   if (state.endsWith('completed')) return el('p', { class: 'muted' }, message);
-  const words = `${state.replace('_', ' ')}: ${done} of ${wanted} tasks are as they should be`;
+  const words = `${state.replace('_', ' ')}: ${done} of ${wanted} tasks are up to date`;
   return [el('p', { class: state.endsWith('paused') ? 'bad' : 'warn' }, words), gauge(done / wanted)];
 }
 

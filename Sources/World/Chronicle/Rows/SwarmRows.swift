@@ -118,5 +118,7 @@ extension TaskSpec {
 
 extension SwarmTask {
   /// `web.2`; of a global service, `agent.worker1`.
-  func label(on node: String?) -> String { "\(serviceSpec.value.name).\(slot == 0 ? node ?? "0" : String(slot))" }
+  func label(on node: String?) -> String {
+    "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
+  }
 }

@@ -14,8 +14,10 @@ struct FaultStory {
       Happening(.repair, end(of: active.fault), about: names(active.fault.hosts))
     }
     let begun = now.filter { !before.contains($0) }.map { active in
-      Happening(
-        .failure, beginning(of: active.fault), about: names(active.fault.hosts), keys: [.init(.fault, active.id)])
+      let off = active.fault.hosts.filter { [.kill($0), .powerCut($0), .wipe($0)].contains(active.fault) }
+      return Happening(
+        .failure, beginning(of: active.fault), about: names(active.fault.hosts),
+        keys: [.init(.fault, active.id)] + names(off).map { .init(.off, $0) })
     }
     return ended + begun
   }

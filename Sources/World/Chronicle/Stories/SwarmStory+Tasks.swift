@@ -73,7 +73,7 @@ extension SwarmStory {
     if task.isStuck, task.status.error != was.status.error {
       told.append(Happening(.news, "\(label(task)) stays pending: \(task.status.error)."))
     }
-    if task.status.state != was.status.state, let step = step(of: task, on: node) { told.append(step) }
+    if task.status.state != was.status.state, let step = step(of: task, from: was, on: node) { told.append(step) }
     if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = reason(toReplace: task)
       let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
@@ -82,15 +82,17 @@ extension SwarmStory {
     return told
   }
 
-  private func step(of task: SwarmTask, on node: String) -> Happening? {
+  private func step(of task: SwarmTask, from was: SwarmTask, on node: String) -> Happening? {
     let (label, end) = (label(task), [Happening.Key(.end, task.id)])
+    let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
+    let restart = outage && was.status.state >= .starting ? [Happening.Key(.off, node)] : []
     switch task.status.state {
     case .preparing: return Happening(.detail, "\(node) fetches \(task.spec.image) and makes a container for \(label).")
     case .ready where task.desiredState == .ready:
       return Happening(.detail, "\(label) is ready. It waits for the old task to stop, and for any restart delay.")
     case .starting: return Happening(.detail, "\(node) starts \(label), and waits for its health check if it has one.")
     case .running: return Happening(.news, "\(label) runs on \(node).", about: [node])
-    case .complete: return Happening(.news, "\(label) on \(node) ends by itself, with exit code 0.", keys: end)
+    case .complete: return Happening(.news, "\(label) on \(node) ends with exit code 0.", keys: end, because: restart)
     case .shutdown: return Happening(.detail, "\(label) has stopped.", keys: end)
     case .orphaned: return Happening(.detail, "\(label) is given up: \(node) is not expected back.", keys: end)
     case .failed, .rejected:
@@ -99,13 +101,15 @@ extension SwarmStory {
       return Happening(
         .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastWords(of: task))",
         about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
-        because: isUnfit ? [.init(.labels, node)] : [])
+        because: isUnfit ? [.init(.labels, node)] : restart)
     case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
     }
   }
 
+  private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world) } }
+
   private func lastWords(of task: SwarmTask) -> String {
-    guard let host = task.nodeID.flatMap({ roster.host(of: $0, in: new, world) }),
+    guard let host = host(of: task),
       let log = world[host].container(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.elements(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
     else { return "" }
