@@ -20,8 +20,12 @@ public struct LabDocument: Sendable, Equatable {
   public var items: [LabItem]
   /// The file as it is saved, for showing and rewriting it.
   public var source: SavedText
-  /// The lines, from 1, that are there to be read: all but the head, commands, outputs and checks.
-  var prose: [Int] = []
+  /// The lines, from 1, that are there to be read: all but the head, commands, outputs, checks and notes.
+  public var prose: [Int] = []
+  /// Its `##` sections, in the order of the file.
+  public var sections: [LabSection] = []
+  /// What only a presenter reads, in the order of the file.
+  public var notes: [LabNote] = []
 
   /// The checks, in the order of the file.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
@@ -140,6 +144,14 @@ public struct LabFile: Sendable, Equatable {
   public var path: String
   /// What it will hold.
   public var text: String
+}
+
+/// A fence with words for whoever presents the lab, not for the audience.
+public struct LabNote: Sendable, Equatable {
+  /// The line of the fence, from 1.
+  public var line: Int
+  /// What stands in it.
+  public var lines: [String]
 }
 
 /// What a student is to reach: goals, each a question to the cluster with the answer that it must give.

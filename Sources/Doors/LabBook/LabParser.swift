@@ -33,6 +33,10 @@ struct LabParser {
         continue
       }
       if document.title.isEmpty, line.hasPrefix("# ") { document.title = line.dropFirst(2).trimmed() }
+      if line.hasPrefix("## ") {
+        document.sections.append(
+          LabSection(title: line.dropFirst(3).trimmed(), line: at + 1, firstItem: document.items.count))
+      }
       if !hasFrontMatter, line.hasPrefix("nodes:") {
         document.nodes = try nodes(line.dropFirst(6).trimmed(), line: at + 1)
       }
@@ -183,9 +187,10 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
-    if !["console", "check", "solution", "wrong"].contains(fence.kind) { document.prose += first + 1...at }
+    if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
     case "console": document.items += commands(in: range).map(LabItem.command)
+    case "note": document.notes.append(LabNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabError(line: first + 1, "a file fence needs a path: ```file PATH") }
       document.items.append(.file(file(fence.argument, inside, line: first + 1)))

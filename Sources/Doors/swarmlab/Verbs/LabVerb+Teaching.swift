@@ -5,22 +5,6 @@ import LabBook
 
 /// The verbs for a teacher and for a student.
 extension LabVerb {
-  /// Steps through labs.
-  struct Play: ParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "play",
-      abstract: "Step through a lab: Enter runs its next command, a line of your own runs before it.")
-    @OptionGroup var options: LabRunOptions
-
-    func run() throws {
-      for file in options.files {
-        var player = LabPlayer(try options.runner(of: file), show: Terminal.say) { readLine() }
-        Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
-        player.play()
-      }
-    }
-  }
-
   /// Judges what somebody did in a running lab.
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
