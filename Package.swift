@@ -45,6 +45,7 @@ let swarm: [Target.Dependency] = ["SwarmManager", "SwarmWorker", "SwarmStore", "
 let pageFiles = [
   "page.html", "page.css", "stage.css", "dom.js", "film.js", "picture.js", "machines.js", "wires.js", "services.js",
   "why.js", "timeline.js", "board.js", "controls.js", "partition.js", "live.js", "report.js",
+  "desk.css", "desk.js", "desk-book.js", "desk-link.js", "desk-markdown.js", "desk-screen.js", "desk-terminal.js",
 ]
 
 let package = Package(
@@ -116,11 +117,18 @@ let package = Package(
       node + swarm + [
         "Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab", "World", "EngineAPI",
       ] + nio),
+    room(
+      "Doors", "Desk",
+      [
+        "LabBook", "EngineServer", "Aboard", "Compose", "DockerCLI", "Personas", "Lab", "World", "Engine",
+        "EngineTypes", "Shell", "SimBase",
+      ],
+      settings: unhurried),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
         "SimBase", "Engine", "EngineTypes", "EngineServer", "Compose", "DockerCLI", "Machines", "LabBook", "Personas",
-        "Lab", "World", "Chaos", "Page", "RealContainers", "YAML",
+        "Lab", "World", "Chaos", "Desk", "Page", "RealContainers", "YAML",
         argumentParser,
       ],
       path: "Sources/Doors/swarmlab", swiftSettings: unhurried,

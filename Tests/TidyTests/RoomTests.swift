@@ -23,7 +23,8 @@ enum Rooms {
     "BuildKit": ["Builder"], "Page": ["SimBase"], "RealContainers": ["World"],
     "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
     "Bench": ["Chaos"],
-    "swarmlab": ["LabBook", "EngineServer", "Machines", "Chaos"],
+    "Desk": ["LabBook", "EngineServer"],
+    "swarmlab": ["Desk", "Machines", "Chaos"],
   ]
 
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.

@@ -18,36 +18,12 @@ final class CommandThread: @unchecked Sendable {
     let turns = Turns()
     self.turns = turns
     host.turns = turns
-    let start = Start { [unowned host] in
+    startThread { [unowned host] in
       turns.await(.command)
       let status = body()
       host.status = status
       turns.pass(to: .world)
     }
-    #if canImport(Darwin)
-      var thread: pthread_t?
-    #else
-      var thread = pthread_t()
-    #endif
-    var attributes = pthread_attr_t()
-    pthread_attr_init(&attributes)
-    pthread_attr_setstacksize(&attributes, 4 << 20)
-    pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
-    let box = Unmanaged.passRetained(start).toOpaque()
-    let failure = pthread_create(
-      &thread, &attributes,
-      { argument in
-        #if canImport(Darwin)
-          let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
-        #else
-          guard let argument else { return nil }
-          let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
-        #endif
-        start.body()
-        return nil
-      }, box)
-    precondition(failure == 0, "no thread can be had for a command: \(failure)")
-    pthread_attr_destroy(&attributes)
   }
 
   /// Lets the command go on until it has ended or wants to know something.
@@ -61,6 +37,34 @@ final class CommandThread: @unchecked Sendable {
     host.isAbandoned = true
     goOn()
   }
+}
+
+/// Starts a thread with a stack that is deep enough for a command line. Nobody waits for its end.
+package func startThread(_ body: @escaping () -> Void) {
+  #if canImport(Darwin)
+    var thread: pthread_t?
+  #else
+    var thread = pthread_t()
+  #endif
+  var attributes = pthread_attr_t()
+  pthread_attr_init(&attributes)
+  pthread_attr_setstacksize(&attributes, 4 << 20)
+  pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
+  let box = Unmanaged.passRetained(Start(body: body)).toOpaque()
+  let failure = pthread_create(
+    &thread, &attributes,
+    { argument in
+      #if canImport(Darwin)
+        let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
+      #else
+        guard let argument else { return nil }
+        let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
+      #endif
+      start.body()
+      return nil
+    }, box)
+  precondition(failure == 0, "no thread can be had for a command: \(failure)")
+  pthread_attr_destroy(&attributes)
 }
 
 /// What a thread begins with.

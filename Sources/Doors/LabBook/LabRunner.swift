@@ -88,12 +88,7 @@ public final class LabRunner {
     // What a question binds is forgotten: a check that is asked twice must mean the same twice.
     let saved = unifier
     defer { unifier = saved }
-    var failures: [LabFinding.Failure] = []
-    for goal in check.goals {
-      let step = run(goal.command)
-      if step.verdict == .failed { failures.append(LabFinding.Failure(sentence: goal.sentence, step: step)) }
-    }
-    return LabFinding(name: check.name, line: check.line, goals: check.goals.count, failures: failures)
+    return check.finding(by: run)
   }
 
   /// Does what a solution says; what it prints does not count.
@@ -103,10 +98,7 @@ public final class LabRunner {
 
   private func write(_ file: LabFile) {
     let session = session(at: file.place)
-    let path = FileTree.absolute(file.path, from: session.shell.directory)
-    let parent = FileTree.absolute("..", from: path)
-    try? session.files.tree.makeDirectory(parent, parents: true, at: host.now)
-    try? session.files.tree.write(path, Array(unifier.substituted(file.text).utf8), at: host.now)
+    try? file.write(into: session.files, from: session.shell.directory, by: unifier, at: host.now)
   }
 
   /// A command behind its prompt, with what earlier output has bound.
@@ -115,29 +107,12 @@ public final class LabRunner {
   /// Runs a command at its prompt and judges it, wherever the lab stands.
   func run(_ command: LabCommand) -> LabStep {
     let script = unifier.substituted(command.script)
-    var step = LabStep(
-      file: file, line: command.line, place: command.place, script: script,
-      expected: command.expected.map(unifier.substituted), actual: [], verdict: .passed)
-    if case .node(let name) = step.place, !host.nodeNames.contains(name) {
-      step.actual = ["there is no node \(name): the lab has \(host.nodeNames.joined(separator: ", "))"]
-      step.verdict = .failed
-      return step
-    }
-    if !isOwnVerb(script) { advance(by: options.commandCost) }
+    if let lack = command.place.lack(among: host.nodeNames) { return unifier.step(command, of: file, failing: [lack]) }
+    if !command.isOwnVerb { advance(by: options.commandCost) }
     programsRun = 0
-    let session = session(at: step.place)
-    let (output, status) = session.run(script, until: host.now + options.commandTimeout)
-    step.actual = LabRunner.lines(output, status)
-    // The lab's own verbs talk to the author: what they print counts only where the lab shows it.
-    let counts = !isOwnVerb(script) || !Unifier.tidy(command.expected).isEmpty
-    let agrees =
-      counts
-      ? unifier.agrees(expected: command.expected, actual: step.actual, isUnordered: command.isUnordered) : status == 0
-    step.verdict = agrees ? .passed : .failed
-    return step
+    let (output, status) = session(at: command.place).run(script, until: host.now + options.commandTimeout)
+    return unifier.judge(command, of: file, printing: output, status: status)
   }
-
-  private func isOwnVerb(_ script: String) -> Bool { script.hasPrefix("swarmlab ") }
 
   /// The lines of an output with the line for its status. A command without an answer has no other line.
   static func lines(_ output: [UInt8], _ status: Int?) -> [String] {
@@ -192,49 +167,5 @@ public final class LabRunner {
     }
     advance(by: span)
     return .ended([], status: 0)
-  }
-}
-
-/// `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …` on the laptop, where NODE is a node of the lab.
-struct NodeExec {
-  var node: String
-  var command: [String]
-  var environment: [String] = []
-  var directory: String?
-  var takesInput = false
-
-  init?(_ words: [String]) {
-    guard words.count > 2 else { return nil }
-    var rest = words.dropFirst()
-    if words[0] == "docker-machine" {
-      // What is left of the options, such as --native-ssh, changes how one gets there and not what runs.
-      rest = rest.drop { $0.hasPrefix("--") }
-      guard rest.popFirst() == "ssh", let name = rest.popFirst(), !rest.isEmpty else { return nil }
-      node = name
-      command = ["sh", "-c", rest.joined(separator: " ")]
-      directory = "/root"
-      return
-    }
-    guard words[0] == "docker" else { return nil }
-    if rest.first == "container" { rest.removeFirst() }
-    guard rest.popFirst() == "exec" else { return nil }
-    while let word = rest.first, word.hasPrefix("-") {
-      rest.removeFirst()
-      switch word {
-      case "-e", "--env": environment.append(rest.popFirst() ?? "")
-      case "-w", "--workdir": directory = rest.popFirst()
-      case "-u", "--user", "--env-file", "--detach-keys": _ = rest.popFirst()
-      case "-i", "-it", "-ti", "--interactive": takesInput = true
-      case "-t", "--tty", "--privileged": break
-      default:
-        // A detached or misspelt exec is the engine's own business.
-        if !word.hasPrefix("--env=") && !word.hasPrefix("--workdir=") { return nil }
-        let (name, value) = (word.prefix { $0 != "=" }, String(word.drop { $0 != "=" }.dropFirst()))
-        if name == "--env" { environment.append(value) } else { directory = value }
-      }
-    }
-    guard let name = rest.popFirst(), !rest.isEmpty else { return nil }
-    node = name
-    command = Array(rest)
   }
 }

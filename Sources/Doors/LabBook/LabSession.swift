@@ -14,7 +14,7 @@ final class LabSession {
     self.host = host
     self.runner = runner
     files = LabFiles(host.files(of: place))
-    let configuration = LabSession.configuration(of: place, host: host, isSession: true)
+    let configuration = place.shell(zeroSeconds: host.zeroSeconds, programs: host.programs)
     try? files.tree.makeDirectory(configuration.directory, parents: true, at: host.now)
     line = LabShell(ShellProcess(script: "", configuration))
     line.session = self
@@ -27,21 +27,6 @@ final class LabSession {
   var alarm: Instant? { line.shell.nextDeadline }
 
   func wake() { line.send(.wake) }
-
-  /// What a shell at this place starts with.
-  static func configuration(
-    of place: LabPlace, host: any LabHost, isSession: Bool
-  ) -> ShellProcess.Configuration {
-    let home = place == .laptop ? "/home/you" : "/root"
-    let environment: Table<String, String> = [
-      "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": place.name,
-      "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",
-      "USER": place == .laptop ? "you" : "root",
-    ]
-    return ShellProcess.Configuration(
-      environment: environment, directory: place == .laptop ? "/home/you/lab" : home, processID: 100,
-      isSession: isSession, isBash: true, zeroSeconds: host.zeroSeconds, programs: host.programs)
-  }
 
   /// Runs a command at the prompt. A status that is missing says that it was hung up on.
   func run(_ script: String, until limit: Instant) -> (output: [UInt8], status: Int?) {
@@ -56,13 +41,7 @@ final class LabSession {
 
   /// Runs a command that came by `docker exec`: a process of its own, over this place's files.
   func run(_ exec: NodeExec, _ call: LabCall) -> LabAnswer {
-    var configuration = LabSession.configuration(of: place, host: host, isSession: false)
-    configuration.directory = exec.directory ?? "/"
-    for setting in exec.environment {
-      let parts = setting.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-      configuration.environment[parts[0]] = parts.count > 1 ? parts[1] : ""
-    }
-    let process = LabShell(ShellProcess(command: exec.command, configuration))
+    let process = LabShell(exec.process(like: shell.configuration))
     process.session = self
     process.limit = call.limit
     if exec.takesInput { process.outerInput = call.input } else { process.send(.endOfInput) }

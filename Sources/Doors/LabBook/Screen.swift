@@ -1,13 +1,13 @@
 /// What a terminal shows in the end of what was written to it: progress that draws over itself leaves its last state.
 ///
 /// It knows what Docker's programs use: lines up and down, a line wiped, the beginning of a line. Colours are left out.
-struct Screen {
+package struct Screen {
   private var lines: [[UInt8]] = [[]]
   private var row = 0
   private var column = 0
 
   /// The text that bytes with such orders leave behind.
-  static func text(of bytes: [UInt8]) -> [UInt8] {
+  package static func text(of bytes: [UInt8]) -> [UInt8] {
     guard bytes.contains(0x1B) || bytes.contains(0x0D) else { return bytes }
     var screen = Screen()
     var rest = bytes[...]
@@ -18,12 +18,14 @@ struct Screen {
   private mutating func take(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
     switch byte {
     case 0x0D: column = 0
-    case 0x0A: move(by: 1)
+    case 0x0A:
+      move(by: 1)
+      column = 0
     case 0x1B where rest.first == UInt8(ascii: "["):
       rest.removeFirst()
       let parameter = rest.prefix { (0x20..<0x40).contains($0) }
       rest = rest.dropFirst(parameter.count)
-      obey(rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)))
+      obey(rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
     default:
       while lines[row].count < column { lines[row].append(0x20) }
       if column < lines[row].count { lines[row][column] = byte } else { lines[row].append(byte) }

@@ -10,8 +10,8 @@ public enum Page {
 
   /// The live page.
   public static let dashboard = document(
-    styles: styles,
-    scripts: views + [Files.controls_js, Files.partition_js, Files.live_js],
+    styles: styles + [Files.desk_css],
+    scripts: views + desk + [Files.controls_js, Files.partition_js, Files.live_js],
     connecting: "'self'", data: [])
 
   /// A page with this history in it: JSON in which `<` is escaped.
@@ -21,6 +21,10 @@ public enum Page {
   }
 
   private static let styles = [Files.page_css, Files.stage_css]
+  private static let desk = [
+    Files.desk_link_js, Files.desk_screen_js, Files.desk_terminal_js, Files.desk_markdown_js, Files.desk_book_js,
+    Files.desk_js,
+  ]
   private static let views = [
     Files.dom_js, Files.film_js, Files.picture_js, Files.machines_js, Files.wires_js, Files.services_js, Files.why_js,
     Files.timeline_js, Files.board_js,

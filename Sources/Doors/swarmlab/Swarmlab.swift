@@ -13,7 +13,7 @@ struct Swarmlab: ParsableCommand {
       `swarmlab env NODE` points your docker at one of them. Docs: README.md.
       """,
     version: Build.version,
-    subcommands: [Serve.self],
+    subcommands: [Serve.self, DeskVerb.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
@@ -68,7 +68,7 @@ struct Swarmlab: ParsableCommand {
   private static func checkVerbs(_ words: [String]) throws {
     let spoken = words.first == "help" ? Array(words.dropFirst()) : words
     guard let verb = spoken.first, !verb.hasPrefix("-") else { return }
-    if !(verbs + ["serve", "help"]).contains(verb) {
+    if !(verbs + ["serve", "desk", "help"]).contains(verb) {
       throw DoorError.malformed(
         "there is no verb '\(verb)'. There are \(verbs.joined(separator: ", ")): `swarmlab --help` tells of them.")
     }

@@ -2,7 +2,7 @@ import EngineTypes
 
 /// A command line's hold on a container while it runs: its streams, and its exit.
 ///
-/// **Differs from Docker:** standard input is sent whole before output is read; no detach keys, no resizing.
+/// **Differs from Docker:** without a terminal, input is sent whole before output is read; no detach keys, no resizing.
 /// Source: docker/cli `cli/command/container/attach.go`, `hijack.go`, `run.go`.
 package struct Attachment {
   package let id: String
@@ -47,11 +47,12 @@ package struct Attachment {
 
   /// Sends the input, then copies the output to its end.
   package func copy(_ stream: any EngineStream, in session: Session) throws(Failure) {
+    defer { stream.close() }
+    if hasInput, isTerminal { return session.host.converse(with: stream) }
     if hasInput {
       while let more = session.host.readInput() { stream.write(more) }
       stream.closeWriting()
     }
-    defer { stream.close() }
     try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
   }
 

@@ -14,6 +14,8 @@ public final class SocketClient: EngineClient {
   private let address: SocketAddressText
   private let tls: TLSContext?
   private var kept: SocketConnection?
+  /// Is told of each new stream before its request goes out, with the way to hang up on it from another thread.
+  package var opening: (_ hangUp: @escaping () -> Void) -> Void = { _ in }
 
   /// A client of the engine at a `DOCKER_HOST`. Nothing is connected yet.
   ///
@@ -76,6 +78,7 @@ public final class SocketClient: EngineClient {
   /// Opens a stream; a request for a hijack carries its `Upgrade` headers.
   public func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
     let connection = try SocketConnection(to: address, tls)
+    opening { [weak connection] in connection?.hangUp() }
     try connection.write(wireForm(request))
     let reader = HTTPAnswerReader(connection)
     let head = try reader.readHead(answering: request.method)

@@ -130,6 +130,10 @@ public struct LabFolder: Sendable {
   var bodiesPath: String { path + "/bodies" }
   /// What shells that point into the lab find there: programs, and what their prompts say.
   public var shellPath: String { path + "/shell" }
+  /// The lab file that is worked through in this lab.
+  public var bookPath: String { path + "/book" }
+  /// How far that has come, and the files and variables of the page's terminals.
+  public var deskPath: String { path + "/desk" }
   /// There once the lab has been made to its end; without it a start is begun anew.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
@@ -233,7 +237,7 @@ public struct LabFolder: Sendable {
     let remainder = try sockets.clear(for: self)
     try Files.removeFile(formedPath)
     for folder in [bodiesPath, blobsPath, shellPath] { try Files.remove(folder) }
-    for file in files {
+    for file in [bookPath, deskPath] + files {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A draft that a kill left.
     }

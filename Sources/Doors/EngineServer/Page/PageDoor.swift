@@ -13,6 +13,8 @@ final class PageDoor: HTTPService {
   private unowned let server: LabServer
   private let feed: PageFeed
   private let past: PagePast
+  private let bookPath: String
+  private var desks: [DeskRelay] = []
 
   /// What the page may ask of the control socket's API.
   private static let commands: Set<String> = [
@@ -25,6 +27,7 @@ final class PageDoor: HTTPService {
     address = try PageAddress(of: folder)
     feed = PageFeed(server)
     past = PagePast(folder: folder.path, loop: server.loop)
+    bookPath = folder.bookPath
     let door = Door(node: nil, pages: PageGuard(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
     // No half-closure: a browser that closes its side has gone, and what it asked for ends.
@@ -57,6 +60,9 @@ final class PageDoor: HTTPService {
     case ("GET", "/"), ("HEAD", "/"): connection.answer(.page("text/html; charset=utf-8"), Page.dashboard)
     case ("GET", "/events"): feed.admit(connection)
     case ("GET", "/history"): past.tell(connection, until: server.world.now())
+    case ("GET", "/desk"):
+      desks.removeAll(where: \.isClosed)
+      if let desk = DeskRelay(request, from: connection, bookPath: bookPath, loop: server.loop) { desks.append(desk) }
     case ("GET", "/next"):
       let events = server.world.chronicle?.eventsUntilNews ?? 0
       connection.answer(.page("application/json"), server.json { $0.field("events", events) })
@@ -67,15 +73,22 @@ final class PageDoor: HTTPService {
   }
 
   /// The lab stops, and leaves no process behind.
-  func stop() { past.stop() }
+  func stop() {
+    past.stop()
+    for desk in desks { desk.close() }
+  }
 
   func hungUp(_ connection: HTTPConnection) {
     feed.dismiss(connection)
     past.forget(connection)
+    desks.first { $0.page === connection }?.close()
     server.hungUp(connection)
   }
 
-  func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
+  func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+    desks.first { $0.page === connection }?.receive(bytes)
+  }
+
   func closedWriting(_ connection: HTTPConnection) {}
   func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
   /// Who reads slowly is hung up on; a browser then comes back by itself, and begins with a fresh scene.

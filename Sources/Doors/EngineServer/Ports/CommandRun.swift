@@ -8,12 +8,16 @@ final class CommandRun {
   private(set) var errors: [UInt8] = []
   private(set) var code: Int32?
 
+  /// Who takes what it writes as it comes; nothing is kept then.
+  var follower: ((_ bytes: [UInt8], _ isError: Bool) -> Void)?
+
   /// More than this is not kept.
   private static let limit = 16 << 20
 
   init(then done: @escaping (CommandRun) -> Void) { self.done = done }
 
   func write(_ bytes: [UInt8], isError: Bool) {
+    if let follower { return follower(bytes, isError) }
     if output.count + errors.count + bytes.count > CommandRun.limit { return }
     if isError { errors += bytes } else { output += bytes }
   }
@@ -25,7 +29,8 @@ final class CommandRun {
 }
 
 extension LabServer {
-  /// Runs a command, and answers once it has ended. Who hangs up ends it.
+  /// Runs a command, and answers once it has ended. With `"follow":true` a line of JSON goes out for each piece of
+  /// `output` or `errors`, and the last has the `code`. Who hangs up ends it.
   func run(_ body: JSON, _ connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
@@ -36,13 +41,20 @@ extension LabServer {
     if let name, node == nil { return refuse(connection, 404, "the lab has no node \(name)") }
     let run = CommandRun { [self] run in
       connection.request = nil
-      answer(
-        connection,
-        json {
-          $0.field("output", String(decoding: run.output, as: UTF8.self))
-          $0.field("errors", String(decoding: run.errors, as: UTF8.self))
-          $0.field("code", Int(run.code ?? 0))
-        })
+      let last = json {
+        $0.field("output", String(decoding: run.output, as: UTF8.self))
+        $0.field("errors", String(decoding: run.errors, as: UTF8.self))
+        $0.field("code", Int(run.code ?? 0))
+      }
+      if run.follower == nil { return answer(connection, last) }
+      connection.send(last)
+      connection.end()
+    }
+    if body["follow"].bool == true {
+      connection.begin(EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
+      run.follower = { [self] bytes, isError in
+        connection.send(json { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
+      }
     }
     let id = number(.command(run))
     connection.request = id

@@ -16,9 +16,16 @@ final class LaptopFiles {
   /// What was last shown of each source, by the moments and sizes of its files.
   private var shown: [String: [UInt8]] = [:]
   private let log: (String) -> Void
+  /// Whether the page's terminals or a lab file have run commands in this lab.
+  var hasDesk = { false }
   /// Sources of which the log has said that they are too much.
   private var told: Set<String> = []
 
+  /// Sources that the user's own requests have named.
+  private var named: Set<String> = []
+
+  /// Marks a request of the page's terminals or of `lab goto`, which are shown nothing.
+  static let deskHeader = "Swarmlab-Desk"
   private static let mostBytes = 32 << 20
   private static let mostFiles = 5_000
   private static let systems = [
@@ -30,8 +37,12 @@ final class LaptopFiles {
 
   /// What has to be shown before a request, given the sources that the laptop's containers have already.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
-    guard LaptopFiles.mayLook(request) else { return [] }
-    let sources = Set(binds() + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUsers)
+    guard LaptopFiles.mayLook(request), request.header(LaptopFiles.deskHeader) == nil else { return [] }
+    let new = LaptopFiles.sources(in: request)
+    named.formUnion(new)
+    // A stranger's lab file may have made containers, too.
+    let old = hasDesk() ? binds().filter(named.contains) : binds()
+    let sources = Set(old + new).filter(LaptopFiles.isUsers)
     return sources.sorted().compactMap(update)
   }
 

@@ -2,6 +2,7 @@
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, el, patch } from './dom.js';
+import { openDesk } from './desk.js';
 import { Film } from './film.js';
 
 // A tab that has been hidden for so long lets go of the lab, which then does nothing for it.
@@ -9,7 +10,7 @@ const hiddenPatience = 60_000;
 
 class Dashboard {
   board = new Board();
-  desk = { setNodes() {}, show() {}, run() {} };
+  desk = openDesk(byId('desk'));
   controls = new Controls(this.board, this.desk);
   #nodes = new Map();
   #feed = null;

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Desk
 import EngineServer
 import EngineTypes
 
@@ -10,9 +11,11 @@ struct Dashboard: ParsableCommand {
   @OptionGroup var lab: LabOption
   @Flag(help: "Only print the address. That is also all that happens without a terminal or a screen.") var noOpen =
     false
+  @Argument(help: "A lab file to show beside the terminals; the lab remembers it.") var file: String?
 
   func run() throws {
     let address = try Dashboard.address(of: lab.existing())
+    try file.map(LabSources.book)?.remember(in: lab.existing())
     Terminal.say(address)
     if !noOpen, Terminal.isInteractive, let opener = Dashboard.opener.flatMap(Terminal.path) {
       _ = try ChildProcess.start(opener, [opener, address], files: [nil, nil, nil])

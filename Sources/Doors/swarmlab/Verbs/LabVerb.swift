@@ -1,4 +1,5 @@
 import ArgumentParser
+import Desk
 import EngineServer
 import Lab
 import LabBook
@@ -9,7 +10,7 @@ import SimBase
 struct LabVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
-    subcommands: [Run.self, Test.self, Play.self, Check.self, Bless.self, Listing.self])
+    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self])
 
   /// Its verbs.
   static var innerVerbs: [String] { configuration.subcommands.map { $0._commandName } }
@@ -52,7 +53,7 @@ struct LabVerb: ParsableCommand {
       for file in options.files {
         let document = try LabSources.read(file)
         let own = options.seed ?? LabSources.seed(of: document)
-        let shelf = try options.shelf(of: document, in: file)
+        let shelf = try options.images.shelf(of: document, in: file)
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
         let trial = try LabTrial.run(
           document, file: file, seeds: [own] + others, options: try options.settings
@@ -113,15 +114,8 @@ struct LabRunOptions: ParsableArguments {
   func runner(of file: String) throws -> LabRunner {
     let document = try LabSources.read(file)
     let host = try LabSources.host(
-      document, seed: seed ?? LabSources.seed(of: document), shelf: shelf(of: document, in: file))
+      document, seed: seed ?? LabSources.seed(of: document), shelf: images.shelf(of: document, in: file))
     return LabRunner(document, file: file, on: host, options: try settings)
-  }
-
-  /// The images of a lab; files that it names are looked for beside it.
-  func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
-    let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
-    let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
-    return try images.shelf(strict: document.hasStrictImages, besides: own)
   }
 
   var settings: LabRunner.Options {
@@ -156,6 +150,9 @@ enum LabSources {
     return document
   }
 
+  /// Reads a lab for a running lab to remember.
+  static func book(_ file: String) throws -> Book { Book(try read(file), at: Terminal.resolved(file)) }
+
   /// The seed that a lab's transcript holds on.
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
@@ -166,6 +163,15 @@ enum LabSources {
     } catch {
       throw DoorError.refused("the lab's swarm could not be formed: \(error.reason)")
     }
+  }
+}
+
+extension ImageOptions {
+  /// The images of a lab; files that it names are looked for beside it.
+  func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
+    let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
+    return try shelf(strict: document.hasStrictImages, besides: own)
   }
 }
 

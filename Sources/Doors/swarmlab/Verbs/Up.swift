@@ -1,6 +1,8 @@
 import ArgumentParser
+import Desk
 import Engine
 import EngineServer
+import LabBook
 import Personas
 import RealContainers
 import SimBase
@@ -11,7 +13,8 @@ struct Up: ParsableCommand {
     commandName: "up", abstract: "Make a lab and start it, or start a stopped one again.",
     discussion: """
       Without options: 1 manager and 3 workers, a swarm formed, all Ready. With --bare: the named nodes and no swarm, \
-      for learning `docker swarm init` and `join`. With -f: the docker:dind services of a compose file are the nodes.
+      for learning `docker swarm init` and `join`. With -f: the docker:dind services of a compose file are the nodes. \
+      With --lab: the machines, seed and images of a lab file, whose text the dashboard then shows.
       """)
 
   @OptionGroup var lab: LabOption
@@ -25,6 +28,8 @@ struct Up: ParsableCommand {
   @Option(
     name: [.customShort("f"), .customLong("file")], help: ArgumentHelp("Nodes from a compose file.", valueName: "file"))
   var file: String?
+  @Option(name: .customLong("lab"), help: ArgumentHelp("The lab file to work through.", valueName: "file"))
+  var lesson: String?
   @Option(
     help: ArgumentHelp(
       "What engines are started with: \"worker*=--label disk=ssd --node-generic-resource gpu=2\". May be given many times.",
@@ -38,7 +43,7 @@ struct Up: ParsableCommand {
   @Option(help: ArgumentHelp("Addresses of the nodes.", valueName: "cidr")) var subnet: String?
   @Flag(help: "Serve in this process; ^C stops the lab.") var foreground = false
 
-  private static let nodeLimit = 20_000
+  private static let nodeLimit = LabPlan.mostNodes
 
   func validate() throws {
     if let managers, managers < 1 {
@@ -58,6 +63,10 @@ struct Up: ParsableCommand {
     if let speed, speed != 1, real.areWanted {
       throw ValidationError("--speed \(speed): real containers live in real time; leave out one of the two.")
     }
+    if lesson != nil && (managers != nil || workers != nil || bare || file != nil || subnet != nil) {
+      throw ValidationError(
+        "--lab takes the nodes from its file; leave out --managers, --workers, --bare, --subnet and -f.")
+    }
     if bare && node.isEmpty && file == nil {
       throw ValidationError("--bare needs nodes: --node node1 --node node2=10.99.0.12")
     }
@@ -76,11 +85,13 @@ struct Up: ParsableCommand {
     try folder.folders.prepare()
     folder.awaitEnd()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
-    let (hold, plan, isNew) = try take(folder)
+    let book = try lesson.map(LabSources.book)
+    let (hold, plan, isNew) = try take(folder, for: book)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil { Terminal.complain("seed \(plan.seed)") }
+    if isNew && seed == nil && book == nil { Terminal.complain("seed \(plan.seed)") }
     do {
       do throws(RealTrouble) { try plan.realEngine?.check() } catch { throw DoorError.refused("\(error).") }
+      try book?.remember(in: folder)
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
@@ -112,15 +123,17 @@ struct Up: ParsableCommand {
   }
 
   /// Takes the lab, and makes its folder if there is none. One that is there must be of the same make.
-  private func take(_ folder: LabFolder) throws -> (LabHold, LabPlan, isNew: Bool) {
+  private func take(_ folder: LabFolder, for book: Book?) throws -> (LabHold, LabPlan, isNew: Bool) {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
     if let holder = folder.holder { throw DoorError.alreadyRunning(folder.name, pid: holder.pid) }
     let kept = Files.exists(folder.planPath) ? try folder.plan() : nil
-    if let kept { try checkMake(folder, kept) }
+    if let kept { try checkMake(folder, kept, for: book) }
     let plan =
       try kept
-      ?? newPlan(folder, block: folder.folders.freeBlock(), seed: seed ?? UInt64.random(in: 1...999_999_999))
+      ?? newPlan(
+        folder, for: book, block: folder.folders.freeBlock(),
+        seed: seed ?? book.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.take(under: lock) else {
       throw DoorError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
@@ -136,13 +149,13 @@ struct Up: ParsableCommand {
   }
 
   /// Refuses to take a lab for another that is asked for.
-  private func checkMake(_ folder: LabFolder, _ plan: LabPlan) throws {
+  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Book?) throws {
     let asksForAnother =
       managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
-      || real.areGiven
+      || real.areGiven || book != nil
     let isSame =
       try !asksForAnother || isLarger(than: plan)
-      || sameMake(plan, try newPlan(folder, block: plan.block, seed: plan.seed))
+      || sameMake(plan, try newPlan(folder, for: book, block: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw DoorError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
@@ -152,7 +165,7 @@ struct Up: ParsableCommand {
   private func isLarger(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
-      && !real.areGiven && asksForMore
+      && !real.areGiven && lesson == nil && asksForMore
   }
 
   /// Whether the start did not fail but is somebody else's by now: the server's own, or of who ended it.
@@ -173,10 +186,16 @@ struct Up: ParsableCommand {
     kept.nodes == asked.nodes && kept.managers == asked.managers && kept.shelf == asked.shelf && kept.real == asked.real
   }
 
-  private func newPlan(_ folder: LabFolder, block: Int, seed: UInt64) throws -> LabPlan {
+  /// What a new lab is made of.
+  func newPlan(_ folder: LabFolder, for book: Book?, block: Int, seed: UInt64) throws -> LabPlan {
     let nodes: [LabPlan.Node]
     var leading = 0
-    if let file {
+    if let book {
+      leading = book.managers
+      nodes = try numbered(
+        book.machines().map { ($0.name, $0.address) },
+        started: book.machines().map { book.document.daemons[$0.name] ?? DaemonFlags() })
+    } else if let file {
       let compose = try ComposeNodes(at: file)
       nodes = try numbered(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
     } else if bare {
@@ -188,7 +207,8 @@ struct Up: ParsableCommand {
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: leading, speed: speed ?? 1, block: block,
-      shelf: try images.shelf(), real: try real.settings(for: folder))
+      shelf: try book.map { try images.shelf(of: $0.document, in: $0.path) } ?? images.shelf(),
+      real: try real.settings(for: folder))
   }
 
   private func splitNode(_ text: String) throws -> (String, String?) {
@@ -236,14 +256,16 @@ struct Up: ParsableCommand {
     for node in plan.nodes.prefix(20) {
       rows.append([node.name, node.address, sockets.host(node.name)])
     }
-    Terminal.table(rows)
+    if !plan.nodes.isEmpty { Terminal.table(rows) }
     if plan.nodes.count > 20 {
       Terminal.say("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.typed)")
     }
     Terminal.say("")
     if let page = try? Dashboard.address(of: folder) { Terminal.say("Dashboard: \(page)") }
     Terminal.say("Next:")
-    let first = plan.nodes[0].name
+    guard lesson == nil, let first = plan.nodes.first?.name else {
+      return Terminal.say("  \(Terminal.program) dashboard\(lab.typed)")
+    }
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
     if Terminal.hasProgram("docker") {
       Terminal.say("  eval \"$(\(Terminal.program) env\(lab.typed) \(first))\" && \(docker)")

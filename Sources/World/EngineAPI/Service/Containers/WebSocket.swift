@@ -6,9 +6,9 @@ import SimBase
 /// It is open from the handshake until the client's close frame; what the client sends after that is not read.
 ///
 /// Source: RFC 6455; golang.org/x/net `websocket/hybi.go` (one frame for each write, pings answered, a close not).
-struct WebSocket: Sendable {
+package struct WebSocket: Sendable {
   /// What a client's frames come to.
-  enum Event: Equatable {
+  package enum Event: Equatable {
     /// It wrote these bytes.
     case bytes([UInt8])
     /// It wants this back as a pong.
@@ -18,7 +18,7 @@ struct WebSocket: Sendable {
   }
 
   /// The answer's headers to a handshake, or nil where the request is none.
-  static func headers(for request: EngineRequest) -> [HTTPHeader]? {
+  package static func headers(for request: EngineRequest) -> [HTTPHeader]? {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
@@ -34,19 +34,19 @@ struct WebSocket: Sendable {
   private var pending: [UInt8] = []
   private var isClosed = false
 
-  init(isBinary: Bool) { self.isBinary = isBinary }
+  package init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Some bytes in a frame.
-  func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocket.frame(isBinary ? .binary : .text, bytes) }
+  package func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocket.frame(isBinary ? .binary : .text, bytes) }
 
   /// The frame that answers a ping.
-  static func pong(_ bytes: [UInt8]) -> [UInt8] { frame(.pong, bytes) }
+  package static func pong(_ bytes: [UInt8]) -> [UInt8] { frame(.pong, bytes) }
 
   /// The frame that ends the socket: all went well.
-  static let close = frame(.close, [0x03, 0xE8])
+  package static let close = frame(.close, [0x03, 0xE8])
 
   /// Takes in what the client sent, and gives out what that comes to.
-  mutating func take(_ bytes: [UInt8]) -> [Event] {
+  package mutating func take(_ bytes: [UInt8]) -> [Event] {
     if isClosed { return [] }
     pending += bytes
     var (events, rest) = ([Event](), pending[...])

@@ -1,0 +1,8 @@
+import DockerCLI
+
+extension ComposeCommandLine {
+  /// Its commands and their flags, for completion.
+  package static let outline = Command(
+    use: "compose", short: "", options: ComposeTree.globalOptions,
+    children: ComposeTree.commands.map { Command(use: $0.name, short: $0.short, options: $0.options) })
+}

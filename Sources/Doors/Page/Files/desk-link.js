@@ -1,0 +1,37 @@
+// The connection with the lab's desk: lines of JSON over a web socket. PageDesk.swift lists what is said.
+
+// Connects, and does so again whenever the lab was away. `on` has a function for each kind of news, and `found` and
+// `lost`. Returns the function that sends, which tells whether it could.
+export function linkDesk(on) {
+  let socket;
+  // What is said before the first connection waits for it. Later nothing does: it might reach a lab made anew.
+  let early = [];
+  const send = (wish) => {
+    const isOpen = socket.readyState === WebSocket.OPEN;
+    if (isOpen) socket.send(`${JSON.stringify(wish)}\n`);
+    else early?.push(wish);
+    return isOpen;
+  };
+  const connect = () => {
+    const decoder = new TextDecoder();
+    let rest = '';
+    socket = new WebSocket(new URL('desk', location.href).href.replace(/^http/, 'ws'));
+    socket.binaryType = 'arraybuffer';
+    socket.onopen = () => {
+      on.found();
+      early?.splice(0).forEach(send);
+    };
+    socket.onmessage = ({ data }) => {
+      const lines = (rest + decoder.decode(data, { stream: true })).split('\n');
+      rest = lines.pop();
+      for (const news of lines.map((line) => JSON.parse(line))) on[news.is](news);
+    };
+    socket.onclose = () => {
+      early = null;
+      on.lost();
+      setTimeout(connect, 1000);
+    };
+  };
+  connect();
+  return send;
+}
