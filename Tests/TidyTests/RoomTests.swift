@@ -15,15 +15,16 @@ enum Rooms {
     "SwarmNode": ["SwarmManager", "SwarmWorker", "Raft", "SimKernel"],
     "Builder": ["Workloads", "EngineTypes"], "EngineAPI": ["SwarmNode", "Builder"],
     "World": ["EngineAPI", "Dataplane"],
-    "Checkers": ["World"], "Lab": ["Checkers"], "Chaos": ["Lab"],
+    "Checkers": ["World"], "Chronicle": ["World"], "Lab": ["Checkers"], "Chaos": ["Lab"],
     "DockerCLI": ["EngineTypes", "GoTemplate", "YAML"], "Machines": ["DockerCLI"], "Compose": ["DockerCLI"],
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "BuildKit": ["Builder"], "RealContainers": ["World"],
-    "EngineServer": ["Aboard", "BuildKit", "Personas", "RealContainers", "Lab"],
+    "BuildKit": ["Builder"], "Page": ["SimBase"], "RealContainers": ["World"],
+    "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
     "Bench": ["Chaos"],
-    "swarmlab": ["LabBook", "EngineServer", "Machines", "Chaos"],
+    "Desk": ["LabBook", "EngineServer"],
+    "swarmlab": ["Desk", "Machines", "Chaos"],
   ]
 
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.

@@ -13,11 +13,12 @@ struct Swarmlab: ParsableCommand {
       `swarmlab env NODE` points your docker at one of them. Docs: README.md.
       """,
     version: Build.version,
-    subcommands: [Serve.self],
+    subcommands: [Serve.self, DeskVerb.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
       CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, Exec.self, Docker.self, Dockerd.self]),
+      CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(
         name: "Time and faults",
@@ -67,7 +68,7 @@ struct Swarmlab: ParsableCommand {
   private static func checkVerbs(_ words: [String]) throws {
     let spoken = words.first == "help" ? Array(words.dropFirst()) : words
     guard let verb = spoken.first, !verb.hasPrefix("-") else { return }
-    if !(verbs + ["serve", "help"]).contains(verb) {
+    if !(verbs + ["serve", "desk", "help"]).contains(verb) {
       throw DoorError.malformed(
         "there is no verb '\(verb)'. There are \(verbs.joined(separator: ", ")): `swarmlab --help` tells of them.")
     }
