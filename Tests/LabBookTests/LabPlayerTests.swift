@@ -22,8 +22,8 @@ import Testing
       """)
     var (input, shown) = (lines[...], [String]())
     let runner = LabRunner(document, file: "a.lab.md", on: try SimulatedLab(document, seed: 1))
-    var player = LabPlayer(runner, show: { shown.append($0) }, listen: { input.popFirst() })
-    player.play()
+    var player = LabPlayer(try LabPerformance { runner }, show: { shown.append($0) }, listen: { input.popFirst() })
+    try player.play()
     return shown.filter { !$0.hasPrefix("Your turn") }
   }
 

@@ -96,13 +96,14 @@ public final class LabRunner {
 
   // MARK: Steps
 
-  private func write(_ file: LabFile) {
+  /// Writes a file at its place, wherever the lab stands.
+  func write(_ file: LabFile) {
     let session = session(at: file.place)
     try? file.write(into: session.files, from: session.shell.directory, by: unifier, at: host.now)
   }
 
-  /// A command behind its prompt, with what earlier output has bound.
-  func typed(_ command: LabCommand) -> String { "\(command.place.prompt) \(unifier.substituted(command.script))" }
+  /// A command with what earlier output has bound.
+  func script(of command: LabCommand) -> String { unifier.substituted(command.script) }
 
   /// Runs a command at its prompt and judges it, wherever the lab stands.
   func run(_ command: LabCommand) -> LabStep {

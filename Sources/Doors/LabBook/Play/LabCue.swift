@@ -1,0 +1,74 @@
+import SimBase
+
+/// One thing that happens when a lab is played: a passage is read, a command runs, an exercise is set or ends.
+struct LabCue {
+  enum Kind {
+    /// Prose, up to the next item or section.
+    case passage([String])
+    /// A command of the transcript.
+    case command(LabCommand)
+    /// A file is written, which the passage before it has shown.
+    case file(LabFile)
+    /// An exercise is set. The cues of its solution follow, and then its verdict.
+    case exercise(LabCheck)
+    /// A command of a solution.
+    case solution(LabCommand)
+    /// The check, once its solution has run.
+    case verdict(LabCheck)
+  }
+
+  var kind: Kind
+  /// Its line of the file; for all cues of an exercise, that of the check.
+  var line: Int
+
+  /// Whether a presenter does something here, and so may want to go back to it.
+  var isStop: Bool {
+    switch kind {
+    case .command, .exercise, .solution: true
+    case .passage, .file, .verdict: false
+    }
+  }
+}
+
+extension LabDocument {
+  /// The lab as it is played, every solution in the place of its check.
+  var cues: [LabCue] {
+    var cues: [LabCue] = []
+    var unread = prose[...]
+    func read(before end: Int) {
+      while let first = unread.first, first < end {
+        let stop = min(end, sections.first { $0.line > first }?.line ?? end)
+        let lines = unread.prefix { $0 < stop }.map { source.lines[$0 - 1].text.printable }
+        unread.removeFirst(lines.count)
+        cues.append(LabCue(kind: .passage(lines), line: first))
+      }
+    }
+    func add(_ kinds: [LabCue.Kind], line: Int) {
+      read(before: line)
+      cues += kinds.map { LabCue(kind: $0, line: line) }
+    }
+    for item in items {
+      switch item {
+      case .command(let command): add([.command(command)], line: command.line)
+      case .check(let check):
+        let way = (solution(of: check)?.commands ?? []).map(LabCue.Kind.solution)
+        add([.exercise(check)] + way + [.verdict(check)], line: check.line)
+      case .file(let file):
+        let closingFence = file.line + file.text.utf8.count { $0 == UInt8(ascii: "\n") } + 1
+        read(before: closingFence + 1)
+        add([.file(file)], line: file.line)
+      case .solution, .wrong: break
+      }
+    }
+    read(before: .max)
+    return cues
+  }
+
+  /// The heading of the section that a line is in, and all notes of that section: a presenter reads them ahead.
+  func notes(around line: Int) -> [String] {
+    let count = sections.count { $0.line <= line }
+    let lines = (count > 0 ? sections[count - 1].line : 0)..<(count < sections.count ? sections[count].line : .max)
+    let heading = count > 0 ? "\(count)/\(sections.count) \(sections[count - 1].title)" : title
+    return (["== \(heading)"] + notes.filter { lines.contains($0.line) }.flatMap(\.lines)).map(\.printable)
+  }
+}

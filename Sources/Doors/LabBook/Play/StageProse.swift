@@ -1,0 +1,122 @@
+import DockerCLI
+import SimBase
+
+/// Sets a lab's Markdown for a terminal: paragraphs filled to its width, tables in columns, marks turned into styles.
+struct StageProse {
+  private typealias Letter = (character: Character, style: LabStage.Style)
+
+  let stage: LabStage
+  /// Longer lines are hard to read, however wide the screen.
+  private var width: Int { min(stage.columns, 100) }
+
+  /// The lines to show, with no empty one at either end.
+  func lines(of passage: [String]) -> [String] {
+    var shown: [String] = []
+    var rest = passage[...]
+    func take(while belongs: (String) -> Bool) -> [String] {
+      let taken = rest.prefix(while: belongs)
+      rest.removeFirst(taken.count)
+      return Array(taken)
+    }
+    while let line = rest.popFirst() {
+      if line.trimmed().isEmpty {
+        if shown.last?.isEmpty == false { shown.append("") }
+      } else if line.hasPrefix("```") {
+        let marks = line.prefix { $0 == "`" }
+        let kind = line.dropFirst(marks.count).trimmed()
+        if kind.hasPrefix("file ") { shown.append(stage.styled(kind.dropFirst(5) + ":", .strong)) }
+        shown += take { !$0.hasPrefix(marks) }.map { "    " + stage.styled($0, .code) }
+        _ = rest.popFirst()
+      } else if Self.isHeading(line) {
+        let title = letters(line.drop { $0 == "#" }.trimmed(), .strong)
+        shown += filled(title) + [String(repeating: "─", count: min(width, size(title)))]
+      } else if line.hasPrefix("|") {
+        shown += table([line] + take { $0.hasPrefix("|") })
+      } else {
+        let bullet = Self.bullet(of: line)
+        let paragraph = [String(line.dropFirst(bullet.count))] + take(while: Self.goesOn)
+        shown += filled(letters(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
+      }
+    }
+    return shown.last == "" ? shown.dropLast() : shown
+  }
+
+  private static func isHeading(_ line: String) -> Bool { line.hasPrefix("#") && line.drop { $0 == "#" }.first == " " }
+
+  /// What stands before the text of a list's item or a quotation: `  - `, `1. `, `> `. Empty for other lines.
+  private static func bullet(of line: String) -> String {
+    let indent = line.prefix { $0 == " " }
+    let mark = line.dropFirst(indent.count).prefix { $0 != " " }
+    let isBullet = ["-", "*", ">"].contains(mark) || (mark.hasSuffix(".") && UInt8(mark.dropLast()) != nil)
+    return isBullet ? "\(indent)\(mark) " : ""
+  }
+
+  private static func goesOn(_ line: String) -> Bool {
+    !(line.trimmed().isEmpty || line.hasPrefix("```") || line.hasPrefix("|") || isHeading(line))
+      && bullet(of: line).isEmpty
+  }
+
+  private func filled(_ letters: [Letter], after bullet: String = "") -> [String] {
+    var rows: [[Letter]] = []
+    for word in letters.split(whereSeparator: { $0.character == " " }).map(Array.init) {
+      if let row = rows.last, bullet.count + size(row) + 1 + size(word) <= width {
+        rows[rows.count - 1] += [(" ", word[0].style)] + word
+      } else {
+        rows.append(word)
+      }
+    }
+    return rows.enumerated().map { ($0.offset == 0 ? bullet : "".padded(to: bullet.count)) + text($0.element) }
+  }
+
+  private func table(_ lines: [String]) -> [String] {
+    let rows = lines.filter { !$0.allSatisfy("|-: ".contains) }.enumerated().map { row, line in
+      line.trimmed().split(separator: "|").map { letters($0.trimmed(), row == 0 ? .strong : .plain) }
+    }
+    let widths = (0..<(rows.map(\.count).max() ?? 0)).map { column in
+      rows.map { column < $0.count ? size($0[column]) : 0 }.max() ?? 0
+    }
+    return rows.map { cells in
+      let padded = zip(cells.dropLast(), widths).map { text($0) + "".padded(to: $1 - size($0) + 3) }
+      return padded.joined() + text(cells.last ?? [])
+    }
+  }
+
+  /// A text without its marks. One that is never closed is an ordinary character, and of a link the words are left.
+  private func letters(_ text: String, _ style: LabStage.Style = .plain) -> [Letter] {
+    var found: [Letter] = []
+    var rest = text[...]
+    func enclosed(_ opening: String, _ closing: String) -> String? {
+      let inside = rest.dropFirst(opening.count)
+      guard rest.hasPrefix(opening), inside.first != " ", let end = inside.firstRange(of: closing) else { return nil }
+      rest = inside[end.upperBound...]
+      return String(inside[..<end.lowerBound])
+    }
+    while !rest.isEmpty {
+      if let code = enclosed("`", "`") {
+        found += code.map { ($0, .code) }
+      } else if let strong = enclosed("**", "**") {
+        found += letters(strong, .strong)
+      } else if let stressed = enclosed("*", "*") {
+        found += letters(stressed, .stressed)
+      } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("), let words = enclosed("[", "](") {
+        found += letters(words, style)
+        rest = rest.drop { $0 != ")" }.dropFirst()
+      } else {
+        found.append((rest.removeFirst(), style))
+      }
+    }
+    return found
+  }
+
+  private func size(_ letters: [Letter]) -> Int { displayWidth(String(letters.map(\.character))) }
+
+  private func text(_ letters: [Letter]) -> String {
+    var (text, rest) = ("", letters[...])
+    while let style = rest.first?.style {
+      let run = rest.prefix { $0.style == style }
+      text += stage.styled(String(run.map(\.character)), style)
+      rest.removeFirst(run.count)
+    }
+    return text
+  }
+}

@@ -1,0 +1,62 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// This process's terminal, read key by key and without echo, and left as it was found however the process ends.
+enum Keyboard {
+  // Signal handlers can reach nothing but globals. Both are set before there is a handler.
+  nonisolated(unsafe) private static var found = termios()
+  nonisolated(unsafe) private static var taken = termios()
+  private static let endings = [SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS]
+
+  /// Has the keyboard for as long as `body` runs. What was typed ahead is kept.
+  static func take<T>(for body: () throws -> T) rethrows -> T {
+    tcgetattr(0, &found)
+    taken = found
+    taken.c_lflag &= ~tcflag_t(ICANON | ECHO | IEXTEN)
+    // A stray ^S would freeze the screen.
+    taken.c_iflag &= ~tcflag_t(IXON)
+    withUnsafeMutableBytes(of: &taken.c_cc) { ($0[Int(VMIN)], $0[Int(VTIME)]) = (1, 0) }
+    for number in endings { signal(number) { Keyboard.giveBack(at: $0) } }
+    signal(SIGCONT) { _ in Keyboard.seize() }
+    seize()
+    defer {
+      tcsetattr(0, TCSANOW, &found)
+      for number in endings + [SIGTSTP, SIGCONT] { signal(number, SIG_DFL) }
+    }
+    return try body()
+  }
+
+  /// The next byte; nil when the terminal is gone or, unless it `waits`, when none follows at once.
+  ///
+  /// While it waits, ^C is a byte like any other, so that it can drop a line. At all other times it ends the process.
+  static func byte(waits: Bool) -> UInt8? {
+    var listening = taken
+    withUnsafeMutableBytes(of: &listening.c_cc) {
+      $0[Int(VINTR)] = UInt8(truncatingIfNeeded: fpathconf(0, Int32(_PC_VDISABLE)))
+    }
+    defer { tcsetattr(0, TCSANOW, &taken) }
+    var input = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
+    var ready: Int32
+    repeat {
+      tcsetattr(0, TCSANOW, &listening)
+      ready = poll(&input, 1, waits ? -1 : 50)
+    } while ready < 0 && errno == EINTR
+    var byte: UInt8 = 0
+    return ready > 0 && read(0, &byte, 1) == 1 ? byte : nil
+  }
+
+  private static func seize() {
+    signal(SIGTSTP) { Keyboard.giveBack(at: $0) }
+    tcsetattr(0, TCSANOW, &taken)
+  }
+
+  /// Puts the terminal back, and lets the signal do what it would have done.
+  private static func giveBack(at number: Int32) {
+    tcsetattr(0, TCSANOW, &found)
+    signal(number, SIG_DFL)
+    raise(number)
+  }
+}
