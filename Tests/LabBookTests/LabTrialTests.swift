@@ -78,6 +78,19 @@ import Testing
     #expect(first.includes("  - 5\n  + 4"))
   }
 
+  @Test("exercises that are said to be independent must be") func independence() throws {
+    let head = "---\nexercises: independent\n---\n"
+    #expect(
+      try trial(head + lab).faults.map { $0.prefix { $0 != "(" } } == [
+        "x.lab.md:8: check five fails at the end of the lab ",
+        "x.lab.md:19: check six fails without the earlier exercises ", "x.lab.md:31: differs without the exercises ",
+      ])
+    let back = "```console\n$ docker set 1\n```\n```check a\n$ docker get\n0\nelse: No.\n```\n"
+    let text = head + back + "```solution a\n$ docker set 0\n```\n"
+    #expect(try trial(text).faults == ["x.lab.md:7: check a passes on a fresh lab (seed 1)"])
+    #expect(try trial(text.replacing("0", with: "2")).isPassed)
+  }
+
   @Test("a check without a solution is at fault")
   func unsolved() throws {
     let trial = try trial("```check a\n$ docker get\n5\nelse: No.\n```\n")

@@ -12,6 +12,8 @@ public struct LabDocument: Sendable, Equatable {
   public var seed: UInt64?
   /// Whether images that nobody has heard of are refused, as Docker Hub would: `images: strict`.
   public var hasStrictImages = false
+  /// Whether any exercise may be left out, and stays done once it is: `exercises: independent`.
+  public var hasIndependentExercises = false
   /// Where the lab's own images are described, seen from its file: `personas:`. Nil where it has none.
   public var personas: String?
   /// What the engines of nodes are started with, by the nodes' names: `dockerd:`.
@@ -192,6 +194,6 @@ public struct LabError: Error, Sendable, Equatable {
   /// An error at a line.
   public init(line: Int, _ message: String) {
     self.line = line
-    self.message = message
+    self.message = message.printable
   }
 }

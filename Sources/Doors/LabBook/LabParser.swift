@@ -98,6 +98,11 @@ struct LabParser {
           throw LabError(line: number, "images is strict or lenient: \(value)")
         }
         document.hasStrictImages = value == "strict"
+      case "exercises":
+        guard value == "independent" || value == "cumulative" else {
+          throw LabError(line: number, "exercises is independent or cumulative: \(value)")
+        }
+        document.hasIndependentExercises = value == "independent"
       case "personas": document.personas = unquoted(value)
       case "dockerd":
         for (name, flags) in inner {
@@ -108,7 +113,7 @@ struct LabParser {
       case "prompts":
         for (prefix, place) in inner { prompts.append((prefix, place == "laptop" ? .laptop : .node(place))) }
       default:
-        let known = "title, nodes, dockerd, seed, images, personas, prompts"
+        let known = "title, nodes, dockerd, seed, images, personas, prompts, exercises"
         throw LabError(line: number, "no such setting: \(key) (there are \(known))")
       }
     }

@@ -74,6 +74,11 @@ public struct LabTrial: Sendable, Equatable {
       faults += try prove(document, runner, "\(file):", "seed \(seed)", options) { try makeHost(seed) }
       let report = runner.report
       faults += report.brokenLaws.map { "\(file): seed \(seed): law broken: \($0)" }
+      if document.hasIndependentExercises, trial == nil {
+        faults += try dependences(solved: runner) {
+          LabRunner(document, file: file, on: try makeHost(seed), options: options)
+        }
+      }
       for (place, step) in report.steps.enumerated() {
         agreements[place].runs += 1
         if step.verdict == .passed { continue }
