@@ -66,7 +66,7 @@ class Terminals(Desk):
         self.sit_down()
         for command, line in [
                 ("ping worker1 | grep from", "64 bytes from"), ("yes", "y$"),
-                ("docker run -d --name c alpine sh -c 'echo tick; sleep 1d'; docker logs -f c", "tick")]:
+                ("docker run -d --name box alpine sh -c 'echo tick; sleep 1d'; docker logs -f box", "tick")]:
             self.type(command)
             self.prints(line)
             self.interrupt()
@@ -79,7 +79,7 @@ class Terminals(Desk):
 
     def test_programs_read_what_is_typed(self):
         self.sit_down()
-        self.type("A=kept; docker run -d --name c --hostname inside alpine sleep 1d; docker exec -it c sh")
+        self.type("A=kept; docker run -d --name box --hostname inside alpine sleep 1d; docker exec -it box sh")
         self.prompts("/ #")
         self.type("hostname")
         self.prints("inside$")
@@ -125,7 +125,7 @@ class Lessons(Desk):
     def test_a_lesson_goes_on_from_where_goto_has_left_it(self):
         self.up("--lab", str(ROOT / "labs/004-deploy-a-stack.lab.md"), "--speed", "20")
         blocks = self.open().locator(".desk-book > .desk-block")
-        for number in range(3):
+        for number in (0, 2):  # The block that prints the token is skipped.
             self.assertEqual(self.finish(blocks.nth(number)), "✓ Done")
         self.prints("This node joined a swarm as a manager")
         self.assertNotIn("swarm init", self.lab.verb("lab", "goto", "Your turn"))

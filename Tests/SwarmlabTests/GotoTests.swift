@@ -127,6 +127,10 @@ import Testing
     #expect(result.code == 2 && result.error.contains("No such file"))
     let laptop = "unix://\(command.home)/run/swarmlab/lab/host.sock"
     #expect(try succeed("docker", "-H", laptop, "exec", "spy", "sh", "-c", "cat /s; echo end") == "end\n")
-    #expect(try succeed("docker", "-H", laptop, "run", "-v", "\(secret):/s", "alpine", "cat", "/s") == "private")
+    try succeed("docker", "-H", laptop, "create", "--name", "own", "-v", "\(secret):/s", "alpine", "cat", "/s")
+    try succeed("stop")
+    try "changed".write(toFile: secret, atomically: true, encoding: .utf8)
+    try succeed("up")
+    #expect(try succeed("docker", "-H", laptop, "start", "-a", "own") == "changed")
   }
 }

@@ -15,7 +15,7 @@ extension Desk {
   /// exercise is solved only if its check fails. `tell` hears a line for each thing that is done.
   public func go(to step: LabSection, tell: (String) -> Void) throws(DoorError) {
     let start = position
-    if start >= step.firstItem, done.contains(where: { $0 >= step.firstItem }) {
+    if start > step.firstItem {
       throw refusal("Lab \(lab.plan.name) is past '\(step.title)', and cannot go back.")
     }
     var doubts: [String] = []
@@ -38,23 +38,25 @@ extension Desk {
   /// The command of the book that somebody has typed by hand, if it is the one that comes next.
   func nextCommand(typedAs script: String, at place: LabPlace) -> LabCommand? {
     func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
-    let last = done.max() ?? -1
-    for case .command(let command) in items.dropFirst(last + 1) {
+    for case .command(let command) in items.dropFirst(position) {
       return command.place == place && words(bound.substituted(command.script)) == words(script) ? command : nil
     }
     return nil
   }
 
-  /// The first item that is still to do. An exercise that the student has gone past is not.
+  /// The index of the item that comes next. Students skip a block, and try one far ahead: it is the place before which most
+  /// is done and after which least.
   private var position: Int {
-    let last = done.max() ?? -1
-    return items.indices.first { index in
-      switch items[index] {
-      case .command, .file: !done.contains(index)
-      case .check: index > last
-      case .solution, .wrong: false
+    var (best, lead) = ((place: 0, lead: 0), 0)
+    for (index, item) in items.enumerated() {
+      switch item {
+      case .command, .file: lead += done.contains(index) ? 2 : -1
+      case .check: lead += done.contains(index) ? 1 : 0
+      case .solution, .wrong: break
       }
-    } ?? items.count
+      if lead > best.lead { best = (index + 1, lead) }
+    }
+    return best.place
   }
 
   /// Runs a command; a line about it if it fails.

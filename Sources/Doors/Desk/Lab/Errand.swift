@@ -6,9 +6,10 @@ import SimBase
 /// One program's dealings with the lab, which another thread can break off wherever they wait.
 final class Errand {
   let lab: RunningLab
-  /// After ^C a program may still tidy up.
+  /// Whether it may still ask for things after ^C, as `compose up` stops its containers. Others only have a last word.
+  var tidiesUp = false
   private(set) var isInterrupted = false
-  /// It reaches the lab no more.
+  /// Whether nobody waits for it any more.
   private(set) var isAbandoned = false
   fileprivate var hangUps: [Int: () -> Void] = [:]
   fileprivate var lastConnection = 0
@@ -51,6 +52,8 @@ final class Errand {
     lab.wait(until: lab.now + span) { isInterrupted }
     lab.askers += 1
   }
+
+  fileprivate var isCutOff: Bool { isAbandoned || isInterrupted && !tidiesUp }
 
   func interrupt() {
     isInterrupted = true
@@ -97,14 +100,14 @@ private final class Client: EngineClient {
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
-    if errand.isAbandoned { throw EngineUnreachable(reason: "context canceled") }
+    if errand.isCutOff { throw EngineUnreachable(reason: "context canceled") }
     let request = try request.fromDesk()
     errand.lastConnection += 1
-    let (socket, number, wasInterrupted) = (try SocketClient(host: host), errand.lastConnection, errand.isInterrupted)
+    let (socket, number) = (try SocketClient(host: host), errand.lastConnection)
     socket.opening = { [errand, baton] hangUp in
       baton.holding {
         errand.hangUps[number] = hangUp
-        if errand.isAbandoned || errand.isInterrupted != wasInterrupted { hangUp() }
+        if errand.isCutOff { hangUp() }
       }
     }
     let stream = try baton.aside { () throws(EngineUnreachable) in try socket.open(request) }

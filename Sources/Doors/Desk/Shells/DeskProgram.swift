@@ -19,6 +19,7 @@ final class DeskProgram: PlaceProgram {
 
   init(_ id: ExternalID, _ command: ExternalCommand, in shell: LiveShell) {
     (self.id, self.command, self.shell, errand) = (id, command, shell, Errand(in: shell.desk.lab))
+    errand.tidiesUp = command.arguments.contains("up") && command.arguments.contains { $0.hasSuffix("compose") }
     if shell.console.size == nil { return }
     if shell.isKeyboard(of: id) { terminals.append(.input) }
     if shell.isOwn(.output, of: self) { terminals.append(.output) }
@@ -40,6 +41,7 @@ final class DeskProgram: PlaceProgram {
     var settings = seat.place.shell(zeroSeconds: lab.zeroSeconds, programs: DeskProgram.names)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : Console()
+    console.onlyLooks = onlyLooks
     let inner = LiveShell(
       exec.process(like: settings), at: seat.place, files: seat.files, console: console, desk: shell.desk
     ) {
@@ -104,8 +106,6 @@ final class DeskProgram: PlaceProgram {
     if terminals.contains(.input), shell.console.isScripted { return nil }
     if fed.isEmpty, !isFullyFed { shell.send(.wantsInput(id)) }
     lab.baton.wait { !fed.isEmpty || isFullyFed || isInterrupted }
-    // Half an input must not be taken for the whole.
-    if isInterrupted { errand.abandon() }
     defer { fed = [] }
     return fed.isEmpty || isInterrupted ? nil : fed
   }

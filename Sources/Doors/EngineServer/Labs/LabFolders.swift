@@ -134,6 +134,8 @@ public struct LabFolder: Sendable {
   public var bookPath: String { path + "/book" }
   /// How far that has come, and the files and variables of the page's terminals.
   public var deskPath: String { path + "/desk" }
+  /// The folders of the laptop that the user himself has mounted.
+  var mountsPath: String { path + "/mounts" }
   /// There once the lab has been made to its end; without it a start is begun anew.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
@@ -160,7 +162,10 @@ public struct LabFolder: Sendable {
   /// cut short must leave a lab that was never made to its end, for `up` to make anew or `down` to clear away: so `formed`
   /// goes first, and what shows that there is a lab goes last.
   private var files: [String] {
-    [formedPath, disksPath, startPath, journalPath, reachedPath, logPath, socketsNotePath, planPath, pidPath]
+    [
+      formedPath, disksPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath, deskPath, mountsPath,
+      socketsNotePath, planPath, pidPath,
+    ]
   }
 
   /// Whether there is a lab, or what is left of one whose making or removal was cut short.
@@ -237,7 +242,7 @@ public struct LabFolder: Sendable {
     let remainder = try sockets.clear(for: self)
     try Files.removeFile(formedPath)
     for folder in [bodiesPath, blobsPath, shellPath] { try Files.remove(folder) }
-    for file in [bookPath, deskPath] + files {
+    for file in files {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A draft that a kill left.
     }

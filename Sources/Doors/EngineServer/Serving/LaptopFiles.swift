@@ -16,13 +16,14 @@ final class LaptopFiles {
   /// What was last shown of each source, by the moments and sizes of its files.
   private var shown: [String: [UInt8]] = [:]
   private let log: (String) -> Void
-  /// Whether the page's terminals or a lab file have run commands in this lab.
-  var hasDesk = { false }
+  /// The lab's folder, where it has one.
+  var folder: LabFolder?
   /// Sources of which the log has said that they are too much.
   private var told: Set<String> = []
 
   /// Sources that the user's own requests have named.
-  private var named: Set<String> = []
+  private lazy var named = Set(
+    (folder.flatMap { try? JSON.parse(Files.read($0.mountsPath)).array } ?? []).compactMap(\.string))
 
   /// Marks a request of the page's terminals or of `lab goto`, which are shown nothing.
   static let deskHeader = "Swarmlab-Desk"
@@ -38,11 +39,14 @@ final class LaptopFiles {
   /// What has to be shown before a request, given the sources that the laptop's containers have already.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
     guard LaptopFiles.mayLook(request), request.header(LaptopFiles.deskHeader) == nil else { return [] }
-    let new = LaptopFiles.sources(in: request)
-    named.formUnion(new)
-    // A stranger's lab file may have made containers, too.
-    let old = hasDesk() ? binds().filter(named.contains) : binds()
-    let sources = Set(old + new).filter(LaptopFiles.isUsers)
+    // Once a desk has been at the lab, a stranger's lab file may have made containers, too.
+    let hasDesk = folder.map { Files.exists($0.deskPath) } ?? false
+    let old = hasDesk ? binds().filter(named.contains) : binds()
+    let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUsers)
+    if let folder, !named.isSuperset(of: sources) {
+      named.formUnion(sources)
+      try? Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+    }
     return sources.sorted().compactMap(update)
   }
 
