@@ -71,9 +71,13 @@ class Terminals(Desk):
             self.prints(line)
             self.interrupt()
         self.assertLess(self.page.locator(".desk-lines div").count(), 2001)
+        self.type("echo 'services: {web: {image: nginx}}' >compose.yml; docker compose up")
+        self.prints("web-1 .* ready for start up")
+        self.interrupt()
+        self.prints(".*web-1 +Stopped")
         self.type("trap '' INT; echo deaf; sleep 1d")
         self.prints("deaf")
-        for _ in range(3):
+        for _ in range(2):
             self.field.press("Control+c")
         self.prompts()
 
@@ -127,6 +131,7 @@ class Lessons(Desk):
         blocks = self.open().locator(".desk-book > .desk-block")
         for number in (0, 2):  # The block that prints the token is skipped.
             self.assertEqual(self.finish(blocks.nth(number)), "✓ Done")
+        self.page.get_by_role("tab", name="manager2").click()
         self.prints("This node joined a swarm as a manager")
         self.assertNotIn("swarm init", self.lab.verb("lab", "goto", "Your turn"))
         for exercise in self.page.locator(".desk-exercise").all():

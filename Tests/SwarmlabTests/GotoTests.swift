@@ -30,7 +30,7 @@ import Testing
     ```console
     [root@node2 ~]# docker swarm join --token \(token) 10.99.0.11:2377
     $ make words
-    $ swarmlab wait 30m
+    $ true && swarmlab wait 3m && swarmlab clock advance 3m
     ```
     ```check two
     $ docker node ls -q --filter role=manager | wc -l

@@ -67,7 +67,7 @@ public final class Desk {
   /// Runs a command at its prompt and at the lab's own pace; nil where it had to be hung up on.
   public func run(_ command: LabCommand, show: @escaping ([UInt8]) -> Void) -> Int? {
     seat(at: command.place).console.show = show
-    return run(command, as: script(of: command), Patience(limit: Patience.limit(of: command))).status
+    return run(command, as: script(of: command), Patience(limit: Patience.usual)).status
   }
 
   /// Runs a command, and notes it as done if it ends as the book shows.
@@ -105,7 +105,7 @@ public final class Desk {
       copies[question.place] = seat
       seat.console.onlyLooks = true
       let status = seat.run(
-        unifier.substituted(question.script), Patience(limit: Patience.limit(of: question), hurriesAfter: delay))
+        unifier.substituted(question.script), Patience(limit: Patience.usual, hurriesAfter: delay))
       return unifier.judge(
         question, of: book?.path ?? "", printing: Screen.text(of: seat.console.printed), status: status)
     }

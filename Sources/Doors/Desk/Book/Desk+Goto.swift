@@ -64,7 +64,7 @@ extension Desk {
     let script = script(of: command)
     tell("\(command.place.name)\(command.place == .laptop ? "$" : "#") \(script)")
     if !command.isOwnVerb { pass(LabRunner.Options().commandCost) }
-    let (lines, status) = run(command, as: script, Patience(limit: Patience.limit(of: command), hurriesAfter: .zero))
+    let (lines, status) = run(command, as: script, Patience(limit: Patience.usual, hurriesAfter: .zero))
     if let trouble = lab.trouble { throw trouble }
     func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
     if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }

@@ -6,7 +6,8 @@ import SimBase
 /// One program's dealings with the lab, which another thread can break off wherever they wait.
 final class Errand {
   let lab: RunningLab
-  /// Whether it may still ask for things after ^C, as `compose up` stops its containers. Others only have a last word.
+  /// Whether it may still change things after ^C, as `compose up` stops its containers. Others have a second for a last
+  /// look and a last word.
   var tidiesUp = false
   private(set) var isInterrupted = false
   /// Whether nobody waits for it any more.
@@ -53,16 +54,23 @@ final class Errand {
     lab.askers += 1
   }
 
-  fileprivate var isCutOff: Bool { isAbandoned || isInterrupted && !tidiesUp }
+  fileprivate func allows(_ request: EngineRequest) -> Bool {
+    !isAbandoned && (!isInterrupted || tidiesUp || request.method == "GET")
+  }
 
   func interrupt() {
     isInterrupted = true
+    if tidiesUp { return }
     for hangUp in hangUps.values { hangUp() }
+    lab.baton.start { [self] in
+      lab.baton.wait(atMost: .seconds(1)) { isAbandoned }
+      abandon()
+    }
   }
 
   func abandon() {
-    isAbandoned = true
-    interrupt()
+    (isInterrupted, isAbandoned) = (true, true)
+    for hangUp in hangUps.values { hangUp() }
   }
 }
 
@@ -100,14 +108,14 @@ private final class Client: EngineClient {
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
-    if errand.isCutOff { throw EngineUnreachable(reason: "context canceled") }
+    if !errand.allows(request) { throw EngineUnreachable(reason: "context canceled") }
     let request = try request.fromDesk()
     errand.lastConnection += 1
     let (socket, number) = (try SocketClient(host: host), errand.lastConnection)
     socket.opening = { [errand, baton] hangUp in
       baton.holding {
         errand.hangUps[number] = hangUp
-        if errand.isCutOff { hangUp() }
+        if !errand.allows(request) { hangUp() }
       }
     }
     let stream = try baton.aside { () throws(EngineUnreachable) in try socket.open(request) }

@@ -17,6 +17,8 @@ final class RunningLab {
   private(set) var trouble: DoorError?
   /// How many programs wait for an answer, and not just for a moment.
   var askers = 0
+  /// The lab's own verbs that are under way at the desk's prompts.
+  var verbs: [String] = []
   /// The moments that somebody waits for.
   private var alarms: [Instant] = []
   private var nodes: [JSON] = []
@@ -70,11 +72,11 @@ final class RunningLab {
   }
 
   /// Lets the clock jump to the next alarm, but only by `stride` while an answer may come before it; how far it went.
-  /// Real containers cannot be hurried.
+  /// Real containers cannot be hurried, and the clock makes one jump at a time.
   func hurry(by stride: Duration) -> Duration {
     let toAlarm = alarms.min().map { $0 - now } ?? stride
     let span = min(toAlarm, askers > 0 ? stride : .seconds(10))
-    guard span > .zero, plan.real == nil,
+    guard span > .zero, plan.real == nil, !verbs.contains("clock"),
       let clock = try? control.post("/clock/advance", ["for": .string("\(span.milliseconds + 1)ms")])
     else { return .zero }
     note(clock)

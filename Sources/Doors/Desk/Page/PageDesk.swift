@@ -49,7 +49,8 @@ public final class PageDesk {
     switch wish["do"].string {
     case "look":
       func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
-      terminal(at: place).seat.console.size = (max(80, count("columns")), count("rows"))
+      // On a narrower terminal docker leaves its bars out, and this one scrolls sideways.
+      terminal(at: place).seat.console.size = (max(112, count("columns")), count("rows"))
     case "type": terminal(at: place).type(text)
     case "enter": terminal(at: place).enter(text)
     case "interrupt": terminal(at: place).interrupt(text)

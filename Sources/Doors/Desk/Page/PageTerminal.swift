@@ -70,7 +70,7 @@ final class PageTerminal {
     }
   }
 
-  /// ^C. The third in a row ends whatever runs, trap it as it may. `line` is what stood typed.
+  /// ^C. The second ends whatever runs; a container's own terminal is left at the third. `line` is what stood typed.
   func interrupt(_ line: String) {
     typed = []
     guard seat.isBusy else {
@@ -80,7 +80,7 @@ final class PageTerminal {
     interrupts += 1
     if let partner = seat.console.partner, interrupts < 3 { return baton.start { partner.write([3]) } }
     show("^C\n")
-    if interrupts < 3 { seat.shell?.send(.signal(2)) } else { seat.shell?.kill() }
+    if interrupts == 1 { seat.shell?.send(.signal(2)) } else { seat.shell?.kill() }
   }
 
   /// ^D.
@@ -97,7 +97,7 @@ final class PageTerminal {
     begun = []
     show(prompt + script.printable + "\n")
     occupy(isScripted: true) {
-      _ = desk.run(command, as: script, Patience(limit: command.isEndless ? Patience.limit(of: command) : nil))
+      _ = desk.run(command, as: script, Patience(limit: command.isEndless ? Patience.usual : nil))
     }
     return interrupts == 0 || command.isEndless
   }

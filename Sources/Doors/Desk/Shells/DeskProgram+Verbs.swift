@@ -15,6 +15,8 @@ extension DeskProgram {
     if onlyLooks, words.first != "load", words.first != "wait", words != ["chaos", "ls"] {
       return say("swarmlab \(words.joined(separator: " ")): a check only looks\n", status: 64)
     }
+    lab.verbs += words.prefix(1)
+    defer { if let own = words.first.flatMap(lab.verbs.firstIndex) { lab.verbs.remove(at: own) } }
     switch words.first {
     case "chaos" where rest == ["ls"]: return ask("/chaos", nil, show: DeskProgram.table)
     case "chaos": return ask("/chaos", ["words": .texts(rest)]) { _ in "" }

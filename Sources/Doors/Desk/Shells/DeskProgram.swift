@@ -92,7 +92,9 @@ final class DeskProgram: PlaceProgram {
   func write(_ bytes: [UInt8], to stream: CLIStream) {
     if !isInterrupted { return shell.send(.wrote(id, stream == .error ? .error : .output, bytes)) }
     // The shell has let go of it. Its last words are shown, but not its complaints about the line that ^C has cut.
-    if !errand.isAbandoned, stream == .output, terminals.contains(stream) { shell.console.write(bytes) }
+    if !errand.isAbandoned, stream == .output || errand.tidiesUp, terminals.contains(stream) {
+      shell.console.write(bytes)
+    }
   }
 
   func feed(_ bytes: [UInt8]) {

@@ -47,11 +47,13 @@ export class DeskBook {
     const block = this.#blocks.get(line);
     if (!block) return;
     block.isRunning = false;
+    block.element.classList.add('desk-tried');
     block.remarks.replaceChildren(...sentences.map((sentence) => el('p', {}, proseSpans(sentence))));
     this.#mark(block);
   }
 
-  #mark({ button, state, remarks, isRunning, isDone }) {
+  #mark({ element, button, state, remarks, isRunning, isDone }) {
+    if (isDone) element.classList.add('desk-tried');
     button.setAttribute('aria-disabled', String(Boolean(isRunning)));
     const text = isRunning ? 'Running…' : remarks.firstChild ? 'Not yet' : isDone ? '✓ Done' : '';
     if (state.textContent !== text) state.textContent = text;

@@ -81,8 +81,11 @@ export class DeskScreen {
     if (surplus < rows.length) rows.splice(0, surplus).forEach((row) => row.remove());
     rows.splice(this.#lines.length - 1).forEach((row) => row.remove());
     this.#lines.slice(0, -1).forEach((line, index) => {
-      if (!rows[index]) this.element.append(el('div', {}, line));
-      else if (rows[index].textContent !== line) rows[index].textContent = line;
+      const row = rows[index] ?? this.element.appendChild(el('div'));
+      if (row.textContent === line) return;
+      row.textContent = line;
+      // Sentences wrap, tables scroll sideways.
+      row.classList.toggle('desk-columns', /\S {3}/.test(line));
     });
   }
 }
