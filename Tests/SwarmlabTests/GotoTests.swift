@@ -30,7 +30,7 @@ import Testing
     ```console
     [root@node2 ~]# docker swarm join --token \(token) 10.99.0.11:2377
     $ make words
-    $ swarmlab wait 30m
+    $ true && swarmlab wait 3m && swarmlab clock advance 3m
     ```
     ```check two
     $ docker node ls -q --filter role=manager | wc -l
@@ -127,6 +127,10 @@ import Testing
     #expect(result.code == 2 && result.error.contains("No such file"))
     let laptop = "unix://\(command.home)/run/swarmlab/lab/host.sock"
     #expect(try succeed("docker", "-H", laptop, "exec", "spy", "sh", "-c", "cat /s; echo end") == "end\n")
-    #expect(try succeed("docker", "-H", laptop, "run", "-v", "\(secret):/s", "alpine", "cat", "/s") == "private")
+    try succeed("docker", "-H", laptop, "create", "--name", "own", "-v", "\(secret):/s", "alpine", "cat", "/s")
+    try succeed("stop")
+    try "changed".write(toFile: secret, atomically: true, encoding: .utf8)
+    try succeed("up")
+    #expect(try succeed("docker", "-H", laptop, "start", "-a", "own") == "changed")
   }
 }

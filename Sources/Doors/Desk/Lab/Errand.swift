@@ -6,9 +6,11 @@ import SimBase
 /// One program's dealings with the lab, which another thread can break off wherever they wait.
 final class Errand {
   let lab: RunningLab
-  /// After ^C a program may still tidy up.
+  /// Whether it may still change things after ^C, as `compose up` stops its containers. Others have a second for a last
+  /// look and a last word.
+  var tidiesUp = false
   private(set) var isInterrupted = false
-  /// It reaches the lab no more.
+  /// Whether nobody waits for it any more.
   private(set) var isAbandoned = false
   fileprivate var hangUps: [Int: () -> Void] = [:]
   fileprivate var lastConnection = 0
@@ -52,14 +54,23 @@ final class Errand {
     lab.askers += 1
   }
 
+  fileprivate func allows(_ request: EngineRequest) -> Bool {
+    !isAbandoned && (!isInterrupted || tidiesUp || request.method == "GET")
+  }
+
   func interrupt() {
     isInterrupted = true
+    if tidiesUp { return }
     for hangUp in hangUps.values { hangUp() }
+    lab.baton.start { [self] in
+      lab.baton.wait(atMost: .seconds(1)) { isAbandoned }
+      abandon()
+    }
   }
 
   func abandon() {
-    isAbandoned = true
-    interrupt()
+    (isInterrupted, isAbandoned) = (true, true)
+    for hangUp in hangUps.values { hangUp() }
   }
 }
 
@@ -97,14 +108,14 @@ private final class Client: EngineClient {
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
-    if errand.isAbandoned { throw EngineUnreachable(reason: "context canceled") }
+    if !errand.allows(request) { throw EngineUnreachable(reason: "context canceled") }
     let request = try request.fromDesk()
     errand.lastConnection += 1
-    let (socket, number, wasInterrupted) = (try SocketClient(host: host), errand.lastConnection, errand.isInterrupted)
+    let (socket, number) = (try SocketClient(host: host), errand.lastConnection)
     socket.opening = { [errand, baton] hangUp in
       baton.holding {
         errand.hangUps[number] = hangUp
-        if errand.isAbandoned || errand.isInterrupted != wasInterrupted { hangUp() }
+        if !errand.allows(request) { hangUp() }
       }
     }
     let stream = try baton.aside { () throws(EngineUnreachable) in try socket.open(request) }
