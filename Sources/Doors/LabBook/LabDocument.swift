@@ -12,6 +12,8 @@ public struct LabDocument: Sendable, Equatable {
   public var seed: UInt64?
   /// Whether images that nobody has heard of are refused, as Docker Hub would: `images: strict`.
   public var hasStrictImages = false
+  /// Whether any exercise may be left out, and stays done once it is: `exercises: independent`.
+  public var hasIndependentExercises = false
   /// Where the lab's own images are described, seen from its file: `personas:`. Nil where it has none.
   public var personas: String?
   /// What the engines of nodes are started with, by the nodes' names: `dockerd:`.
@@ -20,8 +22,12 @@ public struct LabDocument: Sendable, Equatable {
   public var items: [LabItem]
   /// The file as it is saved, for showing and rewriting it.
   public var source: SavedText
-  /// The lines, from 1, that are there to be read: all but the head, commands, outputs and checks.
-  var prose: [Int] = []
+  /// The lines, from 1, that are there to be read: all but the head, commands, outputs, checks and notes.
+  public var prose: [Int] = []
+  /// Its `##` sections, in the order of the file.
+  public var sections: [LabSection] = []
+  /// What only a presenter reads, in the order of the file.
+  public var notes: [LabNote] = []
 
   /// The checks, in the order of the file.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
@@ -142,6 +148,14 @@ public struct LabFile: Sendable, Equatable {
   public var text: String
 }
 
+/// A fence with words for whoever presents the lab, not for the audience.
+public struct LabNote: Sendable, Equatable {
+  /// The line of the fence, from 1.
+  public var line: Int
+  /// What stands in it.
+  public var lines: [String]
+}
+
 /// What a student is to reach: goals, each a question to the cluster with the answer that it must give.
 public struct LabCheck: Sendable, Equatable {
   /// The line of the fence, from 1.
@@ -180,6 +194,6 @@ public struct LabError: Error, Sendable, Equatable {
   /// An error at a line.
   public init(line: Int, _ message: String) {
     self.line = line
-    self.message = message
+    self.message = message.printable
   }
 }

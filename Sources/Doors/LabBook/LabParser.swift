@@ -33,6 +33,10 @@ struct LabParser {
         continue
       }
       if document.title.isEmpty, line.hasPrefix("# ") { document.title = line.dropFirst(2).trimmed() }
+      if line.hasPrefix("## ") {
+        document.sections.append(
+          LabSection(title: line.dropFirst(3).trimmed(), line: at + 1, firstItem: document.items.count))
+      }
       if !hasFrontMatter, line.hasPrefix("nodes:") {
         document.nodes = try nodes(line.dropFirst(6).trimmed(), line: at + 1)
       }
@@ -94,6 +98,11 @@ struct LabParser {
           throw LabError(line: number, "images is strict or lenient: \(value)")
         }
         document.hasStrictImages = value == "strict"
+      case "exercises":
+        guard value == "independent" || value == "cumulative" else {
+          throw LabError(line: number, "exercises is independent or cumulative: \(value)")
+        }
+        document.hasIndependentExercises = value == "independent"
       case "personas": document.personas = unquoted(value)
       case "dockerd":
         for (name, flags) in inner {
@@ -104,7 +113,7 @@ struct LabParser {
       case "prompts":
         for (prefix, place) in inner { prompts.append((prefix, place == "laptop" ? .laptop : .node(place))) }
       default:
-        let known = "title, nodes, dockerd, seed, images, personas, prompts"
+        let known = "title, nodes, dockerd, seed, images, personas, prompts, exercises"
         throw LabError(line: number, "no such setting: \(key) (there are \(known))")
       }
     }
@@ -183,9 +192,10 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
-    if !["console", "check", "solution", "wrong"].contains(fence.kind) { document.prose += first + 1...at }
+    if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
     case "console": document.items += commands(in: range).map(LabItem.command)
+    case "note": document.notes.append(LabNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabError(line: first + 1, "a file fence needs a path: ```file PATH") }
       document.items.append(.file(file(fence.argument, inside, line: first + 1)))
