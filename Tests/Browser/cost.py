@@ -31,7 +31,9 @@ nodes, whose, figures = int(sys.argv[1]), sys.argv[2], sys.argv[3:]
 stage = Stage()
 try:
     stage.up("--managers", "3", "--workers", str(nodes - 3), "--seed", "1")
-    stage.serve_web(2 * nodes)
+    # Not all of them are published: the ingress network has 254 addresses, and each node takes one.
+    stage.docker(*f"service create -d --name cache --replicas {2 * nodes - 6} redis".split())
+    stage.serve_web(6)
     if whose != "closed":
         stage.open()
     pids = renderers() if whose == "browser" else [stage.lab.pid]

@@ -65,6 +65,7 @@ function taskFacts(board, picture, task) {
     dead: 'Its container is gone, and the swarm has not heard of that.',
     'given up': task.node && 'Its node has not said that it stopped.',
     'to stop': 'Its container still runs: it is stopping, or its node has not heard the order.',
+    new: 'It waits for an address on each of its networks. If it stays so, one of them has none left.',
     old: 'It was made before the service’s last change.',
   };
   return [

@@ -8,19 +8,22 @@ export function drawWires(picture, requests, isStill) {
   const places = new Map([...byId('truth').querySelectorAll('[data-place]')].map(own => [own.dataset.place, own]));
   const frame = byId('stage').getBoundingClientRect();
   const outside = places.get('').getBoundingClientRect();
+  const isDense = picture.machines.length > roomyLimit;
   const middle = outside.y + outside.height / 2 - frame.y;
 
   // A wire leaves its machine towards the gap between managers and workers, on the side of its other end.
+  // Among tiles there is no such way, and it goes straight across them.
   function plug(id, other, shift) {
     if (id === '') return [outside.right - frame.x, middle];
     const [box, far] = [id, other].map(own => places.get(own).getBoundingClientRect());
+    if (isDense) return [box.right - 12 - frame.x, box.bottom - 8 - frame.y];
     const x = box.x + box.width * (.5 + .4 * (far.x - box.x) / frame.width + shift);
     return [x - frame.x, (box.y < outside.y ? box.bottom : box.y) - frame.y];
   }
   function wire(from, to, look, shift) {
     if (!places.has(from) || !places.has(to)) return null;
     const [[x1, y1], [x2, y2]] = [plug(from, to, shift), plug(to, from, shift)];
-    const d = `M${x1} ${y1}C${x1} ${middle} ${x2} ${middle} ${x2} ${y2}`;
+    const d = `M${x1} ${y1}${isDense ? 'L' : `C${x1} ${middle} ${x2} ${middle} `}${x2} ${y2}`;
     return el('path', { 'data-key': `${from} ${to} ${look}`, class: look, d });
   }
 
@@ -29,7 +32,8 @@ export function drawWires(picture, requests, isStill) {
     flows(requests).map(([from, to, fails]) => wire(from, to, fails ? 'flow bad' : 'flow good', .05)),
   ];
   patch(byId('wires'), paths);
-  byId('wires').classList.toggle('still', isStill);
+  byId('wires').classList.toggle('still', isStill || isDense);
+  byId('wires').classList.toggle('across', isDense);
 }
 
 function links(picture) {
