@@ -5,7 +5,7 @@ import SimBase
 /// What the book's tokens and IDs are called in this lab.
 extension Desk {
   /// A command as it has to be typed here.
-  public func script(of command: LabCommand) -> String { unifier(for: command.script).substituted(command.script) }
+  public func script(of command: LabCommand) -> String { unifier(for: command.script).substituted(command.plainScript) }
 
   /// What the book's commands have bound when they last ran.
   var bound: Unifier {

@@ -51,7 +51,7 @@ extension Book {
     .array(
       commands.map {
         [
-          "line": .int(Int64($0.line)), "place": .string($0.place.name), "script": .string($0.script.printable),
+          "line": .int(Int64($0.line)), "place": .string($0.place.name),
           "expected": .texts($0.expected),
         ]
       })

@@ -112,7 +112,8 @@ public final class PageDesk {
     say([
       "is": "progress", "misfit": desk.misfit.map(JSON.string) ?? .null, "lab": .string(desk.lab.plan.name),
       "done": .array(desk.items.indices.filter(desk.done.contains).map { .int(Int64(desk.items[$0].firstLine)) }),
-      "scripts": .array(book.commands.map { [.int(Int64($0.line)), .string(bound.substituted($0.script).printable)] }),
+      "scripts": .array(
+        book.commands.map { [.int(Int64($0.line)), .string(bound.substituted($0.plainScript).printable)] }),
     ])
   }
 

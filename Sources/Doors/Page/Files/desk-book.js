@@ -72,8 +72,8 @@ export class DeskBook {
   }
 
   #commands(commands) {
-    const text = commands.map(({ line, place, script, expected }) => {
-      this.#scripts.set(line, el('kbd', {}, script));
+    const text = commands.map(({ line, place, expected }) => {
+      this.#scripts.set(line, el('kbd'));
       const output = expected.map((printed) => `${printed}\n`).join('');
       return el('span', {}, place === 'laptop' ? '$ ' : `${place}# `, this.#scripts.get(line), '\n',
         output ? el('samp', {}, output) : null);
