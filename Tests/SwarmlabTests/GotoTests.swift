@@ -125,12 +125,11 @@ import Testing
     try up("nodes: 0\n```console\n$ cat \(secret)\n$ docker run -d --name spy -v \(secret):/s alpine sleep 1d\n```\n")
     let result = try command.run("lab", "goto", "end")
     #expect(result.code == 2 && result.error.contains("No such file"))
-    let laptop = "unix://\(command.home)/run/swarmlab/lab/host.sock"
-    #expect(try succeed("docker", "-H", laptop, "exec", "spy", "sh", "-c", "cat /s; echo end") == "end\n")
-    try succeed("docker", "-H", laptop, "create", "--name", "own", "-v", "\(secret):/s", "alpine", "cat", "/s")
+    #expect(try succeed("docker", "exec", "spy", "sh", "-c", "cat /s; echo end") == "end\n")
+    try succeed("docker", "create", "--name", "own", "-v", "\(secret):/s", "alpine", "cat", "/s")
     try succeed("stop")
     try "changed".write(toFile: secret, atomically: true, encoding: .utf8)
     try succeed("up")
-    #expect(try succeed("docker", "-H", laptop, "start", "-a", "own") == "changed")
+    #expect(try succeed("docker", "start", "-a", "own") == "changed")
   }
 }

@@ -9,10 +9,10 @@ import NIOPosix
   import Glibc
 #endif
 
-/// Joins a page's web socket with the process that runs its terminals, `swarmlab desk`, and reads nothing of what they say.
+/// Joins a page's web socket with the process that runs its terminals, `swarmlab desk`.
 ///
-/// The process starts when the page first says something or the lab has a book to show, and ends with the connection. If the
-/// server dies, its input ends, and so does it.
+/// The process starts when the page first says something or the lab has a book to show, and ends with the
+/// connection. If the server dies, its input ends, and so does it.
 final class DeskRelay: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

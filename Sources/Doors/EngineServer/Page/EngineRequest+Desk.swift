@@ -3,8 +3,8 @@ import EngineTypes
 extension EngineRequest {
   /// The request with the mark by which the server knows to show it none of the user's files.
   ///
-  /// A lab file chooses methods and headers with `curl`. Line breaks in them, or a length of its own, could make a second
-  /// request without the mark.
+  /// A lab file chooses methods and headers with `curl`. Line breaks in them, or a length of its own, could make a
+  /// second request without the mark.
   package func fromDesk() throws(EngineUnreachable) -> EngineRequest {
     let texts = [method, target] + headers.flatMap { [$0.name, $0.value] }
     if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } }) {

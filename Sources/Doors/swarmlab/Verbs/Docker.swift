@@ -33,7 +33,7 @@ struct Docker: ParsableCommand {
   func run() throws { throw BuiltInDocker.run(arguments, at: try Docker.host(of: lab.name, for: arguments)) }
 
   /// `$DOCKER_HOST` where it points into a lab and no lab is named, else the laptop of the lab whose shell this is, else the
-  /// first node, which is a manager if any is.
+  /// first node, which is a manager if any is. A lab that began without nodes has only its laptop.
   ///
   /// What tells of docker itself needs no lab.
   static func host(of name: String?, for words: [String]) throws -> String {
@@ -55,7 +55,7 @@ struct Docker: ParsableCommand {
     try LabName.check(lab, "lab")
     let folder = try folders.existing(lab)
     try folder.checkRuns()
-    if own != nil { return try folder.laptopHost() }
-    return folder.sockets.host(try folder.plan().nodes[0].name)
+    guard own == nil, let first = try folder.plan().nodes.first else { return try folder.laptopHost() }
+    return folder.sockets.host(first.name)
   }
 }
