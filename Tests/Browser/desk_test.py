@@ -129,7 +129,7 @@ class Lessons(Desk):
     def test_a_lesson_goes_on_from_where_goto_has_left_it(self):
         self.up("--lab", str(ROOT / "labs/004-deploy-a-stack.lab.md"), "--speed", "20")
         blocks = self.open().locator(".desk-book > .desk-block")
-        for number in (0, 2):  # The block that prints the token is skipped.
+        for number in range(3):
             self.assertEqual(self.finish(blocks.nth(number)), "✓ Done")
         self.page.get_by_role("tab", name="manager2").click()
         self.prints("This node joined a swarm as a manager")
