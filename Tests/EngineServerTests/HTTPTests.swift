@@ -118,6 +118,15 @@ import Testing
     }
   }
 
+  @Test("a client that ends its input when a short exec is over already still gets the output")
+  func lateHalfClose() throws {
+    let lab = try TestLab(journaled: false)
+    let stream = try lab.client().open(EngineRequest("POST", "/exec/bye/start", headers: HTTPTests.upgrade))
+    stream.closeWriting()
+    #expect(stream.read() == Array("bye".utf8))
+    withExtendedLifetime(lab) {}
+  }
+
   @Test("a client that asks for no upgrade gets a 200 and the same pipe")
   func oldHijack() throws {
     let lab = try TestLab()

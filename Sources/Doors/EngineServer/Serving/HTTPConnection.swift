@@ -143,7 +143,7 @@ final class HTTPConnection: ChannelInboundHandler {
     case .idle, .receiving, .closing:
       // It may have yet to read what it has been answered.
       state = .closing
-      closeAfterFlush()
+      if held == nil { closeAfterFlush() }
     case .waiting: break  // Whoever half-closed may still read: the answer comes, then the end.
     case .streaming:
       // As Go's server: a stream's reader that closes its side wants no more of it.
