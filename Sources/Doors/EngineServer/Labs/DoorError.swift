@@ -70,7 +70,8 @@ extension DoorError: CustomStringConvertible {
       let others = known.isEmpty ? "" : "; --name picks one of those that there are: \(shortened(known))"
       return "no lab is called \(name). `swarmlab up\(nameOption(name))` makes it\(others)."
     case .unknownNode(let name, let lab, let known):
-      return "lab \(lab) has no node \(name). It has \(shortened(known))."
+      return
+        "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : shortened(known))."
     case .notRunning(let name):
       return "lab \(name) is not running. `swarmlab up\(nameOption(name))` starts it again, "
         + "`swarmlab down\(nameOption(name))` clears it away."
