@@ -32,5 +32,14 @@ class Screenshots(Stage):
         self.shows("#belief", "out of date")
         self.shoot("partition")
 
+    def test_lesson(self):
+        self.up("--lab", str(ROOT / "labs/103-why-is-it-pending.lab.md"))
+        page = self.open(viewport={"width": 1400, "height": 1040})
+        page.locator(".desk-block button").first.click()
+        self.shows(".desk-book", "✓ Done")
+        page.locator(".tray .task").first.click()
+        self.shows("#why", "Why no node takes it")
+        self.shoot("lesson")
+
 
 unittest.main()

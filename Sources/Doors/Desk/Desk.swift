@@ -144,11 +144,7 @@ extension LabCommand {
   private var lastLine: String { expected.last { !$0.trimmed().isEmpty }?.trimmed() ?? "" }
 
   /// Its script without the remark that is meant for `lab test`.
-  var plainScript: String {
-    guard isRequired || isUnordered, let mark = script.lastIndex(of: "#") else { return script }
-    let plain = script[..<mark].trimmed()
-    return ShellText.isWhole(plain) ? plain : script
-  }
+  var plainScript: String { LabCommand.withoutRemark(script) }
 
   /// Whether the book shows it without an end.
   var isEndless: Bool { lastLine == "[no answer]" }

@@ -134,6 +134,15 @@ public struct LabCommand: Sendable, Equatable {
   public var isUnordered: Bool
   /// Whether its output must agree on every seed: `# always` at its end.
   public var isRequired: Bool
+
+  /// A script without the words at its end that are meant for `lab test`.
+  package static func withoutRemark(_ script: String) -> String {
+    guard ["always", "any order"].contains(Prompt.remark(script)), let mark = script.lastIndex(of: "#") else {
+      return script
+    }
+    let plain = script[..<mark].trimmed()
+    return ShellText.isWhole(plain) ? plain : script
+  }
 }
 
 /// A fence that writes a file.

@@ -150,8 +150,10 @@ public enum FaultWords {
   public static let listingHead = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
 
   /// The list as text, in columns.
-  public static func listingText(of world: World) -> String {
-    let rows = [listingHead] + listing(of: world)
+  public static func listingText(of world: World) -> String { text(ofListing: [listingHead] + listing(of: world)) }
+
+  /// The same of rows that a running lab has sent, its head first.
+  public static func text(ofListing rows: [[String]]) -> String {
     let widths = listingHead.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { row in
       let cells = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }

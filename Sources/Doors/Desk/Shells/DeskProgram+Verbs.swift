@@ -18,7 +18,8 @@ extension DeskProgram {
     lab.verbs += words.prefix(1)
     defer { if let own = words.first.flatMap(lab.verbs.firstIndex) { lab.verbs.remove(at: own) } }
     switch words.first {
-    case "chaos" where rest == ["ls"]: return ask("/chaos", nil, show: DeskProgram.table)
+    case "chaos" where rest == ["ls"]:
+      return ask("/chaos", nil) { FaultWords.text(ofListing: ($0["rows"].array ?? []).map(\.texts)) }
     case "chaos": return ask("/chaos", ["words": .texts(rest)]) { _ in "" }
     case "clock": return clock(rest)
     case "load":
@@ -86,13 +87,5 @@ extension DeskProgram {
       }
     }
     return 0
-  }
-
-  private static func table(_ answer: JSON) -> String {
-    let rows = (answer["rows"].array ?? []).map(\.texts)
-    return rows.map { row in
-      row.indices.map { column in row[column].padded(to: 3 + (rows.map { $0[column].count }.max() ?? 0)) }
-        .joined().trimmed() + "\n"
-    }.joined()
   }
 }

@@ -94,7 +94,7 @@ public struct LabPresenter {
   /// Types a command key by key; true once it is entered.
   private mutating func type(_ command: LabCommand) throws -> Bool {
     place = command.place
-    let script = Self.withoutRemark(performance.script(of: command))
+    let script = LabCommand.withoutRemark(performance.script(of: command))
     var count = 0
     while true {
       stage.type(String(script.prefix(count)), after: place.prompt.printable)
@@ -178,13 +178,5 @@ public struct LabPresenter {
     let last = output.lastIndex { $0.hasPrefix("overall progress:") }
     stage.show(
       output.indices.filter { last == nil || $0 == last || !LineScanner.isProgress(output[$0]) }.map { output[$0] })
-  }
-
-  /// A script without the words at its end that are meant for `lab test`.
-  private static func withoutRemark(_ script: String) -> String {
-    guard ["always", "any order"].contains(Prompt.remark(script)), let mark = script.lastIndex(of: "#") else {
-      return script
-    }
-    return script[..<mark].trimmed()
   }
 }

@@ -77,7 +77,8 @@ class Dashboard {
   }
 
   #tellDesk(frame) {
-    const changed = Object.entries(frame.rows.nodes ?? {}).filter(([name, row]) => this.#nodes.get(name)?.up !== row?.up);
+    const changed = Object.entries(frame.rows.nodes ?? {})
+      .filter(([name, row]) => this.#nodes.get(name)?.up !== row?.up);
     for (const [name, row] of changed) {
       if (row) this.#nodes.set(name, { name, up: row.up, number: row.number });
       else this.#nodes.delete(name);
