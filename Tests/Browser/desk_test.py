@@ -62,6 +62,17 @@ class Terminals(Desk):
         self.type("", "Tab")
         expect(self.field).not_to_be_focused()
 
+    def test_the_boards_buttons_type_their_commands(self):
+        self.sit_down()
+        self.click("Start a web service")
+        self.prints("verify: Service .* converged")
+        self.page.locator("#truth [data-task='web.1']").click()
+        self.click("Logs")
+        self.prints("web.1.* ready for start up")
+        self.click("worker1")
+        self.click("Drain")
+        self.shows("#truth [data-place=worker1]", re.compile("drain.*shutdown"))
+
     def test_output_comes_at_once_and_control_c_ends_it(self):
         self.sit_down()
         for command, line in [
