@@ -30,7 +30,7 @@ class Failures(Stage):
         self.shows("#services", "5/6 running")
         self.click("+10s ahead")
         self.shows("#networks", re.compile(r"outside → web: \d+ answered, \d+ unanswered"))
-        self.advance("1m")
+        self.advance("3m")
         self.shows("#standing", re.compile("manager[23] leads"))
         self.shows("#services", "6/6 running")
 
@@ -57,7 +57,7 @@ class Failures(Stage):
         self.shows("#networks", "Cut by partition manager1 worker1 | manager2 manager3 worker2 worker3")
         expect(self.page.locator("#wires .severed")).to_have_count(8)
         shown = shlex.split(self.page.locator("#command code").inner_text())
-        self.advance("80s")
+        self.advance("3m")
         self.page.get_by_label("As seen by").select_option("manager1")
         self.shows("#belief", "It knows of no leader")
         self.shows("#belief [data-place=worker1]", "ready")

@@ -15,14 +15,13 @@ export class Board {
   chosen = null;
   // The machines of one side, while somebody picks a partition.
   picked = null;
-  // Whether time stands still.
-  isStill = false;
   // The buttons that act on the lab; none in a report.
   liveControls = null;
 
   #cursor = null;
   #picture = null;
   #opener = null;
+  #sentenceCount = 0;
   #isDue = false;
   #restsUntil = 0;
 
@@ -78,23 +77,25 @@ export class Board {
       const began = performance.now();
       this.#isDue = false;
       this.#draw();
-      this.#restsUntil = performance.now() + 4 * (performance.now() - began);
+      this.#restsUntil = performance.now() + Math.max(this.isPast ? 0 : 150, 4 * (performance.now() - began));
     }), this.#restsUntil - performance.now());
   }
 
   #draw() {
     const { film, at } = this;
     const scene = film.sceneAt(at);
-    if (this.#picture?.scene !== scene) this.#drawMachines(this.#picture = new Picture(scene));
+    const isNew = this.#picture?.scene !== scene;
+    if (isNew) this.#drawMachines(this.#picture = new Picture(scene));
     const picture = this.#picture;
     const first = Math.ceil(at / 1000) * 1000 - 60_000;
     const seconds = Array.from({ length: 60 }, (_, number) => first + number * 1000)
       .map(from => film.requests(from, Math.min(at, from + 1000)));
     patch(byId('services'), servicesView(this, picture, seconds));
     patch(byId('networks'), networksView(picture, film.requests(at - 10_000, at)));
-    patch(byId('why'), whyView(this, picture));
+    if (isNew || this.#sentenceCount !== film.happenings.length) patch(byId('why'), whyView(this, picture));
+    this.#sentenceCount = film.happenings.length;
     drawTimeline(this);
-    drawWires(picture, film.requests(at - 2000, at), this.isStill);
+    drawWires(picture, film.requests(at - 2000, at), at);
   }
 
   #drawMachines(picture) {

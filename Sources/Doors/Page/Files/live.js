@@ -70,7 +70,7 @@ class Dashboard {
   }
 
   #tick(clock) {
-    [this.board.film.end, this.board.isStill] = [clock.at, clock.paused];
+    this.board.film.end = clock.at;
     const pace = `${clock.speed} ${clock.paused}`;
     if (pace !== this.#pace) this.controls.onClock(clock);
     this.#pace = pace;

@@ -29,7 +29,6 @@ class Playback {
     clearInterval(this.#timer);
     this.#timer = isOn ? setInterval(() => this.#goOn(), playBeat) : null;
     if (isOn && !board.isPast) board.seek(board.film.start);
-    board.isStill = !isOn;
     patch(this.#button, isOn ? 'Pause' : 'Play');
     board.refresh();
   }

@@ -3,8 +3,9 @@ import { byId, el, patch } from './dom.js';
 import { roomyLimit } from './machines.js';
 
 const mostFlows = 60;
+let flown = { at: 0, way: 0 };
 
-export function drawWires(picture, requests, isStill) {
+export function drawWires(picture, requests, at) {
   const places = new Map([...byId('truth').querySelectorAll('[data-place]')].map(own => [own.dataset.place, own]));
   const frame = byId('stage').getBoundingClientRect();
   const outside = places.get('').getBoundingClientRect();
@@ -32,7 +33,9 @@ export function drawWires(picture, requests, isStill) {
     flows(requests).map(([from, to, fails]) => wire(from, to, fails ? 'flow bad' : 'flow good', .05)),
   ];
   patch(byId('wires'), paths);
-  byId('wires').classList.toggle('still', isStill || isDense);
+  // The dashes move a little whenever time has: an animation would keep the browser busy sixty times a second.
+  if (at !== flown.at && !isDense) flown = { at, way: (flown.way + 4) % 16 };
+  byId('wires').style.setProperty('--flown', -flown.way);
   byId('wires').classList.toggle('across', isDense);
 }
 
