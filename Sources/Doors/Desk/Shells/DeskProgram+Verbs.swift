@@ -9,9 +9,16 @@ extension DeskProgram {
   static let verbs = ["chaos", "clock", "load", "wait"]
   static let clockVerbs = ["advance", "pause", "resume", "speed", "status", "step"]
 
+  private static var help: String {
+    let faults = FaultWords.verbs.map { "chaos \($0.word) \($0.usage)".padded(to: 38) + $0.sentence }
+    let others = ["chaos ls", "clock " + clockVerbs.joined(separator: "|"), LoadPlan.usage, "wait SPAN"]
+    return (faults + others).map { "swarmlab \($0)\n" }.joined()
+  }
+
   /// Does one of the lab's own verbs. They always mean this lab.
   func runVerb(_ words: [String]) -> Int {
     let rest = Array(words.dropFirst())
+    if words.first == "help" || words.contains("--help") { return say(DeskProgram.help) }
     if onlyLooks, words.first != "load", words.first != "wait", words != ["chaos", "ls"] {
       return say("swarmlab \(words.joined(separator: " ")): a check only looks\n", status: 64)
     }
