@@ -17,7 +17,7 @@ final class LaptopFiles {
   private var shown: [String: [UInt8]] = [:]
   private let log: (String) -> Void
   /// The lab's folder, where it has one.
-  var folder: LabFolder?
+  private var folder: LabFolder?
   /// Sources of which the log has said that they are too much.
   private var told: Set<String> = []
 
@@ -39,15 +39,25 @@ final class LaptopFiles {
   /// What has to be shown before a request, given the sources that the laptop's containers have already.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
     guard LaptopFiles.mayLook(request), request.header(LaptopFiles.deskHeader) == nil else { return [] }
-    // Once a desk has been at the lab, a stranger's lab file may have made containers, too.
-    let hasDesk = folder.map { Files.exists($0.deskPath) } ?? false
     let old = hasDesk ? binds().filter(named.contains) : binds()
     let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUsers)
-    if let folder, !named.isSuperset(of: sources) {
-      named.formUnion(sources)
-      try? Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
-    }
+    name(sources)
     return sources.sorted().compactMap(update)
+  }
+
+  /// Begins in a lab's folder. What was mounted before any desk came is the user's own, whichever build served him.
+  func open(_ folder: LabFolder, binds: [String]) {
+    self.folder = folder
+    if !hasDesk { name(Set(binds.filter(LaptopFiles.isUsers))) }
+  }
+
+  /// Once a desk has been at the lab, a stranger's lab file may have made containers, too.
+  private var hasDesk: Bool { folder.map { Files.exists($0.deskPath) } ?? false }
+
+  private func name(_ sources: Set<String>) {
+    guard let folder, !named.isSuperset(of: sources) else { return }
+    named.formUnion(sources)
+    try? Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
   }
 
   /// Whether a request may make a container look at its files.

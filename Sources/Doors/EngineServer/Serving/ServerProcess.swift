@@ -89,7 +89,7 @@ public struct ServerProcess: Sendable {
     let lab = try LabOpening(folder, plan, progress: report, remark: remark).open()
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, ledger: lab.ledger, lastRequest: lab.lastRequest)
-    server.laptopFiles.folder = folder
+    server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
     server.end = { kill(getpid(), SIGTERM) }
     // Whoever was connected when the last server died is gone.
     for id in lab.orphans { server.submit(.hangUp(id)) }
