@@ -69,6 +69,14 @@ import Testing
     #expect(try lab.story(of: "makes a new").first == "worker1 is killed, and its containers with it.")
   }
 
+  @Test("a leader that steps down among wiped managers names their lost disks")
+  func wiped() throws {
+    var lab = try Onlooker()
+    try lab.chaos("wipe followers --for 1s")
+    lab.wait(seconds: 30)
+    #expect(try lab.story(of: "steps down").dropLast() == (2...3).map { "manager\($0) dies and loses its disk." })
+  }
+
   @Test("a worker that leaves is Down for that reason")
   func leaving() throws {
     var lab = try Onlooker()

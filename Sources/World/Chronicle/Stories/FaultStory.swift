@@ -69,7 +69,8 @@ extension World {
     }
     let own = faults.active.filter { $0.fault.hosts.contains(host) }
     let worst = own.reduce(1) { max($0, gravity($1.fault)) }
-    if !self[host].isUp, !faults.keepsDown(host) { return [.init(.off, name(of: host))] }
+    let isAway = !self[host].isUp || self[host].localState == .inactive
+    if isAway, !faults.keepsDown(host) { return [.init(.off, name(of: host))] }
     return own.filter { gravity($0.fault) == worst }.map { .init(.fault, $0.id) }
   }
 }

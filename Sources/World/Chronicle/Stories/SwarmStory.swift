@@ -55,10 +55,7 @@ struct SwarmStory {
     let election = new.cluster.map { [Happening.Key(.leader, $0.value.id)] } ?? []
     switch node.status.state {
     case .down:
-      let troubles = roster.host(of: node.id, in: new, world).map { host in
-        world[host].isUp && world[host].localState == .inactive
-          ? [.init(.off, name)] : world.troubles(of: host)
-      }
+      let troubles = roster.host(of: node.id, in: new, world).map { world.troubles(of: $0) }
       return Happening(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
         because: (troubles ?? []) + (was == .unknown ? election : []))
