@@ -102,7 +102,7 @@ enum Table {
       rows that start tasks compare the waiting of their users, not the same work.
 
       In a minute of class the leader of three managers is killed, with two tasks a node and ten requests a second. Chromium is
-      headless and draws without a graphics card.
+      headless and draws without a graphics card; its rows count the page's process. No terminal is open.
 
       \(lines.joined(separator: "\n"))
 
