@@ -58,7 +58,7 @@ public enum LabNodes: Sendable, Equatable {
 
   /// So many bare machines `node1`, `node2`, … at 10.99.0.11 and up.
   public static func count(_ count: Int) -> LabNodes {
-    .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: "10.99.0.\(11 + $0)") })
+    .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.usualAddress($0)) })
   }
 }
 
@@ -74,6 +74,9 @@ public struct LabNode: Sendable, Equatable {
     self.name = name
     self.address = address
   }
+
+  /// The address of a bare machine that is given none, by its place from 0.
+  package static func usualAddress(_ place: Int) -> String { "10.99.0.\(11 + place)" }
 }
 
 /// Where a command runs.
@@ -92,7 +95,7 @@ public enum LabPlace: Sendable, Hashable, Comparable {
   }
 
   /// What stands before a command there: `node1#`.
-  var prompt: String { name + (self == .laptop ? "$" : "#") }
+  package var prompt: String { name + (self == .laptop ? "$" : "#") }
 
   /// The laptop first, then nodes by name.
   public static func < (a: LabPlace, b: LabPlace) -> Bool {

@@ -3,36 +3,17 @@ import EngineTypes
 import Shell
 import SimBase
 
-/// A host whose programs are the built-in ones: it has the engines and the network that they speak to.
-protocol LabCluster: LabHost {
-  /// Whether the present program's time is up.
-  var isOverdue: Bool { get }
-  /// The Docker of a place.
-  func engine(of place: LabPlace) throws(EngineUnreachable) -> any EngineClient
-  /// The Docker of the machine that has an address; nil where none has it.
-  func engine(at address: IPv4Address) throws(EngineUnreachable) -> (any EngineClient)?
-  /// Runs a network command on the machine of a prompt: a node, or the laptop beside them.
-  func runOverTheNetwork(_ words: [String], at place: LabPlace, limit: Instant) -> LabAnswer
-}
-
-extension LabCluster {
-  /// What every place has before a command has run there.
-  func firstFiles(of place: LabPlace) -> FileTree { place.firstFiles(at: now) }
-}
-
 /// A program of a lab that runs in process: what it prints is gathered, and passed on when it has ended.
 final class LabProgram: PlaceProgram {
-  static let names = LabPlace.programs
-
   private var output: [LabOutput] = []
   /// What a person has before him in the end.
   private var shown: [LabOutput] {
     command.asksForTerminal ? [LabOutput(.output, Screen.text(of: output.flatMap(\.bytes)))] : output
   }
   private let call: LabCall
-  private let cluster: any LabCluster
+  private let cluster: SimulatedLab
 
-  init(_ call: LabCall, on cluster: any LabCluster) { (self.call, self.cluster) = (call, cluster) }
+  init(_ call: LabCall, on cluster: SimulatedLab) { (self.call, self.cluster) = (call, cluster) }
 
   var place: LabPlace { call.place }
   var command: ExternalCommand { call.command }
@@ -60,7 +41,5 @@ final class LabProgram: PlaceProgram {
 
   func engine(of place: LabPlace) throws(EngineUnreachable) -> any EngineClient { try cluster.engine(of: place) }
 
-  func engine(at address: IPv4Address) throws(EngineUnreachable) -> (any EngineClient)? {
-    try cluster.engine(at: address)
-  }
+  func engine(at address: IPv4Address) -> (any EngineClient)? { cluster.engine(at: address) }
 }

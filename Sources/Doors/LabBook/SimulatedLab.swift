@@ -12,14 +12,14 @@ import Workloads
 import World
 
 /// The simulator in process, as a lab's book sees it: the built-in `docker` runs against a world whose clock the book moves.
-public final class SimulatedLab: LabCluster {
+public final class SimulatedLab: LabHost {
   private let session: SharedLab
   private let names: [String]
   /// The seed of this history.
   public let seed: UInt64
 
   /// The programs beside the shell's own.
-  public let programs = LabProgram.names
+  public let programs = LabPlace.programs
 
   /// The machines that a lab asks for, in a swarm or in none, with the images that it allows.
   public init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
@@ -35,7 +35,7 @@ public final class SimulatedLab: LabCluster {
     case .bare(let bare):
       let plans = bare.enumerated().map { place, node in
         WorldPlan.NodePlan(
-          name: node.name, ip: node.address ?? "10.99.0.\(11 + place)",
+          name: node.name, ip: node.address ?? LabNode.usualAddress(place),
           daemon: document.daemons[node.name] ?? DaemonFlags())
       }
       var plan = WorldPlan(seed: seed, nodes: plans)
@@ -64,7 +64,7 @@ public final class SimulatedLab: LabCluster {
   public var world: World { session.lab.world }
 
   /// The files that a place starts with.
-  public func files(of place: LabPlace) -> FileTree { firstFiles(of: place) }
+  public func files(of place: LabPlace) -> FileTree { place.firstFiles(at: now) }
 
   /// Asks a node's Engine API and lets time pass until the whole answer is there. Throws where the node cannot answer.
   public func ask(_ request: EngineRequest, of node: String) throws(EngineUnreachable) -> EngineResponse {

@@ -56,12 +56,10 @@ public struct Book: Equatable {
       guard (1...LabPlan.mostNodes).contains(managers), workers <= LabPlan.mostNodes - managers else {
         throw .refused("\(path): a swarm has at least 1 manager, and a lab at most \(LabPlan.mostNodes) nodes.")
       }
-      return ((0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }).map {
-        LabNode(name: $0)
-      }
+      return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {
-        let address = node.address ?? "10.99.0.\(11 + index)"
+        let address = node.address ?? LabNode.usualAddress(index)
         if IPv4Address(address) == nil {
           throw .refused("\(path): '\(address)' of \(node.name) is no IPv4 address.".printable)
         }
@@ -96,9 +94,4 @@ public struct Book: Equatable {
       document.hasStrictImages && !plan.shelf.isStrict || document.personas != nil && plan.shelf.files.isEmpty
     return lacksImages ? "This file says which images there are, but lab \(plan.name) was made without that." : nil
   }
-}
-
-extension LabPlan {
-  /// How many nodes a lab holds.
-  public static let mostNodes = 20_000
 }

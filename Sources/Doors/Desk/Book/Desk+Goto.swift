@@ -62,7 +62,7 @@ extension Desk {
   /// Runs a command; a line about it if it fails.
   private func hurry(_ command: LabCommand, _ tell: (String) -> Void) throws(DoorError) -> [String] {
     let script = script(of: command)
-    tell("\(command.place.name)\(command.place == .laptop ? "$" : "#") \(script)")
+    tell("\(command.place.prompt) \(script)")
     if !command.isOwnVerb { pass(LabRunner.Options().commandCost) }
     let (lines, status) = run(command, as: script, Patience(limit: Patience.usual, hurriesAfter: .zero))
     if let trouble = lab.trouble { throw trouble }

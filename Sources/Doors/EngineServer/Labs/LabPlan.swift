@@ -203,3 +203,13 @@ public struct NodeAddresses: Sendable {
     return subnet.address(at: UInt32(offset)).description
   }
 }
+
+extension LabPlan {
+  /// How many nodes a lab holds.
+  public static let mostNodes = 20_000
+
+  /// What the nodes of a formed swarm are called.
+  public static func names(managers: Int, workers: Int) -> [String] {
+    (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
+  }
+}

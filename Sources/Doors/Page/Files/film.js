@@ -4,6 +4,9 @@ const rowKinds = ['nodes', 'members', 'services', 'tasks', 'networks', 'faults',
 const mostFrames = 50_000;
 const mostHappenings = 50_000;
 
+// Whether a happening stands on the time line.
+export const isMark = happening => !['news', 'detail'].includes(happening.kind);
+
 // How many of these things, which are in the order of time, have come by an instant.
 export function countUpTo(things, at) {
   let [low, high] = [0, things.length];
@@ -90,7 +93,7 @@ export class Film {
       const causes = told.because.map(key => this.latest.get(key)).filter(Boolean);
       const happening = { ...told, causes, number: this.happenings.length, shownAt: frame.at };
       this.happenings.push(happening);
-      if (!['news', 'detail'].includes(told.kind)) this.marks.push(happening);
+      if (isMark(told)) this.marks.push(happening);
       for (const key of told.keys) this.latest.set(key, happening);
       for (const subject of told.about) {
         if (!this.stories.has(subject)) this.stories.set(subject, []);

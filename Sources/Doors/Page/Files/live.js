@@ -3,7 +3,7 @@ import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, el, patch } from './dom.js';
 import { openDesk } from './desk.js';
-import { Film } from './film.js';
+import { Film, isMark } from './film.js';
 
 // A tab that has been hidden for so long lets go of the lab, which then does nothing for it.
 const hiddenPatience = 60_000;
@@ -65,7 +65,7 @@ class Dashboard {
     this.board.film.add(frame);
     this.controls.follow(frame);
     this.#tellDesk(frame);
-    const marks = frame.happenings.filter(happening => !['news', 'detail'].includes(happening.kind));
+    const marks = frame.happenings.filter(isMark);
     if (marks.length > 0) patch(byId('spoken'), marks.slice(0, 3).map(mark => mark.text).join(' '));
   }
 

@@ -43,8 +43,6 @@ struct Up: ParsableCommand {
   @Option(help: ArgumentHelp("Addresses of the nodes.", valueName: "cidr")) var subnet: String?
   @Flag(help: "Serve in this process; ^C stops the lab.") var foreground = false
 
-  private static let nodeLimit = LabPlan.mostNodes
-
   func validate() throws {
     if let managers, managers < 1 {
       throw ValidationError(
@@ -53,9 +51,9 @@ struct Up: ParsableCommand {
     if let workers, workers < 0 { throw ValidationError("--workers \(workers): a swarm has 0 workers or more.") }
     // One by one first: their sum may be more than a number holds.
     let asked = [managers ?? 0, workers ?? 0]
-    if asked.contains(where: { $0 > Up.nodeLimit }) || asked.reduce(0, +) > Up.nodeLimit {
+    if asked.contains(where: { $0 > LabPlan.mostNodes }) || asked.reduce(0, +) > LabPlan.mostNodes {
       throw ValidationError(
-        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(Up.nodeLimit) nodes in all.")
+        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(LabPlan.mostNodes) nodes in all.")
     }
     if let speed, !(0.001...1_000_000).contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
@@ -202,7 +200,7 @@ struct Up: ParsableCommand {
       nodes = try numbered(node.map(splitNode))
     } else {
       leading = managers ?? 1
-      let names = (0..<leading).map { "manager\($0 + 1)" } + (0..<(workers ?? 3)).map { "worker\($0 + 1)" }
+      let names = LabPlan.names(managers: leading, workers: workers ?? 3)
       nodes = try numbered(names.map { ($0, nil) })
     }
     return LabPlan(
