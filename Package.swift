@@ -4,34 +4,38 @@ import PackageDescription
 // Every room is a target; its folder is `Sources/<Floor>/<Room>` (see ARCHITECTURE.md). A floor builds on the floors
 // above it in this list, and a room may import only what is listed here: `TidyTests` reads the import lines.
 
-let careful: [SwiftSetting] = [
-  .treatAllWarnings(as: .error),
-  .enableUpcomingFeature("ExistentialAny"),
-  .enableUpcomingFeature("MemberImportVisibility"),
-]
+/// `make test` turns warnings into errors. A user's build does not, so that a newer Swift's warning stops nobody.
+let isMakeTest: Bool = Context.environment["SWARMLAB_TEST_BUILD"] != nil
 
-let strict =
-  careful + [
+let standard: [SwiftSetting] =
+  (isMakeTest ? [.treatAllWarnings(as: .error)] : []) + [
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("MemberImportVisibility"),
     // Generic machines (Raft, tables, queues) cross module borders; without this each call goes through a witness table.
-    .unsafeFlags(["-cross-module-optimization", "-gnone"], .when(configuration: .release))
+    .unsafeFlags(["-cross-module-optimization", "-gnone"], .when(configuration: .release)),
   ]
 
-/// For rooms that wait for people: to optimise them takes a quarter of the first build, and nobody would notice.
-let unhurried = careful + [.unsafeFlags(["-Onone", "-gnone"], .when(configuration: .release))]
+/// For the modules that buy the most speed per second of build time: these are optimised in the quick build too.
+let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
+
+/// The quick build writes no index, but SwiftPM needs one of the test modules.
+let indexFlags: [String] = [
+  "-index-store-path", Context.packageDirectory + "/.build/debug/index/store", "-index-ignore-system-modules",
+]
 
 func room(
-  _ floor: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = strict
+  _ floor: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = standard
 ) -> Target {
   .target(name: name, dependencies: imports, path: "Sources/\(floor)/\(name)", swiftSettings: settings)
 }
 
 func tests(_ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
-  .testTarget(name: name, dependencies: imports, path: "Tests/\(name)", resources: resources, swiftSettings: strict)
+  .testTarget(name: name, dependencies: imports, path: "Tests/\(name)", resources: resources, swiftSettings: standard + (isMakeTest ? [.unsafeFlags(indexFlags)] : []))
 }
 
 /// What several test targets share.
 func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
-  .target(name: name, dependencies: imports, path: "Tests/Support/\(name)", swiftSettings: strict)
+  .target(name: name, dependencies: imports, path: "Tests/Support/\(name)", swiftSettings: standard)
 }
 
 let nio: [Target.Dependency] = ["NIOCore", "NIOPosix", "NIOHTTP1"].map { .product(name: $0, package: "swift-nio") }
@@ -41,26 +45,25 @@ let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package
 let node: [Target.Dependency] = ["SwarmNode", "Engine", "EngineTypes", "Sockets", "SimKernel", "SimBase"]
 let swarm: [Target.Dependency] = ["SwarmManager", "SwarmWorker", "SwarmStore", "SwarmModel"]
 
-/// The dashboard's files, which become part of the program.
-let pageFiles = [
-  "page.html", "page.css", "stage.css", "dom.js", "film.js", "picture.js", "machines.js", "wires.js", "services.js",
-  "why.js", "timeline.js", "board.js", "controls.js", "partition.js", "live.js", "report.js",
-  "desk.css", "desk.js", "desk-book.js", "desk-link.js", "desk-markdown.js", "desk-screen.js", "desk-terminal.js",
-]
-
 let package = Package(
   name: "swarmlab",
+  platforms: [.macOS(.v15)],
+  products: [.executable(name: "swarmlab", targets: ["swarmlab"])],
   // Pinned to the version: a build today and one in a year take the same sources. docs/adr says why each is here.
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+    // What swift-nio depends on.
+    .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
+    .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+    .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
   ],
   targets: [
-    room("Base", "SimBase"),
-    room("Base", "SimKernel", ["SimBase"]),
+    room("Base", "SimBase", settings: alwaysOptimised),
+    room("Base", "SimKernel", ["SimBase"], settings: alwaysOptimised),
     room("Base", "GoTemplate", ["SimBase"]),
-    room("Base", "YAML", ["SimBase"], settings: unhurried),
-    room("Base", "EngineTypes", ["SimBase"]),
+    room("Base", "YAML", ["SimBase"]),
+    room("Base", "EngineTypes", ["SimBase"], settings: alwaysOptimised),
 
     room("Host", "Shell", ["SimBase"]),
     room("Host", "Sockets", ["EngineTypes", "SimBase"]),
@@ -90,28 +93,27 @@ let package = Package(
     room("World", "Lab", node + ["Checkers", "World", "EngineAPI", "Workloads", "SwarmModel", "SwarmStore"]),
     room("World", "Chaos", node + swarm + ["Lab", "Checkers", "World", "Raft"]),
 
-    room("Doors", "DockerCLI", ["EngineTypes", "GoTemplate", "SimBase", "YAML"], settings: unhurried),
-    room("Doors", "Machines", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase"], settings: unhurried),
+    room("Doors", "DockerCLI", ["EngineTypes", "GoTemplate", "SimBase", "YAML"]),
+    room("Doors", "Machines", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase"]),
     room(
-      "Doors", "Aboard", ["Compose", "DockerCLI", "Engine", "EngineTypes", "Shell", "Sockets", "SimBase"],
-      settings: unhurried),
-    room("Doors", "Compose", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase", "YAML"], settings: unhurried),
+      "Doors", "Aboard", ["Compose", "DockerCLI", "Engine", "EngineTypes", "Shell", "Sockets", "SimBase"]),
+    room("Doors", "Compose", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase", "YAML"]),
     room(
-      "Doors", "Personas", ["Engine", "EngineTypes", "Workloads", "Servers", "SimBase", "YAML"], settings: unhurried),
+      "Doors", "Personas", ["Engine", "EngineTypes", "Workloads", "Servers", "SimBase", "YAML"]),
     room(
       "Doors", "LabBook",
       node + [
         "Aboard", "Compose", "DockerCLI", "Machines", "Personas", "Lab", "World", "NetTools", "Workloads", "Shell",
-      ],
-      settings: unhurried),
+      ]),
+    .target(name: "CEmbeddedFiles", path: "Sources/Doors/CEmbeddedFiles"),
+    room("Doors", "EmbeddedFiles", ["CEmbeddedFiles"]),
     .target(
-      name: "Page", dependencies: ["SimBase"], path: "Sources/Doors/Page",
-      resources: pageFiles.map { .embedInCode("Files/\($0)") }, swiftSettings: unhurried),
-    room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"], settings: unhurried),
+      name: "Page", dependencies: ["EmbeddedFiles", "SimBase"], path: "Sources/Doors/Page", exclude: ["Files"],
+      swiftSettings: standard),
+    room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"]),
     room(
       "Doors", "RealContainers",
-      ["World", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio,
-      settings: unhurried),
+      ["World", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio),
     room(
       "Doors", "EngineServer",
       node + swarm + [
@@ -122,22 +124,21 @@ let package = Package(
       [
         "LabBook", "EngineServer", "Aboard", "Compose", "DockerCLI", "Personas", "Lab", "World", "Engine",
         "EngineTypes", "Shell", "SimBase",
-      ],
-      settings: unhurried),
+      ]),
     .executableTarget(
       name: "swarmlab",
       dependencies: [
         "SimBase", "Engine", "EngineTypes", "EngineServer", "Compose", "DockerCLI", "Machines", "LabBook", "Personas",
-        "Lab", "World", "Chaos", "Desk", "Page", "RealContainers", "YAML",
+        "Lab", "World", "Chaos", "Desk", "Page", "RealContainers", "YAML", "EmbeddedFiles",
         argumentParser,
       ],
-      path: "Sources/Doors/swarmlab", swiftSettings: unhurried,
+      path: "Sources/Doors/swarmlab", swiftSettings: standard,
       linkerSettings: [
         .unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))
       ]),
     .executableTarget(
-      name: "swarmlab-bench", dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World"],
-      path: "Sources/Doors/Bench", swiftSettings: strict),
+      name: "swarmlab-bench", dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer"],
+      path: "Sources/Doors/Bench", swiftSettings: standard),
 
     support("Transcripts", []),
     tests("SimBaseTests", ["SimBase"]),
@@ -182,7 +183,10 @@ let package = Package(
     tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
     tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
     tests("RealContainersTests", ["RealContainers", "Engine", "EngineTypes", "Sockets", "Workloads", "SimBase"]),
-    tests("TidyTests", []),
+    // SwiftPM warns of a pinned package that no target names.
+    tests(
+      "TidyTests",
+      [.product(name: "Atomics", package: "swift-atomics"), .product(name: "SystemPackage", package: "swift-system")]),
   ],
   swiftLanguageModes: [.v6]
 )

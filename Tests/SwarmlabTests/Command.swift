@@ -3,8 +3,9 @@ import Foundation
 /// The binary, run as a person runs it, over labs of its own in a folder that is gone afterwards.
 final class Command {
   let home: String
-  static let binary = URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent()
-    .appendingPathComponent("swarmlab").path
+  static let binary =
+    ProcessInfo.processInfo.environment["SWARMLAB"]
+    ?? URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().appendingPathComponent("swarmlab").path
 
   init() throws {
     home = "/tmp/slv\(ProcessInfo.processInfo.processIdentifier)-\(UInt16.random(in: 0 ... .max))"

@@ -9,10 +9,11 @@ import Testing
       environment["DOCKER_CONFIG"] ?? NSHomeDirectory() + "/.docker", "/usr/local/lib/docker", "/usr/libexec/docker",
       "/usr/lib/docker",
     ]
-    return homes.map { $0 + "/cli-plugins/docker-buildx" }.first(where: FileManager.default.isExecutableFile)
+    let folders = homes.map { $0 + "/cli-plugins" } + Command.path.split(separator: ":").map(String.init)
+    return folders.map { $0 + "/docker-buildx" }.first(where: FileManager.default.isExecutableFile)
   }()
 
-  @Test("the real buildx builds on a node", .enabled(if: buildx != nil, "docker's buildx plugin is not installed"))
+  @Test("the real buildx builds on a node", .enabled(if: buildx != nil || Command.requiresClients, "docker's buildx plugin is not installed"))
   func building() throws {
     let command = try Command()
     try command.run("up", "--managers", "1", "--workers", "0")

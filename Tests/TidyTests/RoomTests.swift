@@ -20,9 +20,9 @@ enum Rooms {
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "BuildKit": ["Builder"], "Page": ["SimBase"], "RealContainers": ["World"],
+    "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"], "RealContainers": ["World"],
     "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
-    "Bench": ["Chaos"],
+    "Bench": ["Chaos", "EngineServer"],
     "Desk": ["LabBook", "EngineServer"],
     "swarmlab": ["Desk", "Machines", "Chaos"],
   ]
@@ -30,9 +30,9 @@ enum Rooms {
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.
   static let outside: [String: Set<String>] = [
     "EngineServer": ["NIOCore", "NIOPosix", "NIOHTTP1"], "swarmlab": ["ArgumentParser"],
-    "RealContainers": ["NIOCore", "NIOPosix"],
+    "RealContainers": ["NIOCore", "NIOPosix"], "EmbeddedFiles": ["CEmbeddedFiles"],
   ]
-  static let system: Set<String> = ["Glibc", "Darwin", "Musl", "Synchronization"]
+  static let system: Set<String> = ["Glibc", "Darwin", "MachO", "Musl", "Synchronization"]
 
   /// The rooms that a room may import: those of its row, and what those may.
   static func reach(of room: String) -> Set<String> {
@@ -73,7 +73,7 @@ enum Rooms {
       let room = String(match.2)
       let declared = Set((match.3 ?? "").matches(of: /"(\w+)"/).map { String($0.1) })
       let used = Set(Repository.swift.filter { $0.room == room }.flatMap(\.imports))
-      #expect(declared.subtracting(Rooms.reach(of: room)).sorted() == [], "\(room) declares more than the table allows")
+      #expect(declared.subtracting(Rooms.reach(of: room).union(Rooms.outside[room] ?? [])).sorted() == [], "\(room) declares more than the table allows")
       #expect(declared.subtracting(used).sorted() == [], "\(room) declares what it does not import")
       seen += 1
     }

@@ -102,10 +102,6 @@ enum Rows {
         key: "polls", what: "`up` after a kill, 50,000 polls old", reference: "none", referenceValue: nil,
         hold: "1 s", unit: .seconds
       ) { try resume("polls") },
-      .init(
-        key: "build", what: "a newcomer's first build, its packages at hand", reference: "none", referenceValue: nil,
-        hold: "240 s", unit: .seconds
-      ) { try firstBuild },
     ] + traffic + page
   }
 
@@ -290,25 +286,6 @@ enum Rows {
     }
   }
 
-  /// A build as `./swarmlab` makes it, in a folder of its own that had nothing.
-  private static var firstBuild: Double {
-    get throws {
-      let folder = ".build/first"
-      let (status, seconds, _) = Clock.time {
-        system(
-          """
-          rm -rf \(folder)
-          swift build -c release --static-swift-stdlib --product swarmlab --scratch-path \(folder) >/dev/null 2>&1
-          built=$?
-          rm -rf \(folder)
-          exit $built
-          """)
-      }
-      guard status == 0 else { throw Unreached(what: "a first build failed") }
-      return seconds
-    }
-  }
-
   /// The whole way of a person: the command, its server, and clients served again.
   private static func resume(_ life: String) throws -> Double {
     try figure(of: "resume.py", life)
@@ -323,10 +300,7 @@ enum Rows {
 
   /// The number that a command prints.
   static func figure(printedBy command: String) throws -> Double {
-    guard let child = popen(command, "r") else { throw Unreached(what: "`\(command)` could not be started") }
-    var bytes = [CChar](repeating: 0, count: 64)
-    let text = fgets(&bytes, 64, child).map { String(cString: $0) } ?? ""
-    guard pclose(child) == 0, let figure = Double(text.prefix { $0 != "\n" }) else {
+    guard let figure = try ShellCommand.firstLine(of: command).flatMap({ Double($0) }) else {
       throw Unreached(what: "`\(command)` gave no figure")
     }
     return figure

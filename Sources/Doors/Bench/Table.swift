@@ -1,12 +1,5 @@
+import EngineServer
 import SimBase
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// The table of measurements: a row each, with what the real thing takes.
 enum Table {
@@ -80,11 +73,8 @@ enum Table {
   }
 
   private static func runAlone(_ key: String) throws -> String {
-    guard let child = popen("'\(CommandLine.arguments[0])' \(key)", "r") else { throw RowFailure(key: key) }
-    var bytes = [CChar](repeating: 0, count: 1_024)
-    let text = fgets(&bytes, 1_024, child).map { String(cString: $0) }
-    guard pclose(child) == 0, let text else { throw RowFailure(key: key) }
-    return String(text.prefix { $0 != "\n" })
+    guard let line = try ShellCommand.firstLine(of: "'\(CommandLine.arguments[0])' \(key)") else { throw RowFailure(key: key) }
+    return line
   }
 
   private struct RowFailure: Error, CustomStringConvertible {
@@ -92,28 +82,10 @@ enum Table {
     var description: String { "the row '\(key)' could not be measured" }
   }
 
+  /// Replaces the table, which ends the page.
   private static func write(_ lines: [String], to path: String) throws {
-    let text =
-      """
-      # Benchmarks
-
-      `make bench` writes this page: a release build, each row measured once, other load on the machine included. The references were measured on a machine of the
-      same kind with real Docker 28.5 engines, or are the figures that others publish. A simulated container starts no process:
-      rows that start tasks compare the waiting of their users, not the same work.
-
-      In a minute of class the leader of three managers is killed, with two tasks a node and ten requests a second. Chromium is
-      headless and draws without a graphics card; its rows count the page's process. No terminal is open.
-
-      \(lines.joined(separator: "\n"))
-
-      """
-    guard let handle = fopen(path, "w") else { throw WriteFailure(path: path) }
-    defer { fclose(handle) }
-    fputs(text, handle)
-  }
-
-  private struct WriteFailure: Error, CustomStringConvertible {
-    let path: String
-    var description: String { "cannot write \(path)" }
+    let page = String(decoding: try Files.read(path), as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+    let text = (page.map(String.init).prefix { $0 != head[0] } + lines).joined(separator: "\n") + "\n"
+    try Files.write(Array(text.utf8), to: path, mode: 0o666)
   }
 }

@@ -7,50 +7,107 @@ import SimBase
 struct LabGrowth {
   private let folder: LabFolder
   private let laptop: SocketClient
-  /// The nodes that there are, and the highest of their addresses.
-  private let names: Set<String>
-  private let lastAddress: UInt32
+  private let status: JSON
+  /// The words of `chaos ls` about frozen nodes, which would never answer.
+  private let frozen: [Substring]
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
     laptop = try SocketClient(host: folder.laptopHost())
-    let nodes = try ControlClient(folder).get("/status")["nodes"].array ?? []
-    names = Set(nodes.compactMap { $0["name"].string })
-    lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
+    let control = try ControlClient(folder)
+    status = try control.get("/status")
+    let faults = try control.get("/chaos")["rows"].array ?? []
+    frozen = faults.flatMap { $0.array ?? [] }.compactMap(\.string).filter { $0.hasPrefix("freeze ") }
+      .flatMap { $0.split(separator: " ") }
   }
 
-  /// Adds what is missing of so many managers and workers; the names of the new nodes.
+  private var nodes: [JSON] { status["nodes"].array ?? [] }
+
+  /// The names of the nodes that answer.
+  private var responsive: [String] {
+    nodes.filter { $0["up"].bool == true }.compactMap { $0["name"].string }.filter { !frozen.contains($0[...]) }
+  }
+
+  /// Adds what is missing of so many managers and workers, and returns the names of those that have joined.
+  ///
+  /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
   func grow(managers: Int, workers: Int) throws -> [String] {
-    let wanted =
-      (0..<managers).map { ("manager\($0 + 1)", "Manager") } + (0..<workers).map { ("worker\($0 + 1)", "Worker") }
-    let missing = wanted.filter { !names.contains($0.0) }
-    if missing.isEmpty { return [] }
-    let manager = try SocketClient(host: folder.sockets.host("manager1"))
-    let swarm = try ask(manager, "GET", "/v1.51/swarm")
-    let first = try ask(manager, "GET", "/v1.51/info")["Swarm"]["RemoteManagers"][0]["Addr"]
-    for (place, node) in missing.enumerated() {
-      let address = IPv4Address(raw: lastAddress + UInt32(place) + 1).description
-      try add(node.0, at: address)
-      let join: JSON = [
-        "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(address), "RemoteAddrs": .array([first]),
-        "JoinToken": swarm["JoinTokens"][node.1],
-      ]
-      _ = try ask(try SocketClient(host: folder.sockets.host(node.0)), "POST", "/v1.51/swarm/join", join)
+    let planned = Set(try folder.plan().nodes.map(\.name))
+    let (existing, responsive) = (Set(nodes.compactMap { $0["name"].string }), Set(responsive))
+    let missing = try LabPlan.names(managers: managers, workers: workers).filter { name in
+      if !existing.contains(name) { return true }
+      if planned.contains(name) { return false }
+      if responsive.contains(name) { return try swarmInfo(of: name)["LocalNodeState"].string == "inactive" }
+      Terminal.complain("\(name) exists but is stopped or frozen, and stays as it is.")
+      return false
     }
-    return missing.map(\.0)
+    if missing.isEmpty { return [] }
+    if status["paused"].bool == true {
+      throw DoorError.refused("nodes cannot join while the clock is paused: `\(Terminal.program) clock resume` first.")
+    }
+    let (manager, tokens) = try workingManager()
+    var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
+    for name in missing {
+      if Interrupt.isRaised { throw DoorError.interrupted("interrupted before \(name); the same command goes on there.") }
+      let isNew = !existing.contains(name)
+      if isNew {
+        lastAddress += 1
+        try create(name, at: IPv4Address(raw: lastAddress).description)
+      }
+      let address = nodes.first { $0["name"].string == name }?["address"] ?? .string("\(IPv4Address(raw: lastAddress))")
+      let request: JSON = [
+        "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": address, "RemoteAddrs": .array([manager]),
+        "JoinToken": tokens[name.hasPrefix("manager") ? "Manager" : "Worker"],
+      ]
+      do {
+        if isNew { try start(name) }
+        _ = try ask(client(of: name), "POST", "/v1.51/swarm/join", request)
+      } catch {
+        // Ctrl+C only ends the wait for the answer: the join itself goes on.
+        if Interrupt.isRaised { throw DoorError.interrupted("interrupted at \(name); the same command goes on there.") }
+        if isNew { _ = try? ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") }
+        throw DoorError.refused("\(name) could not join the swarm: \(error)")
+      }
+    }
+    return missing
   }
 
-  private func add(_ name: String, at address: String) throws {
+  /// The address and join tokens of a manager that has a quorum.
+  private func workingManager() throws -> (address: JSON, tokens: JSON) {
+    for name in responsive {
+      guard let swarm = try? ask(client(of: name), "GET", "/v1.51/swarm"), let info = try? swarmInfo(of: name),
+        let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
+      else { continue }
+      return (own["Addr"], swarm["JoinTokens"])
+    }
+    throw DoorError.refused(
+      "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
+  }
+
+  private func client(of name: String) throws -> SocketClient { try SocketClient(host: folder.sockets.host(name)) }
+
+  private func swarmInfo(of name: String) throws -> JSON { try ask(client(of: name), "GET", "/v1.51/info")["Swarm"] }
+
+  private func create(_ name: String, at address: String) throws {
+    // An interrupted run may have created the container without starting it.
+    let left = try? ask(laptop, "GET", "/v1.51/containers/\(name)/json")
+    if left?["Config"]["Image"].string == "docker:dind", left?["State"]["Status"].string == "created" { return }
     let endpoint: JSON = ["IPAMConfig": ["IPv4Address": .string(address)]]
-    let made = try ask(
+    _ = try ask(
       laptop, "POST", "/v1.51/containers/create?name=\(name)",
       [
         "Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"],
         "NetworkingConfig": ["EndpointsConfig": ["lab": endpoint]],
       ])
-    _ = try ask(laptop, "POST", "/v1.51/containers/\(made["Id"].string ?? name)/start")
-    // Its socket opens a moment after its engine is up.
-    for _ in 0..<100 where !Files.exists(folder.sockets.node(name)) { laptop.sleep(.milliseconds(20)) }
+  }
+
+  private func start(_ name: String) throws {
+    _ = try ask(laptop, "POST", "/v1.51/containers/\(name)/start")
+    // Its socket listens a moment after its engine is up.
+    for _ in 0..<1_500 {
+      if (try? ask(client(of: name), "GET", "/_ping")) != nil { return }
+      laptop.sleep(.milliseconds(20))
+    }
   }
 
   private func ask(_ client: SocketClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
@@ -64,7 +121,7 @@ struct LabGrowth {
     }
     let document = (try? JSON.parse(answer.body)) ?? .null
     if answer.status >= 300 {
-      throw DoorError.refused("no node could be added: \(document["message"].string ?? "status \(answer.status)")")
+      throw DoorError.refused(document["message"].string ?? "status \(answer.status)")
     }
     return document
   }

@@ -3,7 +3,7 @@ import EngineServer
 
 /// The option that picks a lab, the same for all verbs.
 struct LabOption: ParsableArguments {
-  @Option(help: ArgumentHelp("Which lab.", valueName: "lab"))
+  @Option(help: ArgumentHelp("Which lab; inside `swarmlab shell`, that shell's.", valueName: "lab"))
   var name = LabName.standard
 
   /// The lab's folder, whether the lab is there or not.
@@ -16,6 +16,18 @@ struct LabOption: ParsableArguments {
   func existing() throws -> LabFolder {
     try LabName.check(name, "lab")
     return try LabFolders.current().existing(name)
+  }
+
+  /// The folder of a lab that runs. Where there is no such lab, an empty one is made.
+  func runningOrNew() throws -> LabFolder {
+    let folder = try folder()
+    if !folder.isThere {
+      try Up.parse(["--name", name, "--empty"]).start { _, _, _ in
+        Terminal.complain("Made lab \(name), with only the laptop. `\(Terminal.program) down\(typed)` removes it.")
+      }
+    }
+    try folder.checkRuns()
+    return folder
   }
 
   /// A client of a lab that runs.

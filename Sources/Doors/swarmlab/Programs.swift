@@ -36,8 +36,9 @@ enum Program: String, CaseIterable {
 /// standard one.
 enum BuiltInMachine {
   static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
-    let folder = try LabFolders.current().existing(Terminal.environment("SWARMLAB_LAB") ?? LabName.standard)
-    try folder.checkRuns()
+    let lab = try LabOption.parse([])
+    let creates = words.contains("create") && !words.contains { ["help", "--help", "-h"].contains($0) }
+    let folder = try creates ? lab.runningOrNew() : lab.existing()
     Interrupt.watch()
     let control = try ControlClient(folder)
     let status = MachineCommandLine.run(

@@ -15,7 +15,8 @@ struct ShellStart {
 
   init(of shell: String, label: String, host: String, in folder: String) throws {
     let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStart.strayVariables.joined(separator: " "))
-    let lastWord = "export PATH=\(bin):\"$PATH\" DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
+    let last = ShellPrograms.ownFolder.shellQuoted
+    let lastWord = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
       try ShellStart.write(
@@ -31,7 +32,7 @@ struct ShellStart {
       arguments = [
         "--init-command",
         "functions -c fish_prompt lab_fish_prompt; function fish_prompt; echo -n '(\(label)) '; lab_fish_prompt; end; "
-          + "set -gx PATH \(bin) $PATH; set -gx DOCKER_HOST \(host.shellQuoted); for name in \(stray); set -eg $name; end",
+          + "set -gx PATH \(bin) $PATH \(last); set -gx DOCKER_HOST \(host.shellQuoted); for name in \(stray); set -eg $name; end",
       ]
     default: variables = [("PS1", "(\(label)) $ ")]
     }

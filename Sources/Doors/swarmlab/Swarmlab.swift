@@ -10,14 +10,14 @@ struct Swarmlab: ParsableCommand {
     abstract: "A Docker Swarm on your laptop, without Docker.",
     discussion: """
       `swarmlab up` makes a lab: virtual nodes that the docker CLI talks to as to real ones. \
-      `swarmlab env NODE` points your docker at one of them. Docs: README.md.
+      `swarmlab env NODE` points your docker at one of them. `swarmlab lab ls` lists the lessons.
       """,
-    version: Build.version,
-    subcommands: [Serve.self, DeskVerb.self],
+    version: Build.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
+    subcommands: [Serve.self, DeskVerb.self, Manual.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
-      CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, Exec.self, Docker.self, Dockerd.self]),
+      CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
       CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(
@@ -68,7 +68,7 @@ struct Swarmlab: ParsableCommand {
   private static func checkVerbs(_ words: [String]) throws {
     let spoken = words.first == "help" ? Array(words.dropFirst()) : words
     guard let verb = spoken.first, !verb.hasPrefix("-") else { return }
-    if !(verbs + ["serve", "desk", "help"]).contains(verb) {
+    if !(verbs + ["serve", "desk", "manual", "help"]).contains(verb) {
       throw DoorError.malformed(
         "there is no verb '\(verb)'. There are \(verbs.joined(separator: ", ")): `swarmlab --help` tells of them.")
     }

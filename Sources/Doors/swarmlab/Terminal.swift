@@ -77,16 +77,7 @@ enum Terminal {
   }
 
   /// This program's own file.
-  static let executable: String = {
-    #if canImport(Darwin)
-      var size: UInt32 = 4_096
-      var buffer = [CChar](repeating: 0, count: Int(size))
-      _NSGetExecutablePath(&buffer, &size)
-      return resolved(String(cString: buffer))
-    #else
-      return resolved("/proc/self/exe")
-    #endif
-  }()
+  static let executable: String = resolved(ProcessFacts.executable)
 
   /// Where a path leads once its links are followed.
   static func resolved(_ path: String) -> String {

@@ -10,6 +10,8 @@ package struct Attachment {
   package var hasOutput = false
   package var hasErrors = false
   package var isTerminal = false
+  /// Whether Ctrl+C is passed to the container: `--sig-proxy`.
+  package var forwardsInterrupt: Bool = true
 
   package init(
     id: String, hasInput: Bool = false, hasOutput: Bool = false, hasErrors: Bool = false, isTerminal: Bool = false
@@ -22,6 +24,7 @@ package struct Attachment {
   package func run(
     waitingFor condition: String, in session: Session, start: () throws(Failure) -> Void
   ) throws(Failure) -> Int32 {
+    if session.host.isInterrupted { throw Failure("", status: 130) }
     let streams = try open(in: session)
     let wait = try session.engine().open("POST", "/containers/\(id)/wait", ["condition": condition])
     do throws(Failure) {
@@ -31,7 +34,28 @@ package struct Attachment {
       wait.close()
       throw error
     }
+    return try follow(streams, until: wait, in: session)
+  }
+
+  /// Copies the container's streams until it exits, and returns its exit status.
+  package func follow(
+    _ streams: any EngineStream, until wait: any EngineStream, in session: Session
+  ) throws(Failure) -> Int32 {
     try copy(streams, in: session)
+    guard session.host.isInterrupted else { return try Self.status(wait) }
+    guard forwardsInterrupt else {
+      wait.close()
+      return 130
+    }
+    // Ctrl+C has ended the first attachment. A second one shows what the container prints as it stops.
+    let rest = try? Attachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).open(in: session)
+    defer { rest?.close() }
+    if (try? session.engine().post("/containers/\(id)/kill", ["signal": "INT"])) != nil, let rest {
+      try LogStream(stream: rest, isFramed: !isTerminal).forEach { bytes, target in
+        session.host.write(bytes, to: target)
+        return true
+      }
+    }
     return try Self.status(wait)
   }
 
@@ -53,6 +77,7 @@ package struct Attachment {
       while let more = session.host.readInput() { stream.write(more) }
       stream.closeWriting()
     }
+    if session.host.isInterrupted { return }
     try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
   }
 

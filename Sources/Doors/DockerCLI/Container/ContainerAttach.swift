@@ -29,11 +29,11 @@ package enum ContainerAttach {
       throw Failure("You cannot attach to a restarting container, wait until it is running")
     }
     let config = container["Config"]
-    let attachment = Attachment(
+    var attachment = Attachment(
       id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
-    try attachment.copy(try attachment.open(in: call.session), in: call.session)
-    let status = try Attachment.status(wait)
+    attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
+    let status = try attachment.follow(attachment.open(in: call.session), until: wait, in: call.session)
     if status != 0 { throw Failure("", status: status) }
   }
 }

@@ -71,9 +71,10 @@ enum ContainerRun {
       return
     }
     let chosen = flags.list("attach").map { $0.lowercased() }
-    let attachment = Attachment(
+    var attachment = Attachment(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
       hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
+    attachment.forwardsInterrupt = flags.isOn("sig-proxy")
     let status = try attachment.run(waitingFor: condition, in: session) { () throws(Failure) in
       try engine.post("/containers/\(id)/start")
     }

@@ -7,7 +7,7 @@
 /// Starts other programs.
 public enum ChildProcess {
   /// A new pipe.
-  static func makePipe() throws(DoorError) -> (reading: Int32, writing: Int32) {
+  public static func makePipe() throws(DoorError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
     if pipe(&ends) != 0 { throw .system(doing: "make", "a pipe", errno) }
     return (ends[0], ends[1])

@@ -1,5 +1,6 @@
 #if canImport(Darwin)
   import Darwin
+  import MachO
 #else
   import Glibc
 #endif
@@ -26,6 +27,25 @@ public enum Build {
 public enum ProcessFacts {
   /// Its number.
   public static var pid: Int32 { getpid() }
+
+  /// A variable of its environment; nil if unset or empty.
+  static func environment(_ name: String) -> String? {
+    getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
+  }
+
+  /// The name of the program that started it.
+  public static var parentName: String {
+    #if canImport(Darwin)
+      var (query, process) = ([CTL_KERN, KERN_PROC, KERN_PROC_PID, getppid()], kinfo_proc())
+      var size = MemoryLayout<kinfo_proc>.size
+      sysctl(&query, 4, &process, &size, nil, 0)
+      return withUnsafeBytes(of: process.kp_proc.p_comm) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+    #else
+      guard let path = realpath("/proc/\(getppid())/exe", nil) else { return "" }
+      defer { free(path) }
+      return String(String(cString: path).split(separator: "/").last ?? "")
+    #endif
+  }
 
   /// The processor time that the calling thread has used, in nanoseconds.
   static var threadTime: Int64 {

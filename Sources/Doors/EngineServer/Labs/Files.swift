@@ -25,9 +25,9 @@ public enum Files {
   }
 
   /// Replaces the file as one step: a reader, or a crash, or a full disk, leaves the old bytes or the new ones.
-  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true) throws(DoorError) {
+  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600) throws(DoorError) {
     let draft = path + ".new"
-    let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+    let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
     if file < 0 { throw .system(doing: "write", path, errno) }
     let written = writeAll(file, bytes)
     let isWhole = written && (!synced || fsync(file) == 0)
@@ -58,7 +58,7 @@ public enum Files {
   }
 
   /// The folder that a path is in.
-  static func folder(of path: String) -> String {
+  public static func folder(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])
   }
@@ -86,13 +86,13 @@ public enum Files {
   }
 
   /// Makes the folder and those above it, for this user alone. One that is there already stays as it is.
-  public static func makeFolder(_ path: String) throws(DoorError) {
-    if mkdir(path, 0o700) == 0 { return }
+  public static func makeFolder(_ path: String, mode: mode_t = 0o700) throws(DoorError) {
+    if mkdir(path, mode) == 0 { return }
     let failure = errno
     if isFolder(path) { return }
     if failure == ENOENT, case let above = folder(of: path), above != path, !isFolder(above) {
-      try makeFolder(above)
-      try makeFolder(path)
+      try makeFolder(above, mode: mode)
+      try makeFolder(path, mode: mode)
     } else {
       // What is there and is no folder, a file or a link to nothing, is in the way.
       throw .system(doing: "make the folder", path, failure == EEXIST ? ENOTDIR : failure)

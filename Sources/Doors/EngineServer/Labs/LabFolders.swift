@@ -69,7 +69,11 @@ public struct LabFolders: Sendable {
   public func isOfLab(_ host: String) -> Bool {
     if host.hasPrefix("unix://" + runtime + "/") { return true }
     return labs.contains { lab in
-      host.hasPrefix("unix://" + lab.sockets.folder + "/")
+      if host.hasPrefix("tcp://\(Loopback.localhost):") {
+        let nodes = (try? ControlClient(lab).get("/status"))?["nodes"].array ?? []
+        return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
+      }
+      return host.hasPrefix("unix://" + lab.sockets.folder + "/")
         || (try? lab.plan().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
     }
   }
@@ -94,7 +98,7 @@ public struct LabFolders: Sendable {
   /// those that have been tried.
   public func freeBlock(besides tried: Set<Int> = []) throws(DoorError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.plan().block })
-    for block in 99..<255 where !taken.contains(block) && LoopbackProbe.isFree("127.\(block).0.1", port: 2375) {
+    for block in 99..<255 where !taken.contains(block) && Loopback.isFree(block: block) {
       return block
     }
     throw .refused("no block of loopback addresses from 127.99.0.0/16 to 127.254.0.0/16 is free.")
@@ -169,7 +173,7 @@ public struct LabFolder: Sendable {
   }
 
   /// Whether there is a lab, or what is left of one whose making or removal was cut short.
-  var isThere: Bool { Files.exists(planPath) || Files.exists(pidPath) }
+  public var isThere: Bool { Files.exists(planPath) || Files.exists(pidPath) }
 
   /// Makes sure that the lab has a machine of this name, be it one that came later.
   public func checkMachine(_ name: String) throws(DoorError) {
@@ -247,29 +251,5 @@ public struct LabFolder: Sendable {
       try Files.removeFile(file + ".new")  // A draft that a kill left.
     }
     return [remainder, try Files.removeEmpty(path)].compactMap { $0 }
-  }
-}
-
-/// Asks the system whether an address is free, by binding it for a moment.
-enum LoopbackProbe {
-  static func isFree(_ address: String, port: UInt16) -> Bool {
-    #if canImport(Darwin)
-      return true  // Only 127.0.0.1 exists there; doors are drawn ports of it.
-    #else
-      let handle = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-      if handle < 0 { return false }
-      defer { close(handle) }
-      var yes: Int32 = 1
-      setsockopt(handle, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
-      var place = sockaddr_in()
-      place.sin_family = sa_family_t(AF_INET)
-      place.sin_port = port.bigEndian
-      guard inet_pton(AF_INET, address, &place.sin_addr) == 1 else { return false }
-      return withUnsafePointer(to: &place) {
-        $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-          bind(handle, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
-        }
-      }
-    #endif
   }
 }

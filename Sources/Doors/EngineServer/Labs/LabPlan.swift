@@ -67,6 +67,7 @@ public struct LabPlan: Sendable, Equatable {
 
   /// The plan in a few words: `1 manager and 3 workers`.
   public var summary: String {
+    if nodes.isEmpty { return "only the laptop" }
     if isBare { return nodes.count == 1 ? "1 bare node" : "\(nodes.count) bare nodes" }
     let leading = managers == 1 ? "1 manager" : "\(managers) managers"
     return "\(leading) and \(workers == 1 ? "1 worker" : "\(workers) workers")"
@@ -79,7 +80,9 @@ public struct LabPlan: Sendable, Equatable {
   }
 
   /// The loopback address that leads to a node.
-  public func loopback(of node: Int) -> String { "127.\(block).\(node / 250).\(1 + node % 250)" }
+  public func loopback(of node: Int) -> String {
+    Loopback.isSingleAddress ? Loopback.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
+  }
 }
 
 extension LabPlan {
@@ -157,8 +160,8 @@ extension LabPlan {
 
 /// What a lab may be called.
 public enum LabName {
-  /// The lab that is meant where none is named.
-  public static let standard = "lab"
+  /// The lab that is meant where none is named: inside `swarmlab shell`, that shell's.
+  public static let standard: String = ProcessFacts.environment("SWARMLAB_LAB") ?? "lab"
 
   /// Checks a lab's or a node's name: it becomes a folder, a socket's name and a host name.
   public static func check(_ name: String, _ kind: String) throws(DoorError) {

@@ -55,7 +55,6 @@ final class PublishedPorts {
   /// Whether the lab has yet to be looked at, since the last look was too short a while ago or did not get to the end.
   private(set) var isLate = false
 
-  private static let shared = "127.0.0.1"
   /// How long after a look the next one may come, and how long it may take.
   static let pause = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
@@ -64,13 +63,13 @@ final class PublishedPorts {
   init(_ lab: LabServer, beside doors: [NodeDoor], folder: String) {
     (self.lab, self.folder) = (lab, folder)
     // The laptop itself has no address but 127.0.0.1.
-    addresses = doors.map { $0.tcp.isEmpty ? PublishedPorts.shared : String($0.tcp.prefix { $0 != ":" }) }
+    addresses = doors.map { $0.tcp.isEmpty ? Loopback.localhost : String($0.tcp.prefix { $0 != ":" }) }
     ports = Array(repeating: [], count: doors.count)
   }
 
   /// A machine has come to the lab, and this address leads to it.
   func add(_ address: String) {
-    addresses.append(addresses.first == PublishedPorts.shared ? PublishedPorts.shared : address)
+    addresses.append(address)
     ports.append([])
   }
 
@@ -116,7 +115,7 @@ final class PublishedPorts {
     for port in new where !old.contains(port) {
       let shared = Spot(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
-      open(shared, on: PublishedPorts.shared)
+      open(shared, on: Loopback.localhost)
       // Only the node itself can reach it there, and so only 127.0.0.1 leads to it here.
       if !port.isWithin && node != lab.plan.nodes.count {
         open(Spot(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
@@ -161,7 +160,7 @@ final class PublishedPorts {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
     // There the port's own number is for whoever means no node.
-    if spot.node != nil && address == PublishedPorts.shared { numbers = [0] }
+    if spot.node != nil && address == Loopback.localhost { numbers = [0] }
     var trouble: IOError?
     for number in numbers {
       do throws(IOError) {
@@ -230,10 +229,8 @@ final class PublishedPorts {
 
   /// Opens the lab's proxy: on an address beside the nodes' own, or where only 127.0.0.1 exists on any port of that.
   func openProxy() {
-    guard let first = addresses.first else { return }
-    let isShared = first == PublishedPorts.shared
-    let address = isShared ? first : first.split(separator: ".").prefix(2).joined(separator: ".") + ".255.1"
-    let numbers: [UInt16] = isShared ? [0] : [3_128, 0]
+    let address = Loopback.proxy(in: lab.plan.block)
+    let numbers: [UInt16] = Loopback.isSingleAddress ? [0] : [3_128, 0]
     let (folder, lab) = (folder, NIOLoopBound(lab, eventLoop: lab.loop))
     for number in numbers {
       guard let socket = try? ListeningSocket(on: address, number, isUDP: false) else { continue }

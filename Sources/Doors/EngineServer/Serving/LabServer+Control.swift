@@ -152,7 +152,7 @@ extension LabServer {
       return refuse(connection, 404, "the lab has no node \(name)")
     }
     let answer = { [self] in self.answer(connection, json { $0.field("tls", doors.places[node].tls) }) }
-    guard let binding = doors.openSecurely(node, machines[node], plan) else { return answer() }
+    guard let binding = doors.openSecurely(node, machines[node], plan) else { return onceDoorsAreOpen(answer) }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
 

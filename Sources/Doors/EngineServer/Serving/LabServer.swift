@@ -18,7 +18,7 @@ import SwarmNode
 /// on disk before it is answered (`Ledger`).
 final class LabServer {
   /// What the lab is made of.
-  let plan: LabPlan
+  var plan: LabPlan
   /// The machines that there are now, by number.
   var machines: [LabMachine]
   var machinesMark = -1

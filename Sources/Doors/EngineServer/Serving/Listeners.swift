@@ -63,24 +63,6 @@ struct Listeners: Sendable {
     }
   }
 
-  /// Binds a node's doors again where they were.
-  func rebind(_ door: NodeDoor, _ entrance: Entrance, node: Int) -> [EventLoopFuture<any Channel>] {
-    let socket = bootstrap(entrance.socket(of: node)).bind(
-      unixDomainSocketPath: door.socket, cleanupExistingSocketFile: true)
-    let parts = door.tcp.split(separator: ":")
-    if parts.count < 2 { return [socket] }
-    return [socket, bootstrap(entrance.port(of: node)).bind(host: String(parts[0]), port: Int(parts[1]) ?? 0)]
-  }
-
-  /// Binds a node's port for TLS.
-  func bind(_ secure: TLSDoor, at address: String, _ entrance: Entrance, node: Int) -> EventLoopFuture<any Channel> {
-    // Whoever comes shows a certificate, which no web page can.
-    let door = entrance.socket(of: node)
-    let parts = address.split(separator: ":")
-    return secure.bootstrap(bootstrap(door), door: door, service: server)
-      .bind(host: String(parts[0]), port: Int(parts[1]) ?? 0)
-  }
-
   private func bind(unix path: String, _ door: Door) throws(DoorError) -> any Channel {
     do {
       return try bootstrap(door).bind(unixDomainSocketPath: path).wait()
@@ -91,11 +73,7 @@ struct Listeners: Sendable {
 
   /// Binds port 2375 of the node's own loopback address; where only 127.0.0.1 exists, a drawn port of that.
   private func bindTCP(_ address: String, _ door: Door) throws(DoorError) -> (any Channel, String) {
-    #if canImport(Darwin)
-      let (host, port) = ("127.0.0.1", 0)
-    #else
-      let (host, port) = (address, 2375)
-    #endif
+    let (host, port) = (address, Loopback.port(2_375))
     do {
       let channel = try bootstrap(door).bind(host: host, port: port).wait()
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
@@ -160,11 +138,7 @@ final class NodeDoors {
   /// Gives a machine that has come to the lab its doors; they open with the next `set`.
   func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
-    #if canImport(Darwin)
-      let tcp = "127.0.0.1:0"
-    #else
-      let tcp = plan.loopback(of: number) + ":2375"
-    #endif
+    let tcp = "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
     places.append(NodeDoor(socket: sockets.node(name), tcp: tcp))
     channels.append([])
     isOpen.append(false)
@@ -172,23 +146,35 @@ final class NodeDoors {
 
   /// Opens a node's port 2376, for whoever shows a certificate of the lab's.
   func openSecurely(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
-    #if canImport(Darwin)
-      let loopback = "127.0.0.1"
-    #else
-      let loopback = plan.loopback(of: node)
-    #endif
+    let loopback = plan.loopback(of: node)
     if secure[node] != nil || machine.isLaptop { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
     let seed = plan.seed
     secure[node] = TLSDoor(on: listeners.loop) {
       DockerAuthority(seed: seed).server(names: [machine.name], addresses: addresses)
     }
-    places[node].tls = loopback + ":2376"
+    places[node].tls = "\(loopback):\(Loopback.port(2_376))"
     return isOpen[node] ? bindSecurely(node) : nil
   }
 
   private func bindSecurely(_ node: Int) -> EventLoopFuture<any Channel>? {
-    secure[node].map { keep(listeners.bind($0, at: places[node].tls, entrance, node: node), of: node) }
+    // Whoever comes shows a certificate, which no web page can.
+    let door = entrance.socket(of: node)
+    return secure[node].map {
+      bind($0.bootstrap(listeners.bootstrap(door), door: door, service: listeners.server), at: \.tls, of: node)
+    }
+  }
+
+  /// Binds a node's recorded port, or any port if that one is taken, and records which it got.
+  private func bind(
+    _ bootstrap: ServerBootstrap, at field: WritableKeyPath<NodeDoor, String>, of node: Int
+  ) -> EventLoopFuture<any Channel> {
+    let parts = places[node][keyPath: field].split(separator: ":")
+    let host = String(parts[0])
+    let binding = bootstrap.bind(host: host, port: Int(parts[1]) ?? 0).assumeIsolated()
+      .flatMapError { _ in bootstrap.bind(host: host, port: 0) }
+    binding.whenSuccess { [self] in places[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
+    return keep(binding.nonisolated(), of: node)
   }
 
   private func keep(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
@@ -206,7 +192,9 @@ final class NodeDoors {
     for channel in channels[node] { channel.close(promise: nil) }
     channels[node] = []
     if !wanted { return [] }
-    let bindings = listeners.rebind(places[node], entrance, node: node).map { keep($0, of: node) }
-    return bindings + [bindSecurely(node)].compactMap { $0 }
+    let socket = listeners.bootstrap(entrance.socket(of: node))
+      .bind(unixDomainSocketPath: places[node].socket, cleanupExistingSocketFile: true)
+    let port = places[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(entrance.port(of: node)), at: \.tcp, of: node)
+    return [keep(socket, of: node), port, bindSecurely(node)].compactMap { $0 }
   }
 }

@@ -97,6 +97,7 @@ public struct ServerProcess: Sendable {
   }
 
   private func start(_ server: LabServer, _ plan: LabPlan, _ doors: NodeDoors, isWaking: Bool) throws {
+    server.plan.block = try folder.plan().block  // Binding may have moved the lab.
     server.doors = doors
     server.ports = PublishedPorts(server, beside: doors.places, folder: folder.path)
     server.ports?.openProxy()

@@ -61,7 +61,11 @@ struct Clock: ParsableCommand {
       if Duration(span: span) == nil { throw ValidationError("'\(span)' is no span of time: write 30s, 5m or 3d.") }
     }
 
-    func run() throws { ClockText.show(try lab.client().post("/clock/advance", ["for": .string(span)])) }
+    func run() throws {
+      let client = try lab.client()
+      if let length = Duration(span: span), length >= .seconds(86_400) { QuickBuild.suggestOptimising() }
+      ClockText.show(try client.post("/clock/advance", ["for": .string(span)]))
+    }
   }
 
   struct Step: ParsableCommand {

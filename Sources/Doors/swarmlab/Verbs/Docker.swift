@@ -51,7 +51,7 @@ struct Docker: ParsableCommand {
     let isStandard = name == nil || name == LabName.standard
     if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isOfLab(host) { return host }
     let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
-    let lab = name ?? own ?? LabName.standard
+    let lab = name ?? LabName.standard
     try LabName.check(lab, "lab")
     let folder = try folders.existing(lab)
     try folder.checkRuns()

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DockerCLI
 import EngineServer
 import RealContainers
 
@@ -13,6 +14,9 @@ struct Down: ParsableCommand {
     let folder = try lab.existing()
     let engine = (try? folder.plan())?.realEngine
     let remainders = try folder.clear()
+    do { try folder.contexts.removeAll() } catch {
+      Terminal.complain("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
+    }
     do throws(RealTrouble) { try engine?.clear() } catch {
       throw DoorError.refused(
         "lab \(folder.name) is gone, but what has the label swarmlab.lab=\(folder.name) on its real engine is not: \(error). "

@@ -1,6 +1,7 @@
 import ArgumentParser
 import EngineServer
 import EngineTypes
+import SimBase
 
 /// Prints what points a shell's docker at a node, and its other programs into the lab.
 struct Env: ParsableCommand {
@@ -12,38 +13,71 @@ struct Env: ParsableCommand {
       """)
 
   @OptionGroup var lab: LabOption
-  @Flag(help: "Print the lines that point docker back at the laptop's own engine.") var unset = false
+  @Flag(help: "Print the lines that restore the variables as they were before `env`.") var unset = false
   @Flag(help: "Let programs reach the lab's addresses and names by HTTP; with --unset, no longer.") var proxy = false
+  @Option(help: "The syntax of the lines; that of the calling shell if left out.") var shell: ShellDialect?
   @Argument(help: "The node; without one, the laptop's own Docker in the lab, whose containers are the nodes.")
   var node: String?
 
-  /// Left over from another engine, each of these would break or bend what DOCKER_HOST says.
-  private static let others = ShellStart.strayVariables.joined(separator: " ")
+  /// Holds the earlier values of the variables that `env` has changed, as JSON in Base64; null stands for unset.
+  static let savedVariable: String = "SWARMLAB_SAVED_ENV"
+
+  private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellStart.strayVariables
+  private static let proxyVariables: [String] = ["http_proxy", "no_proxy"]
+
+  private var dialect: ShellDialect { shell ?? .ofCaller }
+  private var changed: [String] { Env.dockerVariables + (proxy ? Env.proxyVariables : []) }
+
+  private var saved: [JSON.Field] {
+    let bytes = Terminal.environment(Env.savedVariable).flatMap { Base64.bytes($0) } ?? []
+    return ((try? JSON.parse(bytes))?.fields ?? []).filter { (Env.dockerVariables + Env.proxyVariables).contains($0.key) }
+  }
 
   func run() throws {
-    if unset {
-      Terminal.say("unset DOCKER_HOST \(Env.others)" + (proxy ? " http_proxy no_proxy" : ""))
-      return
-    }
+    for line in try unset ? restoringLines() : settingLines() { Terminal.say(line) }
+  }
+
+  private func settingLines() throws -> [String] {
     let folder = try lab.existing()
     if let node { try folder.checkMachine(node) }
     try folder.checkRuns()
-    Terminal.say("export DOCKER_HOST=\"\(try node.map(folder.sockets.host) ?? folder.laptopHost())\"")
-    Terminal.say("unset \(Env.others)")
-    if proxy { try printProxy(of: folder) }
-    Terminal.say("# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):")
+    var saved = saved
+    for name in changed where !saved.contains(where: { $0.key == name }) {
+      saved.append(JSON.Field(name, Terminal.environment(name).map(JSON.string) ?? .null))
+    }
+    var lines = [
+      dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.host) ?? folder.laptopHost()),
+      dialect.unset(ShellStart.strayVariables),
+      dialect.set(Env.savedVariable, to: Base64.text(Array(JSON.object(saved).text.utf8))),
+    ]
+    if proxy { lines += try proxyLines(of: folder) }
     let words = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
-    Terminal.say("# eval \"$(\(Terminal.program) env\(lab.typed)\(words))\"")
+    return lines + [
+      "# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):",
+      "# " + dialect.evaluating("\(Terminal.program) env\(lab.typed)\(words)"),
+    ]
   }
 
-  private func printProxy(of folder: LabFolder) throws {
+  private func restoringLines() -> [String] {
+    let saved = saved
+    if saved.isEmpty {
+      // `env` has not run in this shell. The user's own engine stays, and so does that of `swarmlab shell`.
+      let isLabs = Terminal.environment("DOCKER_HOST").map { (try? LabFolders.current().isOfLab($0)) == true }
+      let clears = isLabs ?? (Terminal.environment("DOCKER_CONTEXT") == nil)
+      return clears && Terminal.environment("SWARMLAB_LAB") == nil ? [dialect.unset(changed)] : []
+    }
+    // The semicolons are for `eval $(…)` without quotes, which joins the lines.
+    let restored = saved.compactMap { field in field.value.string.map { dialect.set(field.key, to: $0) + ";" } }
+    return restored + [dialect.unset(saved.filter(\.value.isNull).map(\.key) + [Env.savedVariable])]
+  }
+
+  private func proxyLines(of folder: LabFolder) throws -> [String] {
     guard let address = try ControlClient(folder).get("/ports")["proxy"].string else {
       throw DoorError.refused(
         "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(Terminal.program) "
           + "ports\(lab.typed)` shows where published ports answer without one.")
     }
-    Terminal.say("export http_proxy=\"http://\(address)\"")
     // The laptop's own programs are not for the lab's proxy.
-    Terminal.say("export no_proxy=\"localhost,127.0.0.1\"")
+    return [dialect.set("http_proxy", to: "http://\(address)"), dialect.set("no_proxy", to: "localhost,127.0.0.1")]
   }
 }

@@ -44,7 +44,7 @@ extension LabVerb {
     private func isFile(_ word: String, for folder: LabFolder) -> Bool {
       guard let known = Book(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
-      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md")
+      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.name(of: word) != nil
     }
   }
 
@@ -85,6 +85,7 @@ extension LabVerb {
         folder, for: book, block: old?.block ?? folder.folders.freeBlock(), seed: LabSources.seed(of: book.document))
       plan.real = old?.real
       let page = try? Files.read(folder.pagePath)
+      let hadShell = Files.exists(folder.shellPath)
       _ = try folder.clear()
       try old?.realEngine?.clear()
       guard let hold = try folder.take(under: folder.folders.lock()) else {
@@ -92,6 +93,7 @@ extension LabVerb {
       }
       try folder.create(plan)
       try book.remember(in: folder)
+      if hadShell { try ShellPrograms.link(in: folder) }
       if let page { try Files.write(page, to: folder.pagePath) }
       try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: { Terminal.complain($0) })
     }
@@ -104,7 +106,7 @@ struct DeskOption: ParsableArguments {
 
   /// The lab's folder, whether the lab is there or not.
   static func folder(_ name: String?) throws -> LabFolder {
-    let name = name ?? Terminal.environment("SWARMLAB_LAB") ?? LabName.standard
+    let name = name ?? LabName.standard
     try LabName.check(name, "lab")
     return try LabFolders.current().lab(name)
   }

@@ -10,7 +10,7 @@ import SimBase
 struct LabVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
-    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self])
+    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
 
   /// Its verbs.
   static var innerVerbs: [String] { configuration.subcommands.map { $0._commandName } }
@@ -49,6 +49,7 @@ struct LabVerb: ParsableCommand {
     }
 
     func run() throws {
+      if seeds > 1 { QuickBuild.suggestOptimising() }
       var failed = false
       for file in options.files {
         let document = try LabSources.read(file)
@@ -75,6 +76,9 @@ struct LabVerb: ParsableCommand {
 
     func run() throws {
       for file in options.files {
+        if BuiltInLabs.substitute(for: file) != nil {
+          throw DoorError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
+        }
         let runner = try options.runner(of: file)
         let report = runner.run()
         let blessed: SavedText
@@ -90,14 +94,18 @@ struct LabVerb: ParsableCommand {
   /// Lists labs by their titles.
   struct Listing: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "ls", abstract: "List labs with their titles.")
-    @Argument(help: "The files; those of labs/ if none are named.") var files: [String] = []
+    @Argument(help: "The files; those of labs/ and the built-in ones if none are named.") var files: [String] = []
 
     func run() throws {
-      let named =
-        files.isEmpty ? Files.names(in: "labs").filter { $0.hasSuffix(".lab.md") }.map { "labs/\($0)" } : files
+      let local = Files.names(in: "labs")
+      let all = local.map { "labs/\($0)" } + BuiltInLabs.names.filter { !local.contains($0) }
+      let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
       for file in named { rows.append([file, try LabSources.read(file).title]) }
       Terminal.table(rows)
+      if files.isEmpty, Terminal.isInteractive {
+        Terminal.say("\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
+      }
     }
   }
 }
@@ -134,6 +142,10 @@ struct LabRunOptions: ParsableArguments {
 enum LabSources {
   /// Reads a lab; an error names the file and the line.
   static func read(_ file: String) throws -> LabDocument {
+    if !Files.exists(file), BuiltInLabs.name(of: file) == nil {
+      throw DoorError.refused(
+        "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
+    }
     let text = try UserFile(path: file).read()
     let document: LabDocument
     do throws(LabError) {
@@ -151,7 +163,7 @@ enum LabSources {
   }
 
   /// Reads a lab for a running lab to remember.
-  static func book(_ file: String) throws -> Book { Book(try read(file), at: Terminal.resolved(file)) }
+  static func book(_ file: String) throws -> Book { Book(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file)) }
 
   /// The seed that a lab's transcript holds on.
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }

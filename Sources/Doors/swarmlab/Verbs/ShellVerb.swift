@@ -16,14 +16,15 @@ struct ShellVerb: ParsableCommand {
     discussion: """
       Without a node, docker is the laptop's own Docker in the lab: its containers of image docker:dind are the nodes. \
       Programs that you have are used, the built-in ones take the place of those that you lack, and curl reaches the \
-      nodes by their addresses. `exit` leaves all as it was.
+      nodes by their addresses. Every verb of swarmlab means this lab there. Without a lab, an empty one is made. \
+      `exit` leaves all as it was.
       """)
 
   @OptionGroup var lab: LabOption
   @Argument(help: "The node that docker is to speak to.") var node: String?
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try node == nil ? lab.runningOrNew() : lab.existing()
     if let node { try folder.checkMachine(node) }
     try folder.checkRuns()
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
@@ -45,50 +46,26 @@ private struct ShellPlace {
   func enter() throws {
     let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
     let start = try ShellStart(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
-    try linkPrograms()
+    try ShellPrograms.link(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
-    for name in ShellStart.strayVariables { unsetenv(name) }
+    for name in ShellStart.strayVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
     Terminal.complain("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)
-    execv(shell, words)
+    execvp(shell, words)
     throw DoorError.refused("the shell \(shell) cannot be started: \(String(cString: strerror(errno)))")
   }
 
   private var variables: [(String, String)] {
     let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
     var variables = [
-      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab), ("PATH", "\(folder.shellPath)/bin:\(path)"),
+      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab), ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
+      ("SWARMLAB_HOME", folder.folders.state),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
     ]
     if let proxy {
       variables += [("http_proxy", "http://\(proxy)"), ("no_proxy", "localhost,127.0.0.1")]
     }
     return variables
-  }
-
-  /// Puts those of Docker's programs on the PATH that the user lacks; docker-machine always, as the real one makes other
-  /// machines.
-  private func linkPrograms() throws {
-    let bin = folder.shellPath + "/bin"
-    try Files.makeFolder(bin)
-    for program in ["docker", "docker-compose", "docker-machine"] {
-      let link = bin + "/" + program
-      unlink(link)
-      if program != "docker-machine", Terminal.hasProgram(program) { continue }
-      symlink(Terminal.executable, link)
-    }
-    if Terminal.hasProgram("docker"), !Terminal.hasDockerPlugin("compose") {
-      // The user's docker has no `compose`: that word alone goes to the built-in one.
-      let real = Terminal.path(of: "docker") ?? "docker"
-      let script = """
-        #!/bin/sh
-        if [ "$1" = compose ]; then shift; exec \(Terminal.executable.shellQuoted) docker compose "$@"; fi
-        exec \(real.shellQuoted) "$@"
-
-        """
-      try Files.write(Array(script.utf8), to: bin + "/docker")
-      chmod(bin + "/docker", 0o755)
-    }
   }
 }

@@ -54,6 +54,7 @@ struct StormVerb: ParsableCommand {
   }
 
   func run() throws {
+    QuickBuild.suggestOptimising()
     var (failed, idle) = (0, 0)
     for number in seed..<(seed + count) {
       var plan = StormPlan(seed: number)

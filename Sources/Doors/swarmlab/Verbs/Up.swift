@@ -21,6 +21,7 @@ struct Up: ParsableCommand {
   @Option(parsing: .unconditional, help: "How many managers, manager1 and up.") var managers: Int?
   @Option(parsing: .unconditional, help: "How many workers, worker1 and up.") var workers: Int?
   @Flag(help: "Nodes without a swarm.") var bare = false
+  @Flag(help: "No nodes, only the laptop: for tutorials that make their own machines.") var empty: Bool = false
   @Option(
     help: ArgumentHelp("A node's name, and its address if it matters. May be given many times.", valueName: "name[=ip]")
   )
@@ -28,7 +29,7 @@ struct Up: ParsableCommand {
   @Option(
     name: [.customShort("f"), .customLong("file")], help: ArgumentHelp("Nodes from a compose file.", valueName: "file"))
   var file: String?
-  @Option(name: .customLong("lab"), help: ArgumentHelp("The lab file to work through.", valueName: "file"))
+  @Option(name: .customLong("lab"), help: ArgumentHelp("The lab file to work through, or a built-in one's number: see `lab ls`.", valueName: "file"))
   var lesson: String?
   @Option(
     help: ArgumentHelp(
@@ -65,6 +66,9 @@ struct Up: ParsableCommand {
       throw ValidationError(
         "--lab takes the nodes from its file; leave out --managers, --workers, --bare, --subnet and -f.")
     }
+    if empty && (managers != nil || workers != nil || bare || file != nil || subnet != nil || lesson != nil) {
+      throw ValidationError("--empty makes no nodes; leave out --managers, --workers, --bare, --subnet, --lab and -f.")
+    }
     if bare && node.isEmpty && file == nil {
       throw ValidationError("--bare needs nodes: --node node1 --node node2=10.99.0.12")
     }
@@ -77,6 +81,12 @@ struct Up: ParsableCommand {
   }
 
   func run() throws {
+    if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimising() }
+    try start(then: welcome)
+  }
+
+  /// Starts the lab, and calls `ready` once it answers.
+  func start(then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void) throws {
     // In the foreground ^C is for the lab.
     if !foreground { Interrupt.watch() }
     let folder = try lab.folder()
@@ -93,12 +103,12 @@ struct Up: ParsableCommand {
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
-        try process.run(hold) { welcome(folder, plan, isNew: isNew) }
+        try process.run(hold) { ready(folder, plan, isNew) }
       } else {
         try ServerLauncher(folder).launch(hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
         Terminal.progress("")
         if isNew, let file { try ComposeCompanions(file: file, services: companions(in: file)).start(beside: folder) }
-        welcome(folder, plan, isNew: isNew)
+        ready(folder, plan, isNew)
         if !isNew { _ = try grow(folder) }
       }
     } catch {
@@ -150,7 +160,7 @@ struct Up: ParsableCommand {
   private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Book?) throws {
     let asksForAnother =
       managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
-      || real.areGiven || book != nil
+      || real.areGiven || book != nil || empty
     let isSame =
       try !asksForAnother || isLarger(than: plan)
       || sameMake(plan, try newPlan(folder, for: book, block: plan.block, seed: plan.seed))
@@ -162,7 +172,7 @@ struct Up: ParsableCommand {
   /// Whether nothing is asked for but at least as many nodes as there are: the lab grows then.
   private func isLarger(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
-    return !plan.isBare && !bare && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
+    return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
   }
 
@@ -196,7 +206,7 @@ struct Up: ParsableCommand {
     } else if let file {
       let compose = try ComposeNodes(at: file)
       nodes = try numbered(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
-    } else if bare {
+    } else if bare || empty {
       nodes = try numbered(node.map(splitNode))
     } else {
       leading = managers ?? 1
@@ -262,11 +272,11 @@ struct Up: ParsableCommand {
     if let page = try? Dashboard.address(of: folder) { Terminal.say("Dashboard: \(page)") }
     Terminal.say("Next:")
     guard lesson == nil, let first = plan.nodes.first?.name else {
-      return Terminal.say("  \(Terminal.program) dashboard\(lab.typed)")
+      return Terminal.say("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.typed)")
     }
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
     if Terminal.hasProgram("docker") {
-      Terminal.say("  eval \"$(\(Terminal.program) env\(lab.typed) \(first))\" && \(docker)")
+      Terminal.say("  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.typed) \(first)")) && \(docker)")
     } else {
       Terminal.say("  \(Terminal.program) exec\(lab.typed) \(first) \(docker)")
     }

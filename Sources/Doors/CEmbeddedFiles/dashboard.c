@@ -1,0 +1,76 @@
+#include "CEmbeddedFiles.h"
+#pragma clang diagnostic ignored "-Wc23-extensions"
+
+static const EmbeddedFile dashboard[] = {
+{"board.js", (Text){
+#embed "../Page/Files/board.js"
+, 0}},
+{"controls.js", (Text){
+#embed "../Page/Files/controls.js"
+, 0}},
+{"desk-book.js", (Text){
+#embed "../Page/Files/desk-book.js"
+, 0}},
+{"desk-link.js", (Text){
+#embed "../Page/Files/desk-link.js"
+, 0}},
+{"desk-markdown.js", (Text){
+#embed "../Page/Files/desk-markdown.js"
+, 0}},
+{"desk-screen.js", (Text){
+#embed "../Page/Files/desk-screen.js"
+, 0}},
+{"desk-terminal.js", (Text){
+#embed "../Page/Files/desk-terminal.js"
+, 0}},
+{"desk.css", (Text){
+#embed "../Page/Files/desk.css"
+, 0}},
+{"desk.js", (Text){
+#embed "../Page/Files/desk.js"
+, 0}},
+{"dom.js", (Text){
+#embed "../Page/Files/dom.js"
+, 0}},
+{"film.js", (Text){
+#embed "../Page/Files/film.js"
+, 0}},
+{"live.js", (Text){
+#embed "../Page/Files/live.js"
+, 0}},
+{"machines.js", (Text){
+#embed "../Page/Files/machines.js"
+, 0}},
+{"page.css", (Text){
+#embed "../Page/Files/page.css"
+, 0}},
+{"page.html", (Text){
+#embed "../Page/Files/page.html"
+, 0}},
+{"partition.js", (Text){
+#embed "../Page/Files/partition.js"
+, 0}},
+{"picture.js", (Text){
+#embed "../Page/Files/picture.js"
+, 0}},
+{"report.js", (Text){
+#embed "../Page/Files/report.js"
+, 0}},
+{"services.js", (Text){
+#embed "../Page/Files/services.js"
+, 0}},
+{"stage.css", (Text){
+#embed "../Page/Files/stage.css"
+, 0}},
+{"timeline.js", (Text){
+#embed "../Page/Files/timeline.js"
+, 0}},
+{"why.js", (Text){
+#embed "../Page/Files/why.js"
+, 0}},
+{"wires.js", (Text){
+#embed "../Page/Files/wires.js"
+, 0}},
+{0}};
+
+const EmbeddedFile *embedded_dashboard(void) { return dashboard; }

@@ -1,0 +1,29 @@
+import EngineTypes
+
+/// The Docker contexts of one lab. A field in their metadata names the owner; contexts without it are never changed.
+package struct OwnedContexts {
+  private static let ownerField: String = "swarmlab.lab"
+  private let owner: String
+  private let store: ContextStore
+
+  package init(of owner: String, on host: any CLIHost) {
+    self.owner = owner
+    store = ContextStore(session: Session(host: host, globals: GlobalOptions()))
+  }
+
+  /// Creates a context, or updates the owner's context of that name.
+  package func save(_ name: String, host: String, description: String, isCurrent: Bool) throws(Failure) {
+    if store.record(of: name).map(isOwned) != true { try ContextCommands.checkNew(name, store.session) }
+    var record = ContextCommands.record(of: name, host: host)
+    record[field: "Metadata"] = .object([JSON.Field(Self.ownerField, .string(owner))])
+    try ContextCommands.write(record, as: name, description: description, in: store.session)
+    if isCurrent { try store.choose(name) }
+  }
+
+  /// Removes them all. If one is current, Docker goes back to its default context.
+  package func removeAll() throws(Failure) {
+    for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.remove(name) }
+  }
+
+  private func isOwned(_ record: JSON) -> Bool { record["Metadata"][Self.ownerField].string == owner }
+}

@@ -1,0 +1,19 @@
+import CEmbeddedFiles
+
+/// The files that are compiled into the binary, by file name.
+public enum EmbeddedFiles {
+  /// The lessons and tutorials of `labs/`, and `docker-compose.lab.yml`.
+  public static let labs: [String: String] = read(embedded_labs())
+  /// The dashboard's HTML, styles and scripts.
+  public static let dashboard: [String: String] = read(embedded_dashboard())
+
+  private static func read(_ list: UnsafePointer<EmbeddedFile>) -> [String: String] {
+    var files: [String: String] = [:]
+    var entry = list
+    while let name = entry.pointee.name, let text = entry.pointee.text {
+      files[String(cString: name)] = String(cString: text)
+      entry += 1
+    }
+    return files
+  }
+}

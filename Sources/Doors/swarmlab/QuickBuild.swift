@@ -1,0 +1,14 @@
+/// The mostly unoptimised build that `./swarmlab` makes.
+enum QuickBuild {
+  #if DEBUG
+    static let isThisBuild: Bool = true
+  #else
+    static let isThisBuild: Bool = false
+  #endif
+
+  /// Called once by each command that computes for long.
+  static func suggestOptimising() {
+    guard isThisBuild else { return }
+    Terminal.complain("swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")
+  }
+}
