@@ -1,64 +1,93 @@
-# `make` alone lists what there is to make.
+# `make` alone lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build test fmt lint labs released real browser screenshots kills clients chaos replay golden bench history docs
+.NOTPARALLEL:
+.PHONY: help setup build install uninstall dist test test-all fmt lint lint-scripts macos labs released real browser \
+  screenshots kills clients packages chaos replay golden bench bench-build history docs
 SWIFT_SOURCES := Sources Tests Package.swift
-LABS := $(wildcard labs/*.lab.md)
+OPTIMISED := .build/release/swarmlab
+PREFIX ?= /usr/local
+# sh does not expand the tilde of PREFIX=~/.local.
+TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 help:  ## list the targets
-	@sed -n 's/^\([a-z]*\):.*## \(.*\)/  make \1|\2/p' Makefile | awk -F'|' '{ printf "%-15s %s\n", $$1, $$2 }'
+	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p' Makefile | awk -F'|' '{ printf "%-20s %s\n", $$1, $$2 }'
 
 setup:  ## check that what a build needs is there, and say what is not
 	@sh scripts/setup
 
-build: setup  ## build the release binary; ./swarmlab does it by itself
-	@./swarmlab --version
+build:  ## build the optimised binary, .build/release/swarmlab
+	@sh scripts/is-current release || sh scripts/build optimised
 
-test:  ## lint, all tests, all labs; from a fresh clone too
+install: build  ## install it with completions and a man page; PREFIX=/usr/local
+	@sh scripts/install "$(TARGET)"
+
+uninstall:  ## remove what `install` wrote; labs stay
+	@sh scripts/install --remove "$(TARGET)"
+
+dist: build  ## write an archive, a .deb, a container image and checksums into dist/
+	@sh scripts/dist
+
+test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test
 
-fmt:  ## lay the sources out as they should be
+test-all: test lint-scripts macos labs history chaos kills clients real browser packages  ## `test`, then every other suite
+
+fmt:  ## format the Swift sources
 	@swift format -i -r -p $(SWIFT_SOURCES)
 
-lint:  ## say what is not laid out or documented as it should be
+lint:  ## lint the Swift sources
 	@swift format lint --strict -r -p $(SWIFT_SOURCES)
 
-labs: $(if $(LABS),build)  ## run every lab of labs/ against the release build
-	@$(if $(LABS),./swarmlab lab test $(LABS),echo "labs: none yet")
+lint-scripts:  ## lint shell, Python, JavaScript and the workflow
+	@sh scripts/lint-scripts
 
-released: build  ## open the lab folders of earlier builds, and look whether all is there
+macos:  ## type-check the sources for macOS, on Linux
+	@sh scripts/macos
+
+labs: build  ## test every lab and its exercises on five seeds
+	@$(OPTIMISED) lab test labs/*.lab.md
+
+released:  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)
 
-real: build  ## run real containers on a Docker of the test's own; skipped, with a line, where none can run
+real: build  ## run real containers on a Docker of the test's own; needs root
 	@sh scripts/real
 
-browser: build  ## test the dashboard in headless Chromium; skipped, with a line, where that cannot be installed
+browser: build  ## test the dashboard in headless Chromium
 	@sh scripts/browser
 
 screenshots: build  ## take the pictures of the README anew
 	@sh scripts/browser screenshots.py
 
-kills: build  ## kill a lab's server at random under load and look for what is lost; needs python3; ARGS="ROUNDS SEED"
-	@python3 Tests/Clients/kills.py .build/release/swarmlab $(ARGS)
+kills: build  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
+	@python3 -B Tests/Clients/kills.py $(OPTIMISED) $(or $(ARGS),40)
 
-clients: build  ## drive a lab with the clients of others; needs python3 with the package docker
-	@python3 Tests/Clients/docker_py.py ./swarmlab
+clients: build  ## drive labs with docker-py, the docker CLI, buildx and fish
+	@sh scripts/clients
 
-chaos:  ## draw storms and check the laws; ARGS="FIRST LAST"
-	@swift build -c release --static-swift-stdlib --product swarmlab-bench >&2; $$(swift build -c release --static-swift-stdlib --show-bin-path)/swarmlab-bench storm $(or $(ARGS),1 100)
+packages: dist  ## run a swarm from each package, and from a git URL
+	@sh scripts/packages
 
-replay: build  ## run a journal again; FILE=a lab's folder
+chaos:  ## run storms and check the invariants; ARGS="FIRST LAST"
+	@sh scripts/build bench
+	@$(OPTIMISED)-bench storm $(or $(ARGS),1 $(or $(SWARMLAB_SEEDS),200))
+
+replay:  ## run a journal again; FILE=a lab's folder
 	@./swarmlab replay $(FILE)
 
 golden:  ## rewrite the expected texts of the tests; read the difference before it is committed
-	@UPDATE_GOLDEN=1 swift test
+	@UPDATE_GOLDEN=1 sh scripts/unit
 	@git --no-pager diff --stat -- Tests
 
 bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, nginx, haproxy, docker.io and busybox-static
-	@swift build -c release --static-swift-stdlib --product swarmlab-bench
-	@$$(swift build -c release --static-swift-stdlib --show-bin-path)/swarmlab-bench --write docs/BENCHMARKS.md
+	@sh scripts/build bench
+	@$(OPTIMISED)-bench --write docs/BENCHMARKS.md
 
-history:  ## compare the histories of 50 seeds between processes, and debug with release
+bench-build:  ## time the first build, `make test` and `make build`, each in a fresh clone
+	@bash scripts/bench-build
+
+history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 	@sh scripts/history
 
-docs:  ## check that every link between the documents leads somewhere
-	@swift test --filter TidyTests
+docs:  ## generate docs/COMMANDS.md
+	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/COMMANDS.md
