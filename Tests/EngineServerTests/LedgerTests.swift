@@ -27,7 +27,7 @@ import Testing
     try state.add(door, [[3]])
     try state.sync()
     let content = try StateFile.read(path, bodies: blobs)
-    #expect(content.changes == [[1, 2] + large, [3]])
+    #expect(content.changes == [[[1, 2], large], [[3]]])
     #expect(content.door == door && content.damage == nil)
     #expect(try Files.read(path).count < 300)
   }

@@ -54,7 +54,7 @@ final class SmallService: HTTPService {
 
 /// A TLS door on the loopback interface with a `SmallService` behind it.
 final class SmallDoor {
-  static let authority = DockerAuthority(seed: 7)
+  static let authority = DockerAuthority(.seed(7))
   let port: Int
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 

@@ -30,7 +30,7 @@ private struct Pair {
 }
 
 @Suite struct TLSTests {
-  static let authority = DockerAuthority(seed: 3)
+  static let authority = DockerAuthority(.seed(3))
   static let server = authority.server(names: ["node1"], addresses: [IPv4Address(192, 168, 99, 100)])
 
   static func heard(by session: TLSSession) -> String {
@@ -82,7 +82,7 @@ private struct Pair {
       try trouble(own, "node2") == verification + "certificate is valid for docker, localhost, node1, not node2")
     #expect(try trouble(own, "node1") == nil)
     #expect(
-      try trouble(DockerAuthority(seed: 4).client, "node1") == verification
+      try trouble(DockerAuthority(.seed(4)).client, "node1") == verification
         + "certificate signed by unknown authority")
     var nobody = own
     (nobody.certificate, nobody.privateKey) = ("", "")

@@ -3,7 +3,7 @@ import SimBase
 import Testing
 
 @Suite struct DockerAuthorityTests {
-  private static let authority = DockerAuthority(seed: 5)
+  private static let authority = DockerAuthority(.seed(5))
 
   /// The pieces of a certificate: what is signed, the algorithm, the signature.
   private static func parts(_ pem: String) throws -> [DERValue] {
@@ -19,9 +19,9 @@ import Testing
   }
 
   @Test("one seed gives the same files again, and another seed or label others") func seeds() {
-    let again = DockerAuthority(seed: 5)
+    let again = DockerAuthority(.seed(5))
     #expect(again == DockerAuthorityTests.authority && again.client == DockerAuthorityTests.authority.client)
-    let all = [again, DockerAuthority(seed: 6), DockerAuthority(seed: 5, label: "manager")]
+    let all = [again, DockerAuthority(.seed(6)), DockerAuthority(.secret("5"))]
     #expect(Set(all.map(\.certificate)).count == 3 && Set(all.map(\.client.privateKey)).count == 3)
   }
 

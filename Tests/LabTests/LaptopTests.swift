@@ -57,7 +57,7 @@ import World
     var world = lab.world
     let bytes = KeptWorld.whole(of: &world).1
     var kept = KeptWorld(nodes: 1)
-    let isTaken = kept.take(bytes.flatMap { $0 })
+    let isTaken = kept.take(bytes)
     #expect(isTaken)
     var plan = WorldPlan(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))
     plan.authoritySeed = 7

@@ -2,7 +2,7 @@ import SimBase
 
 /// The certificates of an engine's TLS port: an authority, and what it signs for servers and clients.
 ///
-/// All of it is a function of the seed, signatures included: an engine that starts again trusts the files that its clients
+/// All of it is a function of its `KeySource`, signatures included: an engine that starts again trusts the files that its clients
 /// have kept. The certificates hold from long before any lab's time to long after the laptop's, as each side checks them
 /// by a clock of its own.
 ///
@@ -12,13 +12,20 @@ public struct DockerAuthority: Sendable, Equatable {
   /// Its own certificate, PEM: what `ca.pem` holds everywhere.
   public let certificate: String
   private let key: P256.PrivateKey
-  private let dice: Dice
+  private let source: KeySource
 
-  /// The authority of this seed. A label tells several of one lab apart: each `docker:dind` is its own, the machines of
-  /// `docker-machine` share one.
-  public init(seed: UInt64, label: String = "docker") {
-    dice = Dice(seed: seed, label: "tls/\(label)")
-    key = DockerAuthority.key("ca", dice)
+  /// What an authority derives its keys from.
+  public enum KeySource: Sendable, Equatable {
+    /// A lab's seed, which is public.
+    case seed(UInt64)
+    /// A secret from the system's randomness, for keys that guard real sockets.
+    case secret(String)
+  }
+
+  /// The authority whose keys come from this source.
+  public init(_ source: KeySource) {
+    self.source = source
+    key = DockerAuthority.key("ca", source)
     let name = CertificateDraft.name("docker:dind CA")
     certificate = CertificateDraft(
       serial: CertificateDraft.serial(of: key.publicKey), issuer: name, subject: name,
@@ -76,11 +83,17 @@ public struct DockerAuthority: Sendable, Equatable {
   private static let end = Timestamp(year: 2120, month: 1, day: 1)
 
   /// The private key of the `server` or the `client`.
-  func key(of role: String) -> P256.PrivateKey { DockerAuthority.key(role, dice) }
+  func key(of role: String) -> P256.PrivateKey { DockerAuthority.key(role, source) }
 
-  private static func key(_ role: String, _ dice: Dice) -> P256.PrivateKey {
-    var dice = dice.forked(role)
-    return P256.PrivateKey(dice: &dice)
+  private static func key(_ role: String, _ source: KeySource) -> P256.PrivateKey {
+    switch source {
+    case .seed(let seed):
+      var dice = Dice(seed: seed, label: "tls/docker").forked(role)
+      return P256.PrivateKey(dice: &dice)
+    case .secret(let secret):
+      // One digest in four billion is no valid key.
+      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? key(role + "+", source)
+    }
   }
 
   /// A key in the form that openssl writes and Go reads. Source: RFC 5208; RFC 5915.

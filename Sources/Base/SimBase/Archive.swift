@@ -10,8 +10,10 @@
 public struct Archive: Sendable {
   /// What is being read, or what has been written since the last sealed piece.
   private var bytes: [UInt8]
-  /// What was written before, and whole lists of bytes that were shared: they stay where they are.
+  /// What was written before, and whole lists of bytes that were shared: they stay where they are. When reading, the
+  /// pieces to come, the next one last.
   private var sealed: [[UInt8]] = []
+  private var sealedCount: Int = 0
   /// Whether fields are filled from the bytes rather than appended to them.
   public let isReading: Bool
   private var offset = 0
@@ -29,10 +31,27 @@ public struct Archive: Sendable {
     isReading = true
   }
 
+  /// An archive to read from `exactPieces`. Bytes that were shared when they were written are shared again.
+  public init(readingPieces pieces: [[UInt8]]) {
+    self.init(reading: [])
+    sealed = pieces.reversed()
+    sealedCount = pieces.reduce(0) { $0 + $1.count }
+  }
+
+  private var unreadCount: Int { bytes.count - offset + sealedCount }
+
+  /// Moves on to the next piece once this one is read. No field lies across two pieces.
+  private mutating func loadPiece() {
+    while offset == bytes.count, let next = sealed.popLast() {
+      (bytes, offset) = (next, 0)
+      sealedCount -= next.count
+    }
+  }
+
   /// Whether everything read so far made sense.
   public var isWhole: Bool { !isBroken }
   /// Whether all bytes have been read.
-  public var isAtEnd: Bool { offset == bytes.count }
+  public var isAtEnd: Bool { unreadCount == 0 }
 
   /// What has been written, without the room that it was given to grow: for bytes that are kept.
   public var exactBytes: [UInt8] {
@@ -44,12 +63,14 @@ public struct Archive: Sendable {
   }
 
   /// The same in pieces: shared lists of bytes are pieces of their own, and take no room again.
-  public var exactPieces: [[UInt8]] {
+  public var exactPieces: [[UInt8]] { bytes.isEmpty ? sealed : sealed + [openPiece] }
+
+  private var openPiece: [UInt8] {
     // An array made of the whole of another one would share its room.
     var rest: [UInt8] = []
     rest.reserveCapacity(bytes.count)
     rest += bytes
-    return rest.isEmpty ? sealed : sealed + [rest]
+    return rest
   }
 
   /// Marks what is being read as nonsense; for types that check what they read.
@@ -120,10 +141,11 @@ public struct Archive: Sendable {
 
   /// Raw bytes with their number before them, which are shared with who holds them if they are many.
   public mutating func field(sharing value: inout [UInt8]) {
-    if isReading { return field(&value) }
     var count = UInt64(value.count)
     field(&count)
-    append(value)
+    guard isReading else { return append(value) }
+    let taken = take(count)
+    value = taken.count == bytes.count ? bytes : Array(taken)
   }
 
   /// Adds bytes as they are; many at once are shared with who holds them.
@@ -132,7 +154,8 @@ public struct Archive: Sendable {
       bytes += more
       return
     }
-    sealed = exactPieces + [more]
+    if !bytes.isEmpty { sealed.append(openPiece) }
+    sealed.append(more)
     bytes.removeAll(keepingCapacity: true)
   }
 
@@ -250,11 +273,11 @@ public struct Archive: Sendable {
     if isReading {
       values = []
       // A count larger than the bytes left is nonsense: each element takes a byte at least.
-      guard count <= UInt64(bytes.count - offset) else {
+      guard count <= UInt64(unreadCount) else {
         isBroken = true
         return
       }
-      for _ in 0..<count {
+      for _ in 0..<count where !isBroken {
         var element = blank()
         body(&self, &element)
         values.append(element)
@@ -284,6 +307,7 @@ public struct Archive: Sendable {
 
   /// The next bytes that are being read; none, and what is read is broken, where there are fewer.
   private mutating func take(_ count: UInt64) -> ArraySlice<UInt8> {
+    loadPiece()
     guard count <= UInt64(bytes.count - offset) else {
       isBroken = true
       return []
@@ -293,6 +317,7 @@ public struct Archive: Sendable {
   }
 
   private mutating func readNumber() -> UInt64 {
+    loadPiece()
     var value: UInt64 = 0
     var shift: UInt64 = 0
     while offset < bytes.count && shift < 64 {

@@ -68,6 +68,9 @@ public struct Disk: Sendable {
     }
   }
 
+  /// Whether any file has this record.
+  public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records($0).contains(record) } }
+
   private mutating func nextEdition() -> UInt64 {
     lastEdition += 1
     return lastEdition

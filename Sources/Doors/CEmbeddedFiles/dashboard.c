@@ -2,6 +2,9 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 static const EmbeddedFile dashboard[] = {
+{"address.js", (Text){
+#embed "../Page/Files/address.js"
+, 0}},
 {"board.js", (Text){
 #embed "../Page/Files/board.js"
 , 0}},

@@ -10,7 +10,7 @@ public enum Page {
   /// The live page.
   public static let dashboard = document(
     styles: styles + ["desk.css"],
-    scripts: views + desk + ["controls.js", "partition.js", "live.js"],
+    scripts: ["address.js"] + views + desk + ["controls.js", "partition.js", "live.js"],
     connecting: "'self'", data: [])
 
   /// A page with this history in it: JSON in which `<` is escaped.

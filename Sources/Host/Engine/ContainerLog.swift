@@ -61,7 +61,7 @@ public struct ContainerLog: Sendable {
     while size > limit, !packed.isEmpty { drop(before: (dropped + 1) * ContainerLog.chunk) }
   }
 
-  private mutating func drop(before number: Int) {
+  mutating func drop(before number: Int) {
     firstNumber = max(firstNumber, number)
     let gone = min(firstNumber / ContainerLog.chunk - dropped, packed.count)
     if gone <= 0 { return }

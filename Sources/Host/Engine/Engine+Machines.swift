@@ -65,8 +65,8 @@ extension Engine {
 
   /// Adds what such a machine has made for its clients when it is up.
   func addCertificates(to files: inout FileTree) {
-    guard let seed = config.machineAuthority else { return }
-    for file in DockerAuthority(seed: seed).files(names: [], addresses: []) {
+    guard let source = config.machineAuthority else { return }
+    for file in DockerAuthority(source).files(names: [], addresses: []) {
       let path = "/certs/" + file.path
       try? files.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: .zero)
       try? files.write(path, Array(file.text.utf8), mode: file.mode, at: .zero)

@@ -26,8 +26,8 @@ public struct EngineConfig: Sendable {
   public var surroundings: [IPv4Subnet] = []
   /// Whether containers of the image `docker:dind` are machines of the lab: so it is on the laptop's own Docker.
   public var hostsMachines = false
-  /// The seed of the certificates that such machines have made for their clients; nil if they have none.
-  public var machineAuthority: UInt64?
+  /// The source of the certificates that such machines have made for their clients; nil if they have none.
+  public var machineAuthority: DockerAuthority.KeySource?
   /// Programs that machines have beside their own: `docker`.
   public var commands = CommandShelf()
   /// Which containers a real engine runs; nil if there is none.

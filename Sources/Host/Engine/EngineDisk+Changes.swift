@@ -35,6 +35,7 @@ extension EngineDisk: Archivable {
     a.changes(of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.changes(of: &tagged, since: old.tagged, ImageID(), .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&nextContainer)
+    let containersBefore = containers
     a.changes(
       of: &containers, since: old.containers, ContainerNumber(raw: 0), Container.blank,
       isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
@@ -53,8 +54,12 @@ extension EngineDisk: Archivable {
       of: &shelves, since: old.shelves, ContainerID(), RegistryShelf(), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
-    numbers = Table(containers.map { ($0.value.id, $0.key) })
-    names = Table(containers.map { ($0.value.name, $0.key) })
+    let containers = containers
+    containers.changes(since: containersBefore) { number, old, new in
+      if let old, names[old.name] == number { names[old.name] = nil }
+      if let old, numbers[old.id] == number { numbers[old.id] = nil }
+      if let new { (names[new.name], numbers[new.id]) = (number, number) }
+    }
   }
 }
 
@@ -66,14 +71,15 @@ extension Container {
   fileprivate func isUnchanged(since old: Container) -> Bool {
     id == old.id && name == old.name && host === old.host && state == old.state && endpoints == old.endpoints
       && gatewayEndpoint == old.gatewayEndpoint && boundPorts == old.boundPorts && health == old.health
-      && log.endNumber == old.log.endNumber && files == old.files
+      && log.endNumber == old.log.endNumber && log.count == old.log.count && files == old.files
   }
 
   /// What a container is made with is written once; the rest, where it has changed at all, whole, but for its files and
   /// its log, of which only what is new.
   fileprivate mutating func archiveChanges(_ a: inout Archive, since old: Container) {
     var isNew = id != old.id
-    a.field(&isNew)
+    var logChange = a.isReading ? LogChange() : LogChange(from: old.log, to: log)
+    a.field(&isNew, adding: &logChange)
     if isNew { archiveMake(&a) }
     a.field(&name)
     a.field(&host)
@@ -87,14 +93,12 @@ extension Container {
     }
     a.field(&health)
     archiveFiles(&a, since: old)
-    var lines = a.isReading ? [] : log.elements(from: old.log.endNumber)
-    a.list(&lines, LogLine("", .output, at: .zero)) {
-      $0.field(&$1.instant)
-      $0.field(&$1.stream)
-      $0.field(&$1.isWhole)
-      $0.field(&$1.text)
-    }
-    if a.isReading { for line in lines { log.append(line) } }
+    // Up to format 4 the new lines stood here.
+    var lines: [LogLine] = []
+    a.field(lines: &lines)
+    guard a.isReading else { return }
+    for line in lines { log.append(line) }
+    logChange.apply(to: &log)
   }
 
   private mutating func archiveMake(_ a: inout Archive) {

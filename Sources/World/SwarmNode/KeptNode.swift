@@ -15,6 +15,11 @@ public struct KeptNode: Sendable {
     self.files = files
   }
 
+  /// Names what consists of these bytes, for a report of damage.
+  public func users(of bytes: [UInt8]) -> [String] {
+    engine.users(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
+  }
+
   /// Whether nothing has been written to it since an earlier copy was made.
   public func isUntouched(since old: KeptNode) -> Bool {
     engine.isUntouched(since: old.engine) && files.isUntouched(since: old.files)
@@ -56,10 +61,10 @@ extension KeptNode {
   }
 
   /// Makes a half of a new disk what these changes make of an empty one; false where they make no sense.
-  public mutating func take(_ changes: [[UInt8]], as half: Half) -> Bool {
+  public mutating func take(_ changes: [[[UInt8]]], as half: Half) -> Bool {
     if half == .engine { engine = .blank }
-    return changes.allSatisfy { bytes in
-      var a = Archive(reading: bytes)
+    return changes.allSatisfy { pieces in
+      var a = Archive(readingPieces: pieces)
       archive(half, &a, since: KeptNode())
       return a.isWhole && a.isAtEnd
     }

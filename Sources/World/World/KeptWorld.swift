@@ -34,31 +34,48 @@ public struct KeptWorld: Sendable {
 
   /// What has changed in a world since this was up to date with it, in bytes for `take`; it is up to date afterwards.
   public mutating func changes(in world: inout World) -> [[UInt8]] {
-    var a = Archive()
-    var time = world.now
-    a.field(&time)
-    var hasOtherFaults = world.faults != faults
-    a.field(&hasOtherFaults)
-    if hasOtherFaults { world.faults.archive(&a) }
-    world.outside.archiveChanges(&a, since: outside)
     while nodes.count < world.plan.nodes.count { nodes.append(KeptNode()) }
-    var touched = world.takeTouchedHosts().filter { !world[$0].kept.isUntouched(since: nodes[$0.index]) }
-    a.list(&touched, HostID(0)) { a, host in
-      var node = world[host].kept
-      a.field(&host.number)
-      node.archiveChanges(&a, since: nodes[host.index])
-      nodes[host.index] = node
+    let touched = world.takeTouchedHosts().map { ($0, world[$0].kept) }
+    return update(to: world.now, world.faults, world.outside, world.fleet, touched)
+  }
+
+  /// All of it in bytes for `take`.
+  public var whole: [[UInt8]] {
+    var blank = KeptWorld(nodes: nodes.count)
+    return blank.update(to: now, faults, outside, fleet, nodes.enumerated().map { (HostID($0), $1) })
+  }
+
+  /// Names what consists of these bytes, for a report of damage. `planned` are the names of the lab's first nodes.
+  public func users(of bytes: [UInt8], planned: [String]) -> [String] {
+    zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in node.users(of: bytes).map { "\($0) on \(name)" } }
+  }
+
+  private mutating func update(
+    to time: Instant, _ newFaults: FaultBook, _ newOutside: RegistryShelf, _ newFleet: Fleet,
+    _ disks: [(host: HostID, disk: KeptNode)]
+  ) -> [[UInt8]] {
+    var a = Archive()
+    var (hasOtherFaults, hasOtherFleet) = (newFaults != faults, newFleet != fleet)
+    let oldOutside = outside
+    (now, faults, outside, fleet) = (time, newFaults, newOutside, newFleet)
+    a.field(&now)
+    a.field(&hasOtherFaults)
+    if hasOtherFaults { faults.archive(&a) }
+    outside.archiveChanges(&a, since: oldOutside)
+    var touched = disks.filter { !$0.disk.isUntouched(since: nodes[$0.host.index]) }
+    a.list(&touched, (HostID(0), KeptNode())) { a, node in
+      a.field(&node.host.number)
+      node.disk.archiveChanges(&a, since: nodes[node.host.index])
+      nodes[node.host.index] = node.disk
     }
-    var hasOtherFleet = world.fleet != fleet
     a.field(&hasOtherFleet)
-    if hasOtherFleet { world.fleet.archive(&a) }
-    (now, faults, outside, fleet) = (world.now, world.faults, world.outside, world.fleet)
+    if hasOtherFleet { fleet.archive(&a) }
     return a.exactPieces
   }
 
   /// Takes in what `changes` wrote; false where that makes no sense.
-  public mutating func take(_ bytes: [UInt8]) -> Bool {
-    var a = Archive(reading: bytes)
+  public mutating func take(_ pieces: [[UInt8]]) -> Bool {
+    var a = Archive(readingPieces: pieces)
     a.field(&now)
     var hasOtherFaults = false
     a.field(&hasOtherFaults)

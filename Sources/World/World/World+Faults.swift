@@ -188,6 +188,7 @@ extension World {
 
   /// A machine is switched on, and its container on the laptop's Docker with it.
   private mutating func boot(_ host: HostID) {
+    if sites[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
     start(host)
     tellLaptop(of: host, isUp: true)

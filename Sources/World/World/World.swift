@@ -169,7 +169,7 @@ public struct World: Sendable {
     if host == laptop {
       engine.hostsMachines = true
       engine.real = nil
-      engine.machineAuthority = plan.authoritySeed ?? plan.seed
+      engine.machineAuthority = plan.authority ?? .seed(plan.seed)
       engine.imagesAtHand += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
     }
     return SwarmNode(

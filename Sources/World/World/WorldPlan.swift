@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import SimBase
 import SimKernel
 
@@ -27,8 +28,8 @@ public struct WorldPlan: Sendable {
 
   /// The seed of all its dice.
   public var seed: UInt64
-  /// The seed of its engines' certificates, which stay the same when a lab starts anew; nil for the same.
-  public var authoritySeed: UInt64?
+  /// The source of its engines' certificates, which stay the same when a lab starts anew; nil for the seed.
+  public var authority: DockerAuthority.KeySource?
   /// Its nodes, in order.
   public var nodes: [NodePlan]
   /// One way over a link, and how much it varies.

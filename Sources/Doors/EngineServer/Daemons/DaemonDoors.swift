@@ -40,7 +40,7 @@ final class DaemonDoors: ChannelInboundHandler {
   private let addresses: [DaemonAddress]
   private let node: Int
   private let listeners: Listeners
-  private let entrance = Entrance(pages: PageGuard(nodes: [ThisMachine.hostname]), folder: ".")
+  private var entrance = Entrance(pages: PageGuard(nodes: [ThisMachine.hostname]), folder: ".")
   private var secure: TLSDoor?
   private var channels: [ObjectIdentifier: any Channel] = [:]
   private var isClosed = false
@@ -49,6 +49,7 @@ final class DaemonDoors: ChannelInboundHandler {
   init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(DoorError) {
     (addresses, self.node) = (try settings.addresses(), node)
     listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
+    entrance.allowsOtherUsers = settings.has("allow-other-users")
     for case .unix(let path) in addresses
     where Files.exists(path) && (!Files.isSocket(path) || SocketProbe.isListening(path)) {
       throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")

@@ -18,9 +18,10 @@ struct DaemonOption {
     (self.name, self.kind, self.help) = (name, kind, help)
   }
 
-  /// All that Docker 28.5 knows.
+  /// All that Docker 28.5 knows, and `--allow-other-users`.
   static let all =
     [
+      DaemonOption("allow-other-users", .flag, "Admit every user of this machine on tcp:// sockets without TLS"),
       DaemonOption("config-file", .text, "Daemon configuration file; SIGHUP reads it again"),
       DaemonOption("data-root", .text, "Root directory of persistent Docker state"),
       DaemonOption("debug", .flag, "Report debug mode"),

@@ -88,12 +88,12 @@ final class DataRoot {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, disk.take(content.changes, as: half) else {
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.take(content.changes, as: half) else {
       throw .refused(
         "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
           + "what it holds.")
     }
-    bodies.removeUnused()
+    if content.repaired.isEmpty { bodies.removeUnused() }
   }
 
   private func write(_ half: KeptNode.Half, of fresh: KeptNode) throws(DoorError) {

@@ -14,6 +14,9 @@ final class Bodies {
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
   /// The digests that were asked for or given since `forgetUse`.
   private(set) var used: Set<[UInt8]> = []
+  /// The digests whose files `get` found damaged or missing: `put` writes them anew.
+  private var damaged: Set<[UInt8]> = []
+  private var codes: [[UInt8]: RepairCode] = [:]
   /// Written, and perhaps not yet on the disk.
   private var unsynced: [String] = []
 
@@ -35,7 +38,7 @@ final class Bodies {
     if let place { known[place] = comeAgain ? (bytes, digest) : nil }
     let path = path(digest)
     if used.contains(digest) { return digest }
-    if !Files.exists(path) {
+    if damaged.remove(digest) != nil || !Files.exists(path) {
       try Files.makeFolder(folder)
       try Files.write(bytes, to: path, synced: false)
       unsynced.append(path)
@@ -46,11 +49,26 @@ final class Bodies {
 
   /// The piece with this digest.
   func get(_ digest: [UInt8]) throws(DoorError) -> [UInt8] {
+    damaged.insert(digest)
     let bytes = try Files.read(path(digest))
     // Its name is its check.
     if SHA256.digest(bytes) != digest { throw .damaged(path(digest), why: "its content is not what its name says") }
+    damaged.remove(digest)
     used.insert(digest)
+    if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }
     return bytes
+  }
+
+  /// The repair code of the piece with this digest.
+  func code(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
+    let code = codes[digest] ?? RepairCode(of: bytes)
+    codes[digest] = code
+    return code
+  }
+
+  /// Lets go of the pieces that nothing else holds in memory: they cannot come again.
+  func releaseUnshared() {
+    for place in Array(known.keys) where known[place]?.bytes.isUnshared() == true { known[place] = nil }
   }
 
   /// Waits until all pieces are on the disk: before a record there names them.
@@ -63,7 +81,7 @@ final class Bodies {
   func has(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
 
   /// Begins to count anew which pieces are used.
-  func forgetUse() { used = [] }
+  func forgetUse() { (used, codes) = ([], [:]) }
 
   /// Removes pieces that nobody names any more.
   func remove(_ digests: Set<[UInt8]>) {
@@ -77,5 +95,14 @@ final class Bodies {
     for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
   }
 
-  private func path(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
+  func path(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
+}
+
+extension [UInt8] {
+  /// Whether no other array has the same storage. An array consists of one reference, to its storage.
+  fileprivate mutating func isUnshared() -> Bool {
+    withUnsafeMutablePointer(to: &self) {
+      $0.withMemoryRebound(to: AnyObject.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
+    }
+  }
 }

@@ -8,8 +8,13 @@ struct PastEpoch {
   let number: UInt64
   /// What its part of the journal holds.
   let journal: Journal.Past
+  /// The large bodies of that.
+  let bodies: Bodies
   /// What its beginning needs of the state's bodies.
   let startBodies: Set<[UInt8]>
+
+  static let fullRemark: String =
+    "The history ends where the journal reached its limit of \(InputLimits.historyBytes >> 20) MiB. `stop` and `up` begin a new one."
 
   /// The folder with the journal that a path means: itself, or the one that the file at the path is in.
   static func folder(of path: String) throws(DoorError) -> String {
@@ -22,23 +27,27 @@ struct PastEpoch {
 
   /// Reads the last epoch in a folder.
   init(_ folder: String, _ plan: LabPlan) throws(DoorError) {
-    let bodies = Bodies(folder + "/bodies")
+    bodies = Bodies(folder + "/bodies")
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
-      // A folder of format 1 has no state beside its history.
-      let isFormat1 = !Files.exists(folder + "/disks")
+      let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
       (world, number, startBodies) = (WorldHandle(plan, isFormat1: isFormat1), 0, [])
       journal = try Journal.read(path, bodies: bodies)
+      if journal.header.epoch > 0 { throw .refused("\(Files.absolute(folder))/start is missing.") }
       return
     }
     let blobs = Bodies(folder + "/blobs")
     let start = try StateFile.read(folder + "/start", bodies: blobs)
     if let damage = start.damage { throw .refused(damage) }
+    if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
     let kept = try start.world(plan, folder + "/start")
     (world, number, startBodies) = (
       WorldHandle(plan, from: kept, epoch: start.door.epoch), start.door.epoch, blobs.used
     )
     journal = try Journal.read(path, bodies: bodies, from: start.door.journalStart)
+    if start.door.journalStart == 0, journal.header.epoch != number {
+      throw .refused("\(Files.absolute(path)) is of another start of the lab.")
+    }
   }
 }
 
@@ -52,6 +61,8 @@ public struct History: Sendable {
   public var traceHash: UInt64
   /// The seed that it began with.
   public var seed: UInt64
+  /// Says that the journal lacks the latest inputs; nil if it has all.
+  public var shortfall: String?
 
   /// Runs a journal again in a new world: the one in this folder of a lab, or this file in such a folder; of a lab that was
   /// stopped, what came after its last start. Throws where the history parts from what the journal says of it.
@@ -66,6 +77,7 @@ public struct History: Sendable {
     _ = try Replay(world: world, build: past.journal.header.build, report: report)
       .run(past.journal.records, to: .zero)
     return History(
-      inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed)
+      inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
+      shortfall: past.journal.isFull ? PastEpoch.fullRemark : nil)
   }
 }

@@ -25,13 +25,16 @@ struct JournalHeader: Sendable, Equatable {
   var build: String
   /// The epoch's seed.
   var seed: UInt64
+  /// The epoch's number. Up to format 4 one journal held all epochs, and this is 0.
+  var epoch: UInt64 = 0
 }
 
 /// The inputs of a lab, in order, on disk. What an epoch began with, its seed and its part of the journal are its whole
 /// history.
 ///
-/// An epoch is what happens from one start of all machines to the next; its records begin where its state says
-/// (`StateFile`), those of the first behind the header. Records are `Frames`; large bodies lie beside (`Bodies`). A record is
+/// An epoch is what happens from one start of all machines to the next, and each begins a new journal. It holds
+/// `InputLimits.historyBytes` at most; an empty record then marks that the rest is missing.
+/// Records are `Frames`; large bodies lie beside (`Bodies`). A record is
 /// in the kernel's hands when `append` returns, which a killed process survives.
 final class Journal {
   /// What an epoch's part of a journal holds.
@@ -44,6 +47,10 @@ final class Journal {
     var isDamaged = false
     /// How many records had a flipped bit that could be put right.
     var mended = 0
+    /// Whether it reached its size limit, and lacks what came later.
+    var isFull: Bool = false
+    /// Where the records begin that may have changed something.
+    var changeOffsets: [Int] = []
   }
 
   private let file: Int32
@@ -52,6 +59,9 @@ final class Journal {
   let bodies: Bodies
   /// How long the file is.
   private(set) var length: Int
+  /// How much of the size limit the bodies take.
+  private var bodyBytes: Int = 0
+  private(set) var isFull: Bool = false
   /// Records that wait to be written together.
   private var gathered: [UInt8] = []
 
@@ -63,6 +73,7 @@ final class Journal {
     var header = header
     archive.field(&header.build)
     archive.field(&header.seed)
+    archive.field(&header.epoch)
     let beginning = LabFormat.heading("journal") + Frames.framed(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
@@ -71,13 +82,14 @@ final class Journal {
   }
 
   /// Goes on with a journal that is there. What a crash left of a record behind `end` is cut off; everything else stays.
-  init(resuming path: String, bodies: Bodies, at end: Int? = nil) throws(DoorError) {
+  init(resuming path: String, bodies: Bodies, at end: Int) throws(DoorError) {
     self.path = path
     self.bodies = bodies
     file = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
     if file < 0 { throw .system(doing: "write", path, errno) }
-    if let end, ftruncate(file, off_t(end)) != 0 { throw .system(doing: "write", path, errno) }
-    length = Int(lseek(file, 0, SEEK_END))
+    if ftruncate(file, off_t(end)) != 0 { throw .system(doing: "write", path, errno) }
+    length = end
+    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.path($1)) }
   }
 
   deinit { close(file) }
@@ -88,8 +100,19 @@ final class Journal {
     try writeGathered()
   }
 
+  /// Whether a body of this size would still be recorded.
+  func hasRoom(for size: Int) -> Bool {
+    !isFull && length + gathered.count + bodyBytes + size <= InputLimits.historyBytes
+  }
+
   /// Takes a record, to be written with others.
   func gather(_ record: JournalRecord) throws(DoorError) {
+    let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
+    guard hasRoom(for: size) else {
+      if !isFull { gathered += Frames.framed([]) }
+      isFull = true
+      return
+    }
     var archive = Archive()
     var record = record
     archive.field(&record.instant)
@@ -111,7 +134,7 @@ final class Journal {
   }
 
   /// What a journal holds from a place on, by default from its first record.
-  static func read(_ path: String, bodies: Bodies, from start: Int? = nil) throws(DoorError) -> Past {
+  static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(DoorError) -> Past {
     let bytes = try Files.read(path)
     let headingEnd = try LabFormat.check(bytes, is: "journal", path)
     var frames = Frames(bytes, from: headingEnd)
@@ -120,12 +143,15 @@ final class Journal {
     var past = Past(header: JournalHeader(build: "", seed: 0), end: 0)
     archive.field(&past.header.build)
     archive.field(&past.header.seed)
+    if !archive.isAtEnd { archive.field(&past.header.epoch) }
     guard archive.isWhole else { throw .damaged(path, why: "its header is broken") }
-    if let start { frames = Frames(bytes, from: min(start, bytes.count)) }
+    if start > 0 { frames = Frames(bytes, from: min(start, bytes.count)) }
     while true {
-      let next = frames.next()
-      if case .record(let content) = next {
+      let (offset, next) = (frames.offset, frames.next())
+      past.isFull = next == .record([])
+      if case .record(let content) = next, !past.isFull {
         past.records.append(try record(content, bodies: bodies, path: path))
+        if past.records.last?.input.isChange == true { past.changeOffsets.append(offset) }
         continue
       }
       (past.end, past.isDamaged, past.mended) = (frames.offset, next == .damage, frames.mended)
@@ -191,7 +217,9 @@ extension Journal {
   private func write(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(DoorError) {
     var isApart = isApart
     archive.field(&isApart)
+    let usedBefore = bodies.used.count
     var stored = isApart ? try bodies.put(body) : body
+    if bodies.used.count > usedBefore { bodyBytes += body.count }
     archive.field(&stored)
   }
 

@@ -50,10 +50,20 @@ final class Ledger {
   /// The large bodies of the history.
   var bodies: Bodies { journal.bodies }
 
+  /// Whether the history would still record a body of this size.
+  func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
+
+  /// Frees the large pieces that the world has let go of.
+  func releaseMemory() {
+    state.bodies.releaseUnshared()
+    journal.bodies.releaseUnshared()
+  }
+
   /// Writes an input into the history, at the world's present instant. A request is there when this returns, for it can still
   /// be refused; other inputs are once `noteGathered` was called.
   func note(_ input: DoorInput) throws(DoorError) {
     try journal.gather(JournalRecord(instant: world.now(), traceHash: world.traceHash(), input: input))
+    if journal.isFull { noteGap() }
     if case .request = input { try journal.writeGathered() }
   }
 

@@ -10,13 +10,13 @@ import SimBase
 struct DoorState: Sendable, Equatable {
   /// How often all machines have started together from their disks: each time draws its own dice.
   var epoch: UInt64 = 0
-  /// Where the epoch's records begin in the journal; 0 for the first epoch, behind the header.
+  /// Where the epoch's records begin in the journal; 0 for behind the header, as always since format 5.
   var journalStart = 0
   /// How long the journal was.
   var journalEnd = 0
   /// What it has cost to bring the world here since the epoch began, in nanoseconds of processor time.
   var work: Int64 = 0
-  /// Whether the journal lacks something, because the disk was full: the epoch cannot be repeated.
+  /// Whether the journal lacks something, because it or the disk was full: the epoch cannot be repeated.
   var hasGap = false
   /// Virtual seconds per second.
   var speed = 1.0
@@ -47,18 +47,6 @@ extension DoorState: Archivable {
 /// It is written anew as a whole when the changes have become more than the state itself. So to open a lab costs what it
 /// holds, however old it is. A change is here before its answer goes out.
 final class StateFile {
-  /// What a file holds.
-  struct Content {
-    /// The door's part of the last record.
-    var door = DoorState()
-    /// The world's part of each.
-    var changes: [[UInt8]] = []
-    /// How many bytes are whole.
-    var end = 0
-    /// What is wrong with it, and where; nil if nothing is.
-    var damage: String?
-  }
-
   private let path: String
   /// The large pieces.
   let bodies: Bodies
@@ -77,15 +65,6 @@ final class StateFile {
     self.bodies = bodies
   }
 
-  /// The state in this file, as it was read; what a crash left of a record behind it is cut off.
-  init(resuming path: String, bodies: Bodies, _ content: Content) throws(DoorError) {
-    self.path = path
-    self.bodies = bodies
-    file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
-    if file < 0 || ftruncate(file, off_t(content.end)) != 0 { throw .system(doing: "write", path, errno) }
-    (length, limit) = (content.end, max(StateFile.leastLimit, 2 * content.end))
-  }
-
   deinit { if file >= 0 { close(file) } }
 
   /// Whether the next record had better be the whole state.
@@ -98,7 +77,9 @@ final class StateFile {
     var written = 0
     let bytes = LabFormat.heading("disks") + (try record(door, whole, &written))
     try bodies.sync()
+    note(length: 0, synced: true)
     try Files.write(bytes, to: path)
+    note(length: bytes.count)
     if file >= 0 { close(file) }
     file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
@@ -125,6 +106,7 @@ final class StateFile {
     if !isDirty { return }
     try bodies.sync()
     if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
+    note(length: length)
     isDirty = false
   }
 
@@ -136,55 +118,22 @@ final class StateFile {
     archive.field(&count)
     for piece in changes {
       var isApart = piece.count >= Bodies.leastSize
-      archive.field(&isApart)
-      if isApart && !bodies.has(piece) { written += piece.count }
+      let usedBefore = bodies.used.count
       var stored = isApart ? try bodies.put(piece) : piece
+      if bodies.used.count > usedBefore { written += piece.count }
+      var code = isApart ? bodies.code(of: piece, stored) : RepairCode()
+      archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }
     return Frames.framed(archive.exactPieces)
   }
 
-  /// What a file holds, up to where it is damaged.
-  static func read(_ path: String, bodies: Bodies) throws(DoorError) -> Content {
-    let bytes = try Files.read(path)
-    var frames = Frames(bytes, from: try LabFormat.check(bytes, is: "disks", path))
-    var content = Content()
-    while true {
-      switch frames.next() {
-      case .record(let record):
-        content.end = frames.offset
-        do throws(DoorError) {
-          content.changes.append(try changes(of: record, &content.door, bodies, path))
-        } catch {
-          content.damage = error.description
-          return content
-        }
-      case .damage:
-        content.damage = "\(path) is damaged at byte \(frames.offset)."
-        return content
-      case .end, .torn:
-        if content.changes.isEmpty { content.damage = "\(path) ends before the lab's state does." }
-        return content
-      }
-    }
-  }
-
-  private static func changes(
-    of record: [UInt8], _ door: inout DoorState, _ bodies: Bodies, _ path: String
-  ) throws(DoorError) -> [UInt8] {
-    var archive = Archive(reading: record)
-    archive.field(&door)
-    var count = 0
-    archive.field(&count)
-    var changes: [UInt8] = []
-    for _ in 0..<max(0, count) where archive.isWhole {
-      var isApart = false
-      var stored: [UInt8] = []
-      archive.field(&isApart)
-      archive.field(&stored)
-      changes += isApart ? try bodies.get(stored) : stored
-    }
-    if !archive.isWhole || !archive.isAtEnd { throw .damaged(path, why: "a record is of no known form") }
-    return changes
+  /// Notes beside the file how long it is at least. That tells a file that was cut short from one that a crash tore.
+  private func note(length: Int, synced: Bool = false) {
+    let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+    if note < 0 { return }
+    defer { close(note) }
+    _ = Files.writeAll(note, Frames.framed([Array(String(length).padded(to: 20).utf8)]))
+    if synced { fsync(note) }
   }
 }

@@ -120,6 +120,12 @@ public enum Files {
     return lstat(path, &facts) == 0
   }
 
+  /// A file's size; 0 where there is none.
+  static func size(of path: String) -> Int {
+    var facts = stat()
+    return stat(path, &facts) == 0 ? Int(facts.st_size) : 0
+  }
+
   /// Whether there is a folder at this path.
   public static func isFolder(_ path: String) -> Bool {
     var facts = stat()

@@ -140,7 +140,15 @@ public struct LabFolder: Sendable {
   public var deskPath: String { path + "/desk" }
   /// The folders of the laptop that the user himself has mounted.
   var mountsPath: String { path + "/mounts" }
-  /// There once the lab has been made to its end; without it a start is begun anew.
+  /// Stands in for a damaged `lab.json`.
+  var planCopyPath: String { planPath + ".copy" }
+  /// There while the lab is being made or removed. Only then may `up` discard what the folder holds.
+  var unfinishedPath: String { path + "/unfinished" }
+  /// A line for each crash of the server since the lab last opened.
+  var crashesPath: String { path + "/crashes" }
+  /// The lab's files as they were before the last recovery from a crash or from damage.
+  var recoveryPath: String { path + "/recovery" }
+  /// There once the lab has been made to its end.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
   var disksPath: String { path + "/disks" }
@@ -164,16 +172,19 @@ public struct LabFolder: Sendable {
 
   /// All files that a lab's folder holds, besides the bodies: `down` removes these and nothing else. A removal that is
   /// cut short must leave a lab that was never made to its end, for `up` to make anew or `down` to clear away: so `formed`
-  /// goes first, and what shows that there is a lab goes last.
+  /// becomes `unfinished` first, and what shows that there is a lab goes last.
   private var files: [String] {
     [
-      formedPath, disksPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath, deskPath, mountsPath,
-      socketsNotePath, planPath, pidPath,
+      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath, deskPath, mountsPath,
+      socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath,
     ]
   }
 
   /// Whether there is a lab, or what is left of one whose making or removal was cut short.
-  public var isThere: Bool { Files.exists(planPath) || Files.exists(pidPath) }
+  public var isThere: Bool { hasContent || Files.exists(pidPath) }
+
+  /// Whether the folder holds a lab, be it a damaged one.
+  public var hasContent: Bool { [planPath, planCopyPath].contains(where: Files.exists) || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath) }
 
   /// Makes sure that the lab has a machine of this name, be it one that came later.
   public func checkMachine(_ name: String) throws(DoorError) {
@@ -193,7 +204,12 @@ public struct LabFolder: Sendable {
 
   /// The plan that the lab was made with.
   public func plan() throws(DoorError) -> LabPlan {
-    var plan = try LabPlan.read(planPath)
+    var plan: LabPlan
+    do { plan = try LabPlan.read(planPath) } catch {
+      if case .laterFormat = error { throw error }
+      guard let copy = try? LabPlan.read(planCopyPath) else { throw error }
+      plan = copy
+    }
     plan.name = name
     return plan
   }
@@ -209,7 +225,13 @@ public struct LabFolder: Sendable {
     try LabSockets(folder: folders.runtime + "/" + name).check(plan)
     try folders.prepare()
     try Files.makeFolder(path)
-    try Files.write(plan.json, to: planPath)
+    try Files.write([], to: unfinishedPath, synced: false)
+    try save(plan)
+  }
+
+  /// Brings `lab.json` and its copy up to date.
+  func save(_ plan: LabPlan) throws(DoorError) {
+    for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json { try Files.write(plan.json, to: path) }
   }
 
   /// Makes the lab's folder this process's own place, and gives it as it is seen from there: its files are then found
@@ -244,8 +266,9 @@ public struct LabFolder: Sendable {
   /// the lab; with the folders' lock nobody can take it. Nothing is written for that: a full disk may be the reason.
   public func remove(under _: FileLock) throws(DoorError) -> [Remainder] {
     let remainder = try sockets.clear(for: self)
+    rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
-    for folder in [bodiesPath, blobsPath, shellPath] { try Files.remove(folder) }
+    for folder in [bodiesPath, blobsPath, shellPath, recoveryPath] { try Files.remove(folder) }
     for file in files {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A draft that a kill left.

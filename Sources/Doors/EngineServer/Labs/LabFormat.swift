@@ -9,14 +9,10 @@ import SimBase
 /// | 2 | `lab.json` with its format; `disks`, the lab's state (`StateFile`); `start`, the state that the present epoch began with; `journal`, with one epoch behind the other |
 /// | 3 | the same; the state also has the machines that have come since the lab was made |
 /// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), `lab.json` says in which format the lab was made and where its containers are real, and the journal has what a real engine reported |
+/// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `RepairCode`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy` |
 public enum LabFormat {
   /// The form that this build writes.
-  public static let current = 4
-
-  /// The form of the folder with this `lab.json`.
-  static func of(_ planPath: String) throws(DoorError) -> Int {
-    (try? JSON.parse(Files.read(planPath)))?["format"].int.map { Int($0) } ?? 1
-  }
+  public static let current = 5
 
   /// What a file of a kind begins with: `swarmlab journal 2`.
   static func heading(_ kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }

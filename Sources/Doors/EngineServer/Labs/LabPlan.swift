@@ -41,6 +41,12 @@ public struct LabPlan: Sendable, Equatable {
   public var real: RealSettings?
   /// The format of its folder when it was made.
   var firstFormat = LabFormat.current
+  /// The format of its folder when this was read.
+  var format: Int = LabFormat.current
+  /// What the keys of the TLS ports are derived from. Labs made before format 5 have none, and use their seed.
+  public var tlsSecret: String? = hexText((0..<32).map { _ in UInt8.random(in: 0...255) })
+
+  var authority: DockerAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
 
   /// A plan.
   public init(
@@ -97,6 +103,7 @@ extension LabPlan {
       $0.field("managers", managers)
       $0.field("speed", speed)
       $0.field("block", block)
+      if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if shelf.isStrict { $0.field("strictImages", true) }
       if !shelf.files.isEmpty {
@@ -136,7 +143,8 @@ extension LabPlan {
   public init?(json bytes: [UInt8]) {
     guard let document = try? JSON.parse(bytes), let name = document["name"].string,
       let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
-      let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array
+      let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array,
+      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), Pace.speeds.contains(speed)
     else { return nil }
     var read: [Node] = []
     for node in nodes {
@@ -153,6 +161,8 @@ extension LabPlan {
     guard let shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
+    tlsSecret = document["tlsSecret"].string
+    format = Int(document["format"].int ?? 1)
     real = RealSettings(document["real"])
     firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)
   }

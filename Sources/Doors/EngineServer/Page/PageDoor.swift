@@ -46,6 +46,10 @@ final class PageDoor: HTTPService {
   }
 
   func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    // Where the page moves once it has stored the key. The document itself tells nothing about the lab.
+    if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
+      return connection.answer(.page("text/html; charset=utf-8"), Page.dashboard)
+    }
     guard let path = address.rest(of: request.target.prefix { $0 != "?" }) else {
       return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }

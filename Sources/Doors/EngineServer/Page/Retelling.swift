@@ -22,13 +22,14 @@ public struct Retelling {
     let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
       for frame in chronicle.takeDone() { film.append(frame) }
     }
-    let outcome = try replay.run(past.journal.records, to: past.journal.isDamaged ? .zero : reached, parting: .accepted)
+    let outcome = try replay.run(past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
     for frame in chronicle.takeAll() { film.append(frame) }
 
     let shortfalls: [(holds: Bool, words: String)] = [
       (past.number > 0, "The history begins with the lab's last start."),
       (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
       (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
+      (past.journal.isFull, PastEpoch.fullRemark),
       (outcome.partedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
     ]
     let remarks = shortfalls.filter(\.holds).map(\.words)

@@ -8,6 +8,9 @@ import SimBase
 struct Awakening {
   let server: LabServer
   let plan: LabPlan
+  let remark: (String) -> Void
+  /// A lab that is slow to simulate opens after this much wall time, and goes on waking while it serves.
+  private let wallLimit: Int64 = WallClock.system.monotonic() + 10_000_000_000
 
   /// How long nodes, and then tasks, may take; engines wait for their swarm for 20 s by themselves.
   private static let patience = Duration.seconds(30)
@@ -17,7 +20,7 @@ struct Awakening {
   func run() {
     // Machines that were added are containers of the laptop's, and have to start as such.
     if server.world.machines().count > plan.nodes.count {
-      server.runUnpaced(to: server.world.now() + Awakening.pause)
+      pass(Awakening.pause)
     }
     let up = plan.nodes.indices.filter(server.world.isUp)
     let answers = server.askAll(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, patience: Awakening.patience)
@@ -35,21 +38,34 @@ struct Awakening {
       return names.isSubset(of: ready.compactMap { $0["Description"]["Hostname"].string })
     }
     // Until its agents have said what became of their tasks, the swarm takes them for running.
-    server.runUnpaced(to: server.world.now() + .seconds(1))
+    pass(.seconds(1))
     // Real containers take real time, and come when the lab is open.
     if plan.real != nil { return }
+    var oversized: [String] = []
     wait(on: manager, "/v1.51/services?status=true") { services in
-      services.allSatisfy { $0["ServiceStatus"]["RunningTasks"].int == $0["ServiceStatus"]["DesiredTasks"].int }
+      let waiting = services.filter { $0["ServiceStatus"]["RunningTasks"].int != $0["ServiceStatus"]["DesiredTasks"].int }
+      oversized = waiting.filter { $0["ServiceStatus"]["DesiredTasks"].int ?? .max > InputLimits.tasks }
+        .compactMap { $0["Spec"]["Name"].string }
+      return waiting.count == oversized.count
     }
+    for name in oversized {
+      remark("service \(name) is beyond the limit of \(InputLimits.tasks) tasks, and gets no new ones: scale it down.")
+    }
+  }
+
+  private var isLate: Bool { WallClock.system.monotonic() > wallLimit }
+
+  private func pass(_ duration: Duration) {
+    server.runUnpaced(to: server.world.now() + duration) { isLate }
   }
 
   /// Asks for a list until it is as it should be, or patience ends.
   private func wait(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + Awakening.patience
-    while server.world.now() < limit {
+    while server.world.now() < limit, !isLate {
       guard let answer = server.ask(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }
-      server.runUnpaced(to: server.world.now() + Awakening.pause)
+      pass(Awakening.pause)
     }
   }
 }

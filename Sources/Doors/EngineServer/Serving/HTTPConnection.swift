@@ -51,6 +51,8 @@ final class HTTPConnection: ChannelInboundHandler {
   private var held: [UInt8]?
   private var isBehind = false
   private var isListening = true
+  private let isAdmitted: Bool
+  private var streamsJSON: Bool = false
 
   private static let bodyLimit = 512 << 20
   private static let queueLimit = 64
@@ -59,6 +61,7 @@ final class HTTPConnection: ChannelInboundHandler {
     self.door = door
     self.service = service
     self.gate = gate
+    isAdmitted = !door.isOwnerOnly || PeerUser.isOwner(channel)
     outflow = Outflow(channel, folder: door.folder, limit: service.unreadLimit)
     decoder = ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes))
   }
@@ -108,7 +111,9 @@ final class HTTPConnection: ChannelInboundHandler {
     self.head = head
     body = []
     state = .receiving
-    if head.version == .http1_1 && !head.headers.contains(name: "Host") {
+    if !isAdmitted {
+      refuse(403, PeerUser.isKnowable ? Door.otherUserRefusal : Door.unknownUserRefusal)
+    } else if head.version == .http1_1 && !head.headers.contains(name: "Host") {
       refuse(400, "missing required Host header")
     } else if let reason = door.pages?.refusal(of: head.headers) {
       refuse(403, reason)
@@ -219,6 +224,7 @@ final class HTTPConnection: ChannelInboundHandler {
   /// Writes the head of an answer whose body streams; 101 hijacks the connection.
   func begin(_ response: EngineResponse) {
     guard case .waiting = state else { return }
+    streamsJSON = response.header("Content-Type") == "application/json"
     if response.status == 101 {
       hijack(response)
       return
@@ -256,6 +262,13 @@ final class HTTPConnection: ChannelInboundHandler {
       finish(isLast: isLastAnswer || !isChunked)
     case .idle, .receiving, .waiting, .closing: break
     }
+  }
+
+  /// Ends a stream, with an error as its last line if it is one of JSON progress messages.
+  func fail(_ message: String) {
+    let line: JSON = ["errorDetail": ["message": .string(message)], "error": .string(message)]
+    if streamsJSON { send(Array((line.text + "\r\n").utf8)) }
+    end()
   }
 
   /// Answers with an error of the door's own, in the engine's form, and hangs up.

@@ -11,6 +11,7 @@ import World
 /// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
 /// | one whose server was killed, and that has not done much since its last start | its history is repeated, and it goes on as if nothing had happened |
 /// | one whose server was killed, and that has done more, has real containers, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
+/// | one whose server crashed, or whose files are damaged | see `LabOpening+Recovery` |
 /// | a folder of format 1 | its history is repeated, to the byte or, where this build does otherwise, as requests |
 struct LabOpening {
   /// A lab that is ready to be served.
@@ -25,14 +26,14 @@ struct LabOpening {
     var isWaking = false
   }
 
-  private let folder: LabFolder
-  private let plan: LabPlan
+  let folder: LabFolder
+  let plan: LabPlan
   /// Told how a long start goes on.
   private let progress: (String) -> Void
   /// Told what a person should know of how the lab came back.
-  private let remark: (String) -> Void
+  let remark: (String) -> Void
   private let bodies: Bodies
-  private let blobs: Bodies
+  let blobs: Bodies
 
   /// What a history may have cost, in nanoseconds of processor time, to be repeated rather than left behind.
   private static let repeatLimit: Int64 = 500_000_000
@@ -50,25 +51,31 @@ struct LabOpening {
 
   /// Opens it.
   func open() throws(DoorError) -> Lab {
-    if !Files.exists(folder.formedPath) { return try makeNew() }
-    if !Files.exists(folder.disksPath) { return try openFormat1() }
-    let state: StateFile.Content
-    do throws(DoorError) {
-      state = try StateFile.read(folder.disksPath, bodies: blobs)
-    } catch {
-      if case .laterFormat = error { throw error }
-      return try repeatDespite(error.description)
-    }
-    if let damage = state.damage { return try repeatDespite(damage) }
-    if plan.real == nil, !state.door.isStopped, !state.door.hasGap, state.door.work < LabOpening.repeatLimit {
+    let holdsData = (folder.historyPaths + [folder.formedPath]).contains(where: Files.exists)
+    if Files.exists(folder.unfinishedPath) || !holdsData { return try makeNew() }
+    try restoreSmallFiles()
+    if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1() }
+    if let lab = try recoverFromCrashes() { return lab }
+    let state = try readState(folder.disksPath)
+    if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
+    let door = state.door
+    if plan.real == nil, !door.isStopped, !door.hasGap, door.work < LabOpening.repeatLimit, folder.crashes.isEmpty {
+      // A quick build may have to repeat what an optimised one did.
+      CrashReporter.watchForHang(cpuSeconds: 10)
+      defer { CrashReporter.watchForHang(cpuSeconds: 0) }
       if let lab = try? repeatEpoch(state) { return lab }
     }
-    return try startFromDisks(state)
+    compareWithJournal(door)
+    if !door.isStopped, folder.crashes.isEmpty {
+      remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
+    }
+    return try startFromDisks(state.world(plan, folder.disksPath), door)
   }
 
   private func makeNew() throws(DoorError) -> Lab {
     // What is left of a start that never came to its end.
-    for path in folder.historyPaths { try Files.remove(path) }
+    try Files.write([], to: folder.unfinishedPath, synced: false)
+    for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = WorldHandle(plan)
     let header = JournalHeader(build: Build.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
@@ -80,33 +87,22 @@ struct LabOpening {
   // MARK: From the history
 
   /// Repeats the present epoch, to the byte; throws where that cannot be.
-  private func repeatEpoch(_ state: StateFile.Content?) throws(DoorError) -> Lab {
+  func repeatEpoch(_ state: StateFile.Content) throws(DoorError) -> Lab {
     let past = try PastEpoch(folder.path, plan)
-    var door = state?.door ?? DoorState()
-    let isWhole = !past.journal.isDamaged && past.journal.end >= door.journalEnd && past.number == door.epoch
-    if state != nil && !isWhole { throw .refused("the journal lacks something") }
-    let reached = try state?.world(plan, folder.disksPath).now ?? .zero
+    var door = state.door
+    // A damaged state may end before this epoch began.
+    let isCovered = past.number == door.epoch ? past.journal.end >= door.journalEnd : past.number > door.epoch
+    if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
+    (door.isStopped, door.hasGap) = (false, false)
+    let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
     let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
       .run(past.journal.records, to: reached)
     door.epoch = past.number
-    let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: past.journal.end)
+    let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
     return Lab(
       world: past.world,
       ledger: ledger(past.world, journal, StateFile(folder.disksPath, bodies: blobs), door, past.startBodies),
       lastRequest: outcome.lastRequest, orphans: outcome.open)
-  }
-
-  /// The state cannot be read: the history can still give it.
-  private func repeatDespite(_ damage: String) throws(DoorError) -> Lab {
-    do throws(DoorError) {
-      let lab = try repeatEpoch(nil)
-      remark("\(damage) The lab's history has been repeated instead, and nothing is lost.")
-      return lab
-    } catch {
-      throw .refused(
-        "\(damage) The lab's history could not take its place: \(error) Put the folder \(folder.path) back from a copy, "
-          + "if there is one.")
-    }
   }
 
   /// A folder that has a history and no state. Where this build does otherwise than the one that wrote it, what was asked of
@@ -138,22 +134,20 @@ struct LabOpening {
   // MARK: From the disks
 
   /// Begins a new epoch with what the machines have on their disks.
-  private func startFromDisks(_ content: StateFile.Content) throws(DoorError) -> Lab {
-    let kept = try content.world(plan, folder.disksPath)
-    if !content.door.isStopped {
-      remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
-    }
-    // The journal is not cut, whatever its end looks like: the epoch begins behind it.
-    let journal = try Journal(resuming: folder.journalPath, bodies: bodies)
-    var door = content.door
+  func startFromDisks(_ kept: KeptWorld, _ door: DoorState) throws(DoorError) -> Lab {
+    var door = door
     door.epoch += 1
-    (door.journalStart, door.journalEnd) = (journal.length, journal.length)
-    (door.work, door.hasGap, door.isStopped) = (0, false, false)
-    let state = try StateFile(resuming: folder.disksPath, bodies: blobs, content)
-    try state.add(door, [])
-    try state.sync()
+    // Until the new journal is there, a kill must not lead to a replay of the old one.
+    (door.journalStart, door.journalEnd, door.work, door.hasGap, door.isStopped) = (0, 0, 0, true, false)
+    let state = StateFile(folder.disksPath, bodies: blobs)
+    let whole = kept.whole
+    try state.begin(door, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
-    bodies.removeUnused()  // They were the last epoch's.
+    let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: door.epoch)
+    let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
+    door.hasGap = false
+    for store in [bodies, blobs] { store.removeUnused() }
+    CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = WorldHandle(plan, from: kept, epoch: door.epoch)
     return Lab(world: world, ledger: ledger(world, journal, state, door, blobs.used), isWaking: true)
   }
@@ -169,7 +163,7 @@ extension StateFile.Content {
   /// The world's part of it.
   func world(_ plan: LabPlan, _ path: String) throws(DoorError) -> KeptWorld {
     var kept = KeptWorld(nodes: plan.nodes.count)
-    for change in changes where !change.isEmpty && !kept.take(change) {
+    for change in changes where !change.isEmpty && (change.contains([]) || !kept.take(change)) {
       throw .damaged(path, why: "a record makes no sense")
     }
     return kept

@@ -40,7 +40,7 @@ extension LabServer: HTTPService {
   /// Goes on once a large body is on the disk. Other threads see to that, so that nobody waits for somebody else's: a request
   /// has come in when its body is there, and those that were complete before it go first.
   func storing(_ body: [UInt8], then goOn: @escaping (DoorError?) -> Void) {
-    guard let ledger, body.count >= StoredBody.leastSize else { return goOn(nil) }
+    guard let ledger, body.count >= StoredBody.leastSize, ledger.hasRoom(for: body.count) else { return goOn(nil) }
     StoredBody.store(body, in: ledger.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
       case .success(let stored):

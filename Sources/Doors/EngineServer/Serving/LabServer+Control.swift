@@ -224,13 +224,12 @@ extension LabServer {
   // MARK: Faults
 
   private func chaos(_ words: [String], _ connection: HTTPConnection) {
-    let verdict = world.verdict(words)
+    let verdict = inject(words)
     switch verdict {
     case .misspoken(let reason): return refuse(connection, 400, reason)
     case .impossible(let reason): return refuse(connection, 409, reason)
     case .moot, .effective: break
     }
-    submit(.fault(words))
     if let trouble = keep(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(trouble)") }
     ports?.look()
     onceDoorsAreOpen { [self] in

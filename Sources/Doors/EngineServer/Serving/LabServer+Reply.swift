@@ -56,6 +56,15 @@ extension LabServer {
       }
     }
 
+    /// Ends a stream with an error.
+    func fail(_ message: String) {
+      switch self {
+      case .connection(let connection): connection.fail(message)
+      case .local: refuse(500, message)
+      case .caller, .command: end()
+      }
+    }
+
     /// The node has died under its client, or was dead already.
     func drop() {
       switch self {

@@ -175,6 +175,19 @@ final class LabServer {
     return id
   }
 
+  /// Judges a fault and, if it is possible, applies it, with no event between the two.
+  func inject(_ fault: [String]) -> FaultVerdict {
+    acceptAll()
+    while world.run(world.now(), LabServer.batch) == LabServer.batch {}
+    let verdict = world.verdict(fault)
+    if verdict == .moot || verdict == .effective {
+      inbox.append(.fault(fault))
+      acceptAll()
+    }
+    pump()
+    return verdict
+  }
+
   private func acceptAll() {
     let inputs = inbox
     inbox = []
@@ -209,9 +222,11 @@ final class LabServer {
     // By the loop's own clock: a slice is for the sockets' sake, whatever clock the lab has.
     let end = NIODeadline.now() + LabServer.slice
     var isCaughtUp = runDue(until: end)
-    while !inbox.isEmpty && NIODeadline.now() < end {
+    // At least once, or a long jump would keep every input waiting.
+    while !inbox.isEmpty {
       acceptAll()
       isCaughtUp = runDue(until: end)
+      if NIODeadline.now() >= end { break }
     }
     settle()
     isPumping = false
@@ -283,7 +298,7 @@ final class LabServer {
     case .bytes(_, let bytes): reply.send(bytes.rendered(with: epoch))
     case .end(let id):
       forget(id)
-      reply.end()
+      if let trouble { reply.fail("it is done, but cannot be kept: \(trouble)") } else { reply.end() }
     case .closed(let id):
       forget(id)
       reply.drop()
@@ -325,6 +340,7 @@ final class LabServer {
     let wall = clock.monotonic()
     if wall - keptAt >= 1_000_000_000 {
       onceKept(synced: false) { _ in }
+      ledger?.releaseMemory()
       noteBugs()
     }
   }

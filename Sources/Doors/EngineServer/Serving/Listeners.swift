@@ -23,6 +23,7 @@ public struct NodeDoor: Sendable, Equatable {
 struct Listeners: Sendable {
   let loop: any EventLoop
   let server: NIOLoopBound<LabServer>
+  var allowsOtherUsers: Bool = false
 
   /// Sockets that are bound.
   struct Bound: Sendable {
@@ -40,7 +41,7 @@ struct Listeners: Sendable {
   /// Binds the control socket and each node's two doors, and waits for that off the loop. An address in use is named in
   /// the error.
   func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(DoorError) -> Bound {
-    let entrance = Entrance(pages: PageGuard(nodes: plan.nodes.map(\.name)), folder: folder.path)
+    let entrance = Entrance(pages: PageGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
     let (sockets, control) = try folder.settleSockets(plan) { sockets throws(DoorError) in
       try bind(unix: sockets.control, entrance.control)
     }
@@ -126,6 +127,8 @@ final class NodeDoors {
   private var isOpen: [Bool]
   /// What nodes with a port for TLS show there.
   private var secure: [Int: TLSDoor] = [:]
+  /// Whether the keys follow from the printed seed, so that a certificate alone proves nothing.
+  private var hasGuessableKeys: Bool = false
 
   init(_ bound: Listeners.Bound, _ listeners: Listeners) {
     places = bound.doors
@@ -149,9 +152,10 @@ final class NodeDoors {
     let loopback = plan.loopback(of: node)
     if secure[node] != nil || machine.isLaptop { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
-    let seed = plan.seed
+    let source = plan.authority
+    hasGuessableKeys = plan.tlsSecret == nil
     secure[node] = TLSDoor(on: listeners.loop) {
-      DockerAuthority(seed: seed).server(names: [machine.name], addresses: addresses)
+      DockerAuthority(source).server(names: [machine.name], addresses: addresses)
     }
     places[node].tls = "\(loopback):\(Loopback.port(2_376))"
     return isOpen[node] ? bindSecurely(node) : nil
@@ -159,7 +163,8 @@ final class NodeDoors {
 
   private func bindSecurely(_ node: Int) -> EventLoopFuture<any Channel>? {
     // Whoever comes shows a certificate, which no web page can.
-    let door = entrance.socket(of: node)
+    var door = entrance.socket(of: node)
+    door.isOwnerOnly = hasGuessableKeys && !entrance.allowsOtherUsers
     return secure[node].map {
       bind($0.bootstrap(listeners.bootstrap(door), door: door, service: listeners.server), at: \.tls, of: node)
     }

@@ -27,7 +27,7 @@ public struct ServerProcess: Sendable {
 
   /// Serves the lab that this process has, until SIGTERM, SIGINT or a `stop`. `ready` is called once clients can come.
   /// Blocks the calling thread, which must be the process's first and only one so far.
-  public func run(_ hold: LabHold, ready: () -> Void) throws {
+  public func run(_ hold: LabHold, allowingOtherUsers: Bool, ready: () -> Void) throws {
     hold.note(.starting)
     let plan = try folder.plan()
     ProcessFacts.raiseDescriptorLimit()
@@ -42,13 +42,20 @@ public struct ServerProcess: Sendable {
     pthread_sigmask(SIG_UNBLOCK, &signals, nil)
 
     let loop = group.next()
-    let (server, isWaking) = try loop.submit {
-      let (server, isWaking) = try open(plan, loop)
-      return (NIOLoopBound(server, eventLoop: loop), isWaking)
+    let (server, isWaking, orphans) = try loop.submit {
+      CrashReporter.install(for: folder)
+      let lab = try LabOpening(folder, plan, progress: report, remark: remark).open()
+      return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isWaking, lab.orphans)
     }.wait()
-    let listeners = Listeners(loop: loop, server: server)
+    let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
     let bound = try bind(listeners, plan)
-    try loop.submit { try start(server.value, plan, NodeDoors(bound, listeners), isWaking: isWaking) }.wait()
+    try loop.submit {
+      try start(server.value, plan, NodeDoors(bound, listeners), isWaking: isWaking)
+      // Whoever was connected when the last server died is gone.
+      for id in orphans { server.value.submit(.hangUp(id)) }
+    }.wait()
+    CrashReporter.watchForHang(cpuSeconds: 0)
+    try Files.removeFile(folder.crashesPath)
     pthread_sigmask(SIG_BLOCK, &signals, nil)
     hold.note(.running)
     ready()
@@ -75,7 +82,7 @@ public struct ServerProcess: Sendable {
     while true {
       do {
         let bound = try listeners.bindAll(folder, plan)
-        if !taken.isEmpty { try Files.write(plan.json, to: folder.planPath) }
+        if !taken.isEmpty { try folder.save(plan) }
         return bound
       } catch DoorError.addressInUse {
         taken.insert(plan.block)
@@ -85,15 +92,12 @@ public struct ServerProcess: Sendable {
   }
 
   /// Makes the server with its world.
-  private func open(_ plan: LabPlan, _ loop: any EventLoop) throws -> (server: LabServer, isWaking: Bool) {
-    let lab = try LabOpening(folder, plan, progress: report, remark: remark).open()
+  private func makeServer(of lab: LabOpening.Lab, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, ledger: lab.ledger, lastRequest: lab.lastRequest)
     server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
     server.end = { kill(getpid(), SIGTERM) }
-    // Whoever was connected when the last server died is gone.
-    for id in lab.orphans { server.submit(.hangUp(id)) }
-    return (server, lab.isWaking)
+    return server
   }
 
   private func start(_ server: LabServer, _ plan: LabPlan, _ doors: NodeDoors, isWaking: Bool) throws {
@@ -101,18 +105,17 @@ public struct ServerProcess: Sendable {
     server.doors = doors
     server.ports = PublishedPorts(server, beside: doors.places, folder: folder.path)
     server.ports?.openProxy()
-    if isWaking { Awakening(server: server, plan: plan).run() }
+    if isWaking { Awakening(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.form(plan)
-      server.keep(synced: true)
+      if let trouble = server.keep(synced: true) { throw trouble }
+      try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }
-    // A folder of an earlier format is one of this build's from here on: its state is there.
     if let engine = plan.realEngine { server.open(engine) }
     server.page = try PageDoor(server, folder)
     server.begin()
-    if try LabFormat.of(folder.planPath) < LabFormat.current {
-      try Files.write(folder.plan().json, to: folder.planPath)
-    }
+    // A folder of an earlier format is one of this build's from here on: its state is there.
+    if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }
   }
 }

@@ -32,6 +32,15 @@ enum DoorInput: Sendable, Equatable {
   /// What has happened at the real engine that runs containers for a node.
   case real(node: Int, RealReport)
 
+  /// Whether it asks for a change.
+  var isChange: Bool {
+    switch self {
+    case .request(_, _, let request): request.method != "GET" && request.method != "HEAD"
+    case .fault: true
+    case .bytes, .closeWriting, .hangUp, .connect, .run, .real: false
+    }
+  }
+
   /// The request that it begins with; nil for one that goes on, and for a fault.
   var opened: RequestID? {
     switch self {
@@ -135,6 +144,7 @@ extension WorldHandle {
     self.init(
       now: { box.world.now }, nextEventAt: { box.world.nextEventAt },
       accept: { input in
+        CrashReporter.note(input)
         for input in WorldHandle.inputs(input, in: box.world) {
           box.chronicler?.accept(input, into: &box.world) ?? box.world.accept(input)
         }
@@ -203,7 +213,7 @@ extension WorldHandle {
     let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
     var dice = Dice(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldPlan(seed: epoch == 0 ? plan.seed : dice.next(), nodes: nodes)
-    whole.authoritySeed = plan.seed
+    whole.authority = plan.authority
     whole.engine = plan.shelf.engine
     whole.engine.behavesAsInFormat1 = isFormat1
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }

@@ -1,4 +1,5 @@
 // The buttons that act on a running lab. Each shows the command that does the same.
+import { labPath } from './address.js';
 import { byId, el, patch } from './dom.js';
 import { wireKnife } from './partition.js';
 
@@ -119,7 +120,7 @@ export class Controls {
 
   async #step() {
     if (!await this.#clock('pause')) return;
-    const { events } = await (await fetch('next')).json();
+    const { events } = await (await fetch(`${labPath}next`)).json();
     if (events > 0) this.#clock('step', { events });
     else this.#say('Paused. Nothing will happen by itself in the next minute.');
   }
@@ -136,7 +137,7 @@ export class Controls {
     const command = () => ['$ ', el('code', {}, ['swarmlab', verb, ...lab, ...words].map(shellWord).join(' '))];
     this.#say(command());
     this.board.seek(null);
-    const answer = await fetch(path, { method: 'POST', body: JSON.stringify(body), signal }).then(own => own.json())
+    const answer = await fetch(labPath + path, { method: 'POST', body: JSON.stringify(body), signal }).then(own => own.json())
       .catch(() => ({ message: !signal?.aborted && 'the lab does not answer' }));
     const trouble = answer.message || answer.errors || answer.moot && 'that is so already';
     if (trouble) this.#say(command(), ' ', el('span', { class: 'bad' }, trouble));

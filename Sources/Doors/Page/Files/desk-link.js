@@ -1,4 +1,5 @@
 // The connection with the lab's desk: lines of JSON over a web socket. PageDesk.swift lists what is said.
+import { labPath } from './address.js';
 
 // Connects, and does so again whenever the lab was away. `on` has a function for each kind of news, and `found` and
 // `lost`. Returns the function that sends, which tells whether it could.
@@ -15,7 +16,7 @@ export function linkDesk(on) {
   const connect = () => {
     const decoder = new TextDecoder();
     let rest = '';
-    socket = new WebSocket(new URL('desk', location.href).href.replace(/^http/, 'ws'));
+    socket = new WebSocket(new URL(`${labPath}desk`, location.href).href.replace(/^http/, 'ws'));
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => {
       on.found();

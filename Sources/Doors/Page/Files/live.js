@@ -1,4 +1,5 @@
 // The dashboard: a board that follows the lab's feed.
+import { labPath } from './address.js';
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, el, patch } from './dom.js';
@@ -27,7 +28,7 @@ class Dashboard {
   }
 
   #connect() {
-    this.#feed = new EventSource('events');
+    this.#feed = new EventSource(`${labPath}events`);
     const on = (name, take) => this.#feed.addEventListener(name, event => {
       take(JSON.parse(event.data));
       this.board.refresh();
@@ -53,7 +54,7 @@ class Dashboard {
     board.seek(null);
     this.#past?.abort();
     this.#past = new AbortController();
-    const past = await fetch('history', { signal: this.#past.signal }).then(answer => answer.json())
+    const past = await fetch(`${labPath}history`, { signal: this.#past.signal }).then(answer => answer.json())
       .catch(() => ({ message: 'the lab did not answer' }));
     if (board.film !== film) return;
     if (past.frames) film.prepend(past.frames);
@@ -98,4 +99,5 @@ class Dashboard {
   }
 }
 
-new Dashboard();
+if (labPath) new Dashboard();
+else document.body.textContent = 'This tab lacks the key of the lab. Open the address that `swarmlab dashboard` prints.';

@@ -84,6 +84,7 @@ extension LabVerb {
       var plan = try Up.parse([]).newPlan(
         folder, for: book, block: old?.block ?? folder.folders.freeBlock(), seed: LabSources.seed(of: book.document))
       plan.real = old?.real
+      plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
       let page = try? Files.read(folder.pagePath)
       let hadShell = Files.exists(folder.shellPath)
       _ = try folder.clear()

@@ -15,6 +15,7 @@ struct ReplayVerb: ParsableCommand {
     let path = try file ?? lab.existing().path
     let history = try History.replay(path) { Terminal.progress($0) }
     Terminal.progress("")
+    if let shortfall = history.shortfall { Terminal.complain(shortfall) }
     Terminal.say("\(history.inputs) inputs replayed, to \(history.end) s of virtual time")
     Terminal.say("trace \(TraceText.hex(history.traceHash)) seed \(history.seed)")
   }

@@ -14,6 +14,7 @@ struct Serve: ParsableCommand {
     commandName: "serve", abstract: "Serve a lab; `up` starts this.", shouldDisplay: false)
 
   @OptionGroup var lab: LabOption
+  @Flag var allowOtherUsers: Bool = false
 
   func run() throws {
     ServerLauncher.detach()
@@ -24,8 +25,11 @@ struct Serve: ParsableCommand {
         throw DoorError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.entered(), report: { Serve.tell("progress \($0)") }, remark: { Serve.tell("remark \($0)") })
-      try process.run(hold) {
+        try folder.entered(), report: { Serve.tell("progress \($0)") }, remark: {
+          ProcessFacts.log($0)
+          Serve.tell("remark \($0)")
+        })
+      try process.run(hold, allowingOtherUsers: allowOtherUsers) {
         Serve.tell("ready")
         close(ServerLauncher.reportDescriptor)
         isReady = true

@@ -43,6 +43,8 @@ struct Up: ParsableCommand {
   @Option(parsing: .unconditional, help: "Virtual seconds per second.") var speed: Double?
   @Option(help: ArgumentHelp("Addresses of the nodes.", valueName: "cidr")) var subnet: String?
   @Flag(help: "Serve in this process; ^C stops the lab.") var foreground = false
+  @Flag(help: "Let every user of this machine command the nodes on port 2375, until the lab stops.")
+  var allowOtherUsers: Bool = false
 
   func validate() throws {
     if let managers, managers < 1 {
@@ -103,9 +105,9 @@ struct Up: ParsableCommand {
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
-        try process.run(hold) { ready(folder, plan, isNew) }
+        try process.run(hold, allowingOtherUsers: allowOtherUsers) { ready(folder, plan, isNew) }
       } else {
-        try ServerLauncher(folder).launch(hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
+        try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
         Terminal.progress("")
         if isNew, let file { try ComposeCompanions(file: file, services: companions(in: file)).start(beside: folder) }
         ready(folder, plan, isNew)
@@ -135,7 +137,7 @@ struct Up: ParsableCommand {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
     if let holder = folder.holder { throw DoorError.alreadyRunning(folder.name, pid: holder.pid) }
-    let kept = Files.exists(folder.planPath) ? try folder.plan() : nil
+    let kept = folder.hasContent ? try folder.plan() : nil
     if let kept { try checkMake(folder, kept, for: book) }
     let plan =
       try kept

@@ -1,0 +1,15 @@
+import Shell
+import SimBase
+
+extension EngineDisk {
+  /// Names the files and images that consist of these bytes, for a report of damage.
+  public func users(of bytes: [UInt8]) -> [String] {
+    func files(in tree: FileTree, of owner: String) -> [String] {
+      tree.paths.filter { tree.linkEntry($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }
+    }
+    let damagedImages = images.values.filter { $0.layers.contains { $0.content?.bytes == bytes } }
+    return containers.values.flatMap { files(in: $0.files ?? FileTree(), of: "container \($0.name)") }
+      + volumes.flatMap { files(in: $0.value.files, of: "volume \($0.key)") }
+      + damagedImages.map { image in "image \(imageNames.first { $0.value == image.id }?.key ?? "\(image.id)")" }
+  }
+}

@@ -1,0 +1,50 @@
+import SimBase
+import Workloads
+
+/// The stored form of what has changed in a container's log.
+///
+/// New lines are encoded in segments of their own, so that damage to one costs only its lines.
+struct LogChange: Archivable, Equatable {
+  private static let linesPerSegment: Int = 8_192
+
+  private var segments: [[UInt8]] = []
+  /// How many lines the log has afterwards, as rotation drops old ones; nil if nothing has changed.
+  private var lineCount: UInt64?
+
+  init() {}
+
+  init(from old: ContainerLog, to log: ContainerLog) {
+    if log.endNumber == old.endNumber && log.count == old.count { return }
+    lineCount = UInt64(log.count)
+    for start in stride(from: max(old.endNumber, log.firstNumber), to: log.endNumber, by: Self.linesPerSegment) {
+      var (archive, lines) = (Archive(), log.elements(in: start..<start + Self.linesPerSegment))
+      archive.field(lines: &lines)
+      segments.append(archive.exactBytes)
+    }
+  }
+
+  func apply(to log: inout ContainerLog) {
+    for segment in segments {
+      var (archive, lines) = (Archive(reading: segment), [LogLine]())
+      archive.field(lines: &lines)
+      if archive.isWhole { for line in lines { log.append(line) } }
+    }
+    if let lineCount { log.drop(before: log.endNumber - Int(clamping: lineCount)) }
+  }
+
+  mutating func archive(_ a: inout Archive) {
+    a.field(&lineCount)
+    a.list(&segments, []) { $0.field(sharing: &$1) }
+  }
+}
+
+extension Archive {
+  mutating func field(lines: inout [LogLine]) {
+    list(&lines, LogLine("", .output, at: .zero)) {
+      $0.field(&$1.instant)
+      $0.field(&$1.stream)
+      $0.field(&$1.isWhole)
+      $0.field(&$1.text)
+    }
+  }
+}
