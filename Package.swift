@@ -61,6 +61,7 @@ let package = Package(
   targets: [
     room("Base", "SimBase", settings: alwaysOptimised),
     room("Base", "SimKernel", ["SimBase"], settings: alwaysOptimised),
+    room("Base", "Decompression", ["SimBase"]),
     room("Base", "GoTemplate", ["SimBase"]),
     room("Base", "YAML", ["SimBase"]),
     room("Base", "EngineTypes", ["SimBase"], settings: alwaysOptimised),
@@ -85,15 +86,15 @@ let package = Package(
     room(
       "World", "SwarmNode",
       swarm + ["Raft", "Engine", "EngineTypes", "Workloads", "Sockets", "Shell", "SimKernel", "SimBase"]),
-    room("World", "Builder", ["EngineTypes", "Workloads", "Sockets", "Shell", "SimBase"]),
-    room("World", "EngineAPI", node + swarm + ["Builder", "Workloads", "Shell", "GoTemplate"]),
+    room("World", "Builder", ["Decompression", "EngineTypes", "Workloads", "Sockets", "Shell", "SimBase"]),
+    room("World", "EngineAPI", node + swarm + ["Builder", "Decompression", "Workloads", "Shell", "GoTemplate"]),
     room("World", "World", node + ["EngineAPI", "Dataplane", "NetTools", "Workloads", "SwarmModel", "SwarmStore"]),
     room("World", "Checkers", node + swarm + ["World", "Raft"]),
     room("World", "Chronicle", node + swarm + ["World", "Raft"]),
     room("World", "Lab", node + ["Checkers", "World", "EngineAPI", "Workloads", "SwarmModel", "SwarmStore"]),
     room("World", "Chaos", node + swarm + ["Lab", "Checkers", "World", "Raft"]),
 
-    room("Doors", "DockerCLI", ["EngineTypes", "GoTemplate", "SimBase", "YAML"]),
+    room("Doors", "DockerCLI", ["Decompression", "EngineTypes", "GoTemplate", "SimBase", "YAML"]),
     room("Doors", "Machines", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase"]),
     room(
       "Doors", "Aboard", ["Compose", "DockerCLI", "Engine", "EngineTypes", "Shell", "Sockets", "SimBase"]),
@@ -110,10 +111,10 @@ let package = Package(
     .target(
       name: "Page", dependencies: ["EmbeddedFiles", "SimBase"], path: "Sources/Doors/Page", exclude: ["Files"],
       swiftSettings: standard),
-    room("Doors", "BuildKit", ["Builder", "EngineTypes", "Shell", "SimBase"]),
+    room("Doors", "BuildKit", ["Builder", "Decompression", "EngineTypes", "Shell", "SimBase"]),
     room(
       "Doors", "RealContainers",
-      ["World", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio),
+      ["World", "BuildKit", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio),
     room(
       "Doors", "EngineServer",
       node + swarm + [
@@ -141,7 +142,7 @@ let package = Package(
       path: "Sources/Doors/Bench", swiftSettings: standard),
 
     support("Transcripts", []),
-    tests("SimBaseTests", ["SimBase"]),
+    tests("SimBaseTests", ["Decompression", "SimBase"]),
     tests("SimKernelTests", ["Transcripts", "SimKernel", "SimBase"], resources: [.copy("Testdata")]),
     tests("YAMLTests", ["YAML"]),
     tests("ShellTests", ["Shell", "SimBase"]),

@@ -6,21 +6,21 @@ enum Rooms {
   static let floors = ["Base", "Host", "Swarm", "World", "Doors"]
 
   static let imports: [String: [String]] = [
-    "SimBase": [], "SimKernel": ["SimBase"], "GoTemplate": ["SimBase"], "YAML": ["SimBase"], "EngineTypes": ["SimBase"],
+    "SimBase": [], "Decompression": ["SimBase"], "SimKernel": ["SimBase"], "GoTemplate": ["SimBase"], "YAML": ["SimBase"], "EngineTypes": ["SimBase"],
     "Shell": ["SimBase"], "Sockets": ["EngineTypes"], "NetTools": ["Sockets"], "Servers": ["Sockets"],
     "Workloads": ["Shell", "Servers", "EngineTypes"], "Addresses": ["SimBase"],
     "Engine": ["Workloads", "NetTools", "Addresses"], "Dataplane": ["Engine", "SimKernel"],
     "Raft": ["SimBase"], "SwarmModel": ["EngineTypes", "GoTemplate"], "SwarmStore": ["SwarmModel"],
     "SwarmManager": ["SwarmStore", "Addresses"], "SwarmWorker": ["SwarmModel", "Engine"],
     "SwarmNode": ["SwarmManager", "SwarmWorker", "Raft", "SimKernel"],
-    "Builder": ["Workloads", "EngineTypes"], "EngineAPI": ["SwarmNode", "Builder"],
+    "Builder": ["Workloads", "EngineTypes", "Decompression"], "EngineAPI": ["SwarmNode", "Builder"],
     "World": ["EngineAPI", "Dataplane"],
     "Checkers": ["World"], "Chronicle": ["World"], "Lab": ["Checkers"], "Chaos": ["Lab"],
-    "DockerCLI": ["EngineTypes", "GoTemplate", "YAML"], "Machines": ["DockerCLI"], "Compose": ["DockerCLI"],
+    "DockerCLI": ["EngineTypes", "GoTemplate", "YAML", "Decompression"], "Machines": ["DockerCLI"], "Compose": ["DockerCLI"],
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"], "RealContainers": ["World"],
+    "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"], "RealContainers": ["World", "BuildKit"],
     "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
     "Bench": ["Chaos", "EngineServer"],
     "Desk": ["LabBook", "EngineServer"],
@@ -30,7 +30,7 @@ enum Rooms {
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.
   static let outside: [String: Set<String>] = [
     "EngineServer": ["NIOCore", "NIOPosix", "NIOHTTP1"], "swarmlab": ["ArgumentParser"],
-    "RealContainers": ["NIOCore", "NIOPosix"], "EmbeddedFiles": ["CEmbeddedFiles"],
+    "RealContainers": ["NIOCore", "NIOPosix"], "EmbeddedFiles": ["CEmbeddedFiles"], "Decompression": ["Glibc", "Darwin"],
   ]
   static let system: Set<String> = ["Glibc", "Darwin", "MachO", "Musl", "Synchronization"]
 

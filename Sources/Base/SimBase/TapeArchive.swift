@@ -98,6 +98,11 @@ public struct TapeArchive: Sendable {
     }
     func put(octal number: Int64, at offset: Int, width: Int) {
       let digits = String(max(0, number), radix: 8)
+      if digits.count >= width {
+        // GNU tar's binary form, for a number with too many digits.
+        for index in 0..<8 { block[offset + width - 1 - index] = UInt8(truncatingIfNeeded: number >> (8 * index)) }
+        return block[offset] = 0x80
+      }
       put(String(repeating: "0", count: max(0, width - 1 - digits.count)) + digits, at: offset, width: width - 1)
     }
     put(name, at: 0, width: 100)
@@ -120,16 +125,38 @@ public struct TapeArchive: Sendable {
 
   // MARK: Reading
 
-  /// Reads an archive; nil if it is broken or compressed.
-  public init?(_ bytes: [UInt8]) {
+  /// Why an archive cannot be read.
+  public struct ReadError: Error, Equatable {
+    /// The cause, in Go's words where Docker fails too.
+    public let message: String
+    /// An error with its cause.
+    public init(_ message: String) { self.message = message }
+
+    /// A block is no header.
+    public static let badHeader: ReadError = ReadError("archive/tar: invalid tar header")
+    /// The archive ends too early.
+    public static let short: ReadError = ReadError("unexpected EOF")
+  }
+
+  /// Whether a block is the header of an entry.
+  public static func isHeader(_ block: [UInt8]) -> Bool { block.count == 512 && number(block[148..<156]) == checksum(block) }
+
+  /// Reads an archive; nil if it is broken or compressed. Stored layers come here, so sparse files are not refused.
+  public init?(_ bytes: [UInt8]) { try? self.init(reading: bytes, refusingSparseFiles: false) }
+
+  /// Reads an archive that is not compressed.
+  public init(reading bytes: [UInt8], refusingSparseFiles: Bool = true) throws(ReadError) {
     var offset = 0
     var records = Records()
     while offset + 512 <= bytes.count {
       let block = Array(bytes[offset..<offset + 512])
       if block.allSatisfy({ $0 == 0 }) { return }
-      guard TapeArchive.number(block[148..<156]) == TapeArchive.checksum(block),
-        let size = TapeArchive.number(block[124..<136]).map(Int.init), size >= 0, offset + 512 + size <= bytes.count
-      else { return nil }
+      guard TapeArchive.isHeader(block), let size = TapeArchive.number(block[124..<136]).map(Int.init), size >= 0
+      else { throw .badHeader }
+      if offset + 512 + size > bytes.count { throw .short }
+      if refusingSparseFiles, records.isSparse || block[156] == UInt8(ascii: "S") {
+        throw ReadError("a lab does not unpack sparse files: pack the archive without --sparse")
+      }
       let content = Array(bytes[(offset + 512)..<(offset + 512 + size)])
       offset += 512 + (size + 511) / 512 * 512
       let kind = Unicode.Scalar(block[156])
@@ -144,13 +171,16 @@ public struct TapeArchive: Sendable {
       }
     }
     // The end may lack its blocks of zeros, and the last file what fills its block up: whoever packs need not write them.
-    if offset < bytes.count { return nil }
+    if offset < bytes.count { throw .short }
   }
 
   /// What has been said of the next thing ahead of it.
   private struct Records {
     var path: String?
     var target: String?
+    var user: UInt32?
+    var group: UInt32?
+    var isSparse: Bool = false
 
     /// Reads `12 path=some/file` and the like, a line each.
     mutating func read(_ content: [UInt8]) {
@@ -166,7 +196,9 @@ public struct TapeArchive: Sendable {
         switch String(decoding: parts[0], as: UTF8.self) {
         case "path": path = String(decoding: parts[1], as: UTF8.self)
         case "linkpath": target = String(decoding: parts[1], as: UTF8.self)
-        default: break
+        case "uid": user = UInt32(String(decoding: parts[1], as: UTF8.self))
+        case "gid": group = UInt32(String(decoding: parts[1], as: UTF8.self))
+        case let key: isSparse = isSparse || key.hasPrefix("GNU.sparse.")
         }
       }
     }
@@ -180,10 +212,10 @@ public struct TapeArchive: Sendable {
     let target = records.target ?? text(block[157..<257])
     let mode = UInt16(truncatingIfNeeded: number(block[100..<108]) ?? 0o644) & 0o7777
     var item = Item(path: path, kind: .directory, mode: mode, seconds: number(block[136..<148]) ?? 0)
-    item.user = owner(block[108..<116])
-    item.group = owner(block[116..<124])
+    item.user = records.user ?? owner(block[108..<116])
+    item.group = records.group ?? owner(block[116..<124])
     switch kind {
-    case "0", "\0": item.kind = .file(content)
+    case "0", "7", "\0": item.kind = .file(content)
     case "1": item.kind = .hardLink(normal(target))
     case "2": item.kind = .link(target)
     case "5": break

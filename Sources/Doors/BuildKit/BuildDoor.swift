@@ -35,7 +35,7 @@ public final class BuildDoor {
   private var waiting: [String: [(Link?) -> Void]] = [:]
 
   /// The door of an engine.
-  public init(_ engine: any BuildEngine, limitBytes: Int = 256 << 20) {
+  public init(_ engine: any BuildEngine, limitBytes: Int = InputLimits.buildContextBytes) {
     (self.engine, self.limitBytes) = (engine, limitBytes)
   }
 

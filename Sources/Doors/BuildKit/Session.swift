@@ -1,4 +1,5 @@
 import Builder
+import Decompression
 import EngineTypes
 import SimBase
 
@@ -45,8 +46,11 @@ final class Session {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
     let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildOrder.context) { [self] in
-      guard let plain = Gzip.isPacked(bytes) ? Gzip.unpacked(bytes) : bytes, let archive = TapeArchive(plain) else {
-        return fail(SolveFault("the context is no archive that a lab reads: send a tar, plain or packed with gzip"))
+      let (archive, plain): (TapeArchive, [UInt8])
+      do throws(TapeArchive.ReadError) {
+        (archive, plain) = try TapeArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
+      } catch {
+        return fail(SolveFault("the context is no archive that a lab reads: \(error.message)"))
       }
       receivedBytes += plain.count
       if checkSize(receivedBytes) { goOn(archive) }

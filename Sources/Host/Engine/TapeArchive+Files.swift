@@ -6,22 +6,26 @@ import SimBase
 extension TapeArchive {
   /// Adds a file, a directory or a link of a tree.
   public mutating func add(_ path: String, _ entry: FileEntry) {
-    let kind: Item.Kind =
-      switch entry.content {
-      case .directory: .directory
-      case .link(let target): .link(target)
-      case .file(let bytes): .file(bytes)
-      }
     let seconds = Epoch.fixed.date(entry.modified).unixNanoseconds / 1_000_000_000
-    var item = Item(path: path, kind: kind, mode: entry.mode, seconds: seconds)
+    var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
     (item.user, item.group) = (entry.user, entry.group)
     add(item)
   }
 }
 
+extension TapeArchive.Item.Kind {
+  fileprivate init(_ content: FileEntry.Content) {
+    switch content {
+    case .directory: self = .directory
+    case .link(let target): self = .link(target)
+    case .file(let bytes): self = .file(bytes)
+    }
+  }
+}
+
 extension TapeArchive.Item {
   /// When the thing was last changed, by the world's clock.
-  public var modified: Instant { Epoch.fixed.instant(Timestamp(unixNanoseconds: seconds * 1_000_000_000)) }
+  public var modified: Instant { Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(seconds).nanoseconds)) }
 }
 
 extension FileTree {
@@ -45,18 +49,10 @@ extension FileTree {
       if linkEntry(path) != nil { try remove(path) }
       try link(path, to: target, at: item.modified)
     case .hardLink(let target):
-      let source = FileTree.normal(root + target)
-      guard let entry = linkEntry(source), case .file(let bytes) = entry.content else { return }
-      if linkEntry(path) != nil { try remove(path) }
-      // A tree has no inodes: a large file under many names (busybox) would be kept as often.
-      if bytes.count > FileTree.largestCopiedLink {
-        try link(path, to: source, at: item.modified)
-      } else {
-        try write(path, bytes, mode: entry.mode, at: item.modified)
-      }
+      var copy = item
+      copy.kind = TapeArchive.Item.Kind(try contentOfHardLink(to: FileTree.normal(root + target)))
+      try put(copy, under: root, at: now)
     }
     if keepingOwner { try setOwner(path, user: item.user, group: item.group) }
   }
-
-  private static var largestCopiedLink: Int { 65_536 }
 }

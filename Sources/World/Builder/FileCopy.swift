@@ -1,3 +1,4 @@
+import Decompression
 import Shell
 import SimBase
 
@@ -50,8 +51,10 @@ public struct FileCopy: Sendable {
     var digests: [String] = []
     for path in paths {
       digests.append(digest(of: path))
+      let archive: TapeArchive?
+      do { archive = try self.archive(at: path) } catch { throw Fault("ADD failed: \(path.dropFirst()): \(error.message)") }
       do throws(FileError) {
-        try put(path, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
+        try put(path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
       } catch {
         throw Fault("\(name) failed: \(error.sentence.lowercased())")
       }
@@ -67,8 +70,10 @@ public struct FileCopy: Sendable {
       throw SolveFault("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
     let place = FileTree.normal(target)
+    let archive: TapeArchive?
+    do { archive = try self.archive(at: path) } catch { throw SolveFault("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
-      try put(path, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree, now)
+      try put(path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree, now)
     } catch {
       throw SolveFault("cannot write \(place): \(error.sentence.lowercased())")
     }
@@ -111,7 +116,7 @@ public struct FileCopy: Sendable {
   }
 
   private func put(
-    _ path: String, at place: String, isDirectory: Bool, into tree: inout FileTree, _ now: Instant
+    _ path: String, unpacking archive: TapeArchive?, at place: String, isDirectory: Bool, into tree: inout FileTree, _ now: Instant
   ) throws(FileError) {
     let real = source.realPath(path) ?? path
     guard let entry = source.linkEntry(real) else { return }
@@ -124,12 +129,14 @@ public struct FileCopy: Sendable {
         if excluded.excludes(rest) { continue }
         try write(source.linkEntry(below), at: FileTree.normal(place + rest), &tree, now)
       }
-    case .file(let bytes):
-      if isAddition, let archive = FileCopy.archive(bytes) {
+    case .file:
+      if let archive {
         if !tree.isDirectory(place) { try make(place, &tree, now) }
+        var unpacking = self
+        unpacking.keepsOwners = true
         for item in archive.items {
           let target = FileTree.normal(place + item.path)
-          if target != "/" { try write(FileEntry(item), at: target, &tree, now) }
+          if target != "/" { try unpacking.write(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
         }
         return
       }
@@ -142,10 +149,9 @@ public struct FileCopy: Sendable {
   }
 
   /// A local archive that an addition unpacks.
-  private static func archive(_ bytes: [UInt8]) -> TapeArchive? {
-    guard let plain = Gzip.isPacked(bytes) ? Gzip.unpacked(bytes) : bytes, plain.count >= 512 else { return nil }
-    guard let archive = TapeArchive(plain), !archive.items.isEmpty else { return nil }
-    return archive
+  private func archive(at path: String) throws(TapeArchive.ReadError) -> TapeArchive? {
+    guard isAddition, let bytes = try? source.read(path), try TapeArchive.isArchive(bytes) else { return nil }
+    return try TapeArchive.unpack(bytes).archive
   }
 
   /// A directory and those above it; the new ones belong to the copy's owner.
@@ -225,16 +231,17 @@ extension FileTree {
 }
 
 extension FileEntry {
-  /// What an archive has as a tree has it.
-  fileprivate init(_ item: TapeArchive.Item) {
+  /// An entry of an archive that is being unpacked into a tree.
+  fileprivate init(_ item: TapeArchive.Item, under root: String, in tree: FileTree) throws(FileError) {
     let content: Content =
       switch item.kind {
       case .file(let bytes): .file(bytes)
       case .directory: .directory
       case .link(let target): .link(target)
-      case .hardLink(let target): .link(target)
+      case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normal(root + target))
       }
-    self.init(
-      content, mode: item.mode, modified: Epoch.fixed.instant(Timestamp(unixNanoseconds: item.seconds * 1_000_000_000)))
+    let date = Timestamp(unixNanoseconds: Duration.seconds(item.seconds).nanoseconds)
+    self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))
+    (user, group) = (item.user, item.group)
   }
 }

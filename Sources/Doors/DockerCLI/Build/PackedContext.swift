@@ -1,3 +1,4 @@
+import Decompression
 import EngineTypes
 import SimBase
 
@@ -13,7 +14,7 @@ struct PackedContext {
     if named == "-" { throw Failure("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()
     dockerfile = named.isEmpty ? "Dockerfile" : named
-    if Gzip.isPacked(input) || input.count >= 512 && TapeArchive(input) != nil {
+    if CompressionFormat(of: input) != nil || input.count >= 512 && TapeArchive(input) != nil {
       bytes = input
       return
     }

@@ -1,3 +1,4 @@
+import Decompression
 import Engine
 import EngineTypes
 import Shell
@@ -54,10 +55,9 @@ extension EngineAnswer {
       throw APIError(.invalidParameter, "extraction point is not a directory")
     }
     try checkWritable(files.realPath(place.path) ?? place.path, of: name, on: node)
-    guard let archive = TapeArchive(bytes) else {
-      // An archive is made of blocks of 512 bytes.
-      if bytes.count < 512 { throw APIError(.system, "unexpected EOF") }
-      throw APIError(.system, "Error processing tar file(exit status 1): archive/tar: invalid tar header")
+    let archive: TapeArchive
+    do { archive = try TapeArchive.unpack(bytes).archive } catch {
+      throw APIError(.system, (error == .short ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
     let root = files.realPath(place.path) ?? place.path
     let refusal = node.changeEngine(at: now) { engine, _ in
@@ -93,7 +93,7 @@ extension EngineAnswer {
   ) -> APIError? {
     do {
       try engine.changeFiles(of: .typed(name), at: now) { files throws(FileError) in
-        for item in archive.items { try files.put(item, under: root, at: now) }
+        for item in archive.items { try files.put(item, under: root, keepingOwner: true, at: now) }
       }
       return nil
     } catch let error as FileError {

@@ -1,3 +1,4 @@
+import Decompression
 import Engine
 import EngineTypes
 import Shell
@@ -23,10 +24,8 @@ struct ImageLoading {
 
   init(_ bytes: [UInt8], for engine: Engine) throws(Fault) {
     packed = bytes
-    let plain = Gzip.isPacked(bytes) ? Gzip.unpacked(bytes) : bytes
-    guard let plain, let archive = plain.isEmpty ? TapeArchive() : TapeArchive(plain) else {
-      throw Fault(sentence: "unexpected EOF")
-    }
+    let archive: TapeArchive
+    do { archive = try TapeArchive.unpack(bytes).archive } catch { throw Fault(sentence: error.message) }
     var files = Table<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
     // A layer that several images have is there once, and linked to.
@@ -88,10 +87,14 @@ struct ImageLoading {
       throw Fault(sentence: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
     }
     var layers: [Image.Layer] = []
+    var size = 0
     for (name, digest) in zip(names, digests) {
       guard let bytes = files["/" + name] else { throw missing(name) }
-      guard let plain = Gzip.isPacked(bytes) ? Gzip.unpacked(bytes) : bytes, let archive = TapeArchive(plain) else {
-        throw Fault(sentence: "archive/tar: invalid tar header")
+      let (archive, plain): (TapeArchive, [UInt8])
+      do { (archive, plain) = try TapeArchive.unpack(bytes) } catch { throw Fault(sentence: error.message) }
+      size += plain.count
+      if size > InputLimits.archiveBytes {
+        throw Fault(sentence: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
       }
       let content = LayerContent(plain)
       if content.digest != digest {

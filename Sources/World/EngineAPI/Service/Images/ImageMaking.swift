@@ -1,4 +1,5 @@
 import Builder
+import Decompression
 import Engine
 import EngineTypes
 import Shell
@@ -115,9 +116,8 @@ public struct ImageImport: Sendable {
     if source != "-" { throw unreachable }
     var change = ImageChange(ImageConfig())
     try change.make(changes)
-    guard let plain = Gzip.isPacked(archive) ? Gzip.unpacked(archive) : archive,
-      let files = plain.isEmpty ? TapeArchive() : TapeArchive(plain)
-    else { throw ImageImport.refusal(of: archive) }
+    let (files, plain): (TapeArchive, [UInt8])
+    do { (files, plain) = try TapeArchive.unpack(archive) } catch { throw APIError(.system, error.message) }
     let content = plain.isEmpty ? LayerContent(files.bytes) : LayerContent(plain)
     let layer = Image.Layer(content, unpacked: files)
     let persona = node.engine.persona(ofNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
@@ -142,17 +142,6 @@ public struct ImageImport: Sendable {
     let address = source.includes("://") ? source : "http://" + source
     let host = address.split(separator: "/").dropFirst().first ?? ""
     return APIError(.system, "Get \(address.goQuoted): dial tcp: lookup \(host): no such host")
-  }
-
-  private static func refusal(of bytes: [UInt8]) -> APIError {
-    let packers: [(mark: [UInt8], name: String)] = [
-      ([0xFD, 0x37, 0x7A, 0x58, 0x5A, 0x00], "xz"), ([0x42, 0x5A, 0x68], "bzip2"), ([0x28, 0xB5, 0x2F, 0xFD], "zstd"),
-    ]
-    if let packer = packers.first(where: { bytes.starts(with: $0.mark) }) {
-      return APIError(.system, "exec: \(packer.name.goQuoted): executable file not found in $PATH")
-    }
-    // An archive is made of blocks of 512 bytes.
-    return APIError(.system, bytes.count < 512 ? "unexpected EOF" : "archive/tar: invalid tar header")
   }
 }
 

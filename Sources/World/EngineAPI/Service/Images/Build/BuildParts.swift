@@ -1,4 +1,5 @@
 import Builder
+import Decompression
 import Engine
 import EngineTypes
 import Shell
@@ -43,9 +44,10 @@ struct BuildContext {
 
   init(_ wish: ImageBuild) throws(APIError) {
     if !wish.remote.isEmpty { throw BuildContext.unreachable(wish.remote) }
-    guard let plain = Gzip.isPacked(wish.context) ? Gzip.unpacked(wish.context) : wish.context,
-      let archive = plain.isEmpty ? TapeArchive() : TapeArchive(plain)
-    else { throw APIError(.system, "unexpected EOF") }
+    let archive: TapeArchive
+    do { archive = try TapeArchive.unpack(wish.context, limit: InputLimits.buildContextBytes).archive } catch {
+      throw APIError(.system, error.message)
+    }
     var files = FileTree()
     for item in archive.items { try? files.put(item, under: "", at: item.modified) }
     if FileCopy.leadsOut(wish.dockerfile) {

@@ -1,0 +1,82 @@
+import SimBase
+
+/// Why bytes cannot be decompressed.
+public struct DecompressionError: Error, Equatable {
+  /// The cause, with the format's name.
+  public let message: String
+}
+
+/// The formats that Docker decompresses. The system's libraries do it here.
+public enum CompressionFormat: String, CaseIterable, Sendable {
+  case gzip, bzip2, xz, zstd
+
+  /// The format that bytes begin with; nil if they are not compressed.
+  public init?(of bytes: some Collection<UInt8>) {
+    // pzstd begins with a skippable frame.
+    let isSkippable = bytes.first.map { $0 >> 4 == 5 } == true && bytes.dropFirst().starts(with: [0x2A, 0x4D, 0x18])
+    guard let format = isSkippable ? .zstd : Self.allCases.first(where: { bytes.starts(with: $0.magic) }) else { return nil }
+    self = format
+  }
+
+  private var magic: [UInt8] {
+    switch self {
+    case .gzip: [0x1F, 0x8B, 8]
+    case .bzip2: [0x42, 0x5A, 0x68]
+    case .xz: [0xFD, 0x37, 0x7A, 0x58, 0x5A, 0]
+    case .zstd: [0x28, 0xB5, 0x2F, 0xFD]
+    }
+  }
+
+  /// Decompresses all members of a file. Bytes that are not compressed come back as they are.
+  public static func decompress(
+    _ bytes: [UInt8], limit: Int = InputLimits.archiveBytes
+  ) throws(DecompressionError) -> [UInt8] {
+    guard let format = CompressionFormat(of: bytes) else { return bytes }
+    // A first pass only measures, so that a file beyond the limit takes no memory.
+    var size = 0
+    try format.decode(bytes) {
+      size += $0.count
+      return size <= limit
+    }
+    if size > limit { throw DecompressionError(message: "\(format): unpacks to more than the limit of \(limit >> 20) MiB") }
+    var plain: [UInt8] = []
+    plain.reserveCapacity(size)
+    try format.decode(bytes) {
+      plain += $0
+      return true
+    }
+    return plain
+  }
+
+  /// The first bytes of what a file unpacks to, as far as they can be read. Throws only if the library is missing.
+  public static func head(of bytes: [UInt8], count: Int) throws(DecompressionError) -> [UInt8] {
+    guard let format = CompressionFormat(of: bytes) else { return Array(bytes.prefix(count)) }
+    _ = try SystemDecoder(format)
+    var head: [UInt8] = []
+    try? format.decode(bytes) {
+      head += $0.prefix(count - head.count)
+      return head.count < count
+    }
+    return head
+  }
+
+  /// Hands out pieces until `take` returns false.
+  private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
+    var (rest, buffer) = (bytes[...], [UInt8](repeating: 0, count: 1 << 18))
+    var decoder = try SystemDecoder(self)
+    while true {
+      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.step(input, $0) } }
+      rest = rest.dropFirst(step.read)
+      if !take(buffer[..<step.written]) { return }
+      switch step.status {
+      case .more where step.read + step.written > 0: continue
+      case .more, .failed: throw DecompressionError(message: "\(self): the data is damaged or cut short")
+      case .finished:
+        // tar pads what it writes to a pipe with zeros.
+        rest = rest.drop { $0 == 0 }
+        if rest.isEmpty { return }
+        decoder = try SystemDecoder(self)
+      }
+    }
+  }
+}

@@ -1,0 +1,97 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Decodes one member with zlib, libbz2, liblzma or libzstd. They are loaded on use, so a build needs no headers.
+final class SystemDecoder {
+  enum Status { case more, finished, failed }
+
+  private typealias Pointer = UnsafeMutableRawPointer
+
+  private let format: CompressionFormat
+  private let library: Pointer
+  /// zstd's context, or a `z_stream`, `bz_stream` or `lzma_stream`. On 64-bit systems these three have `next_in`,
+  /// `avail_in`, `next_out` and `avail_out` at the same offsets.
+  private var stream: Pointer?
+
+  init(_ format: CompressionFormat) throws(DecompressionError) {
+    let (name, version, package): (String, Int, String) =
+      switch format {
+      case .gzip: ("libz", 1, "zlib1g")
+      case .bzip2: ("libbz2", 1, "libbz2-1.0")
+      case .xz: ("liblzma", 5, "liblzma5")
+      case .zstd: ("libzstd", 1, "libzstd1")
+      }
+    let paths = ["\(name).so.\(version)"] + ["/usr", "/opt/homebrew", "/usr/local"].map { "\($0)/lib/\(name).dylib" }
+    guard let library = paths.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else {
+      throw DecompressionError(message: "\(format): this machine has no \(name): install it (\(package)), or use a plain tar")
+    }
+    (self.format, self.library) = (format, library)
+    if format != .zstd { stream = calloc(1, 256) }
+    // A decoder that could not be set up fails its first step.
+    switch format {
+    case .gzip:
+      let start: @convention(c) (Pointer?, Int32, UnsafePointer<CChar>, Int32) -> Int32 = function("inflateInit2_")
+      let (gzipWindowBits, streamSize): (Int32, Int32) = (31, 112)
+      _ = start(stream, gzipWindowBits, "1", streamSize)
+    case .bzip2:
+      let start: @convention(c) (Pointer?, Int32, Int32) -> Int32 = function("BZ2_bzDecompressInit")
+      _ = start(stream, 0, 0)
+    case .xz:
+      let start: @convention(c) (Pointer?, _ memoryLimit: UInt64, UInt32) -> Int32 = function("lzma_stream_decoder")
+      _ = start(stream, 1 << 30, 0)
+    case .zstd:
+      let start: @convention(c) () -> Pointer? = function("ZSTD_createDStream")
+      stream = start()
+    }
+  }
+
+  deinit {
+    let name: String =
+      switch format {
+      case .gzip: "inflateEnd"
+      case .bzip2: "BZ2_bzDecompressEnd"
+      case .xz: "lzma_end"
+      case .zstd: "ZSTD_freeDStream"
+      }
+    let end: @convention(c) (Pointer?) -> Void = function(name)
+    end(stream)
+    if format != .zstd { free(stream) }
+  }
+
+  func step(
+    _ input: UnsafeRawBufferPointer, _ output: UnsafeMutableRawBufferPointer
+  ) -> (read: Int, written: Int, status: Status) {
+    guard let stream else { return (0, 0, .failed) }
+    if format == .zstd {
+      let decode: @convention(c) (Pointer, Pointer, Pointer) -> Int = function("ZSTD_decompressStream")
+      // `ZSTD_inBuffer` and `ZSTD_outBuffer`: an address, a size and a position.
+      var source = [Int(bitPattern: input.baseAddress), input.count, 0]
+      var target = [Int(bitPattern: output.baseAddress), output.count, 0]
+      let code = decode(stream, &target, &source)
+      return (source[2], target[2], code == 0 ? .finished : code > 0 ? .more : .failed)
+    }
+    let (availableIn, availableOut) = (stream + 8, stream + 32)
+    stream.storeBytes(of: input.baseAddress, as: UnsafeRawPointer?.self)
+    availableIn.storeBytes(of: UInt32(input.count), as: UInt32.self)
+    stream.storeBytes(of: output.baseAddress, toByteOffset: 24, as: Pointer?.self)
+    availableOut.storeBytes(of: UInt32(output.count), as: UInt32.self)
+    let code: Int32
+    if format == .bzip2 {
+      let decode: @convention(c) (Pointer) -> Int32 = function("BZ2_bzDecompress")
+      code = decode(stream)
+    } else {
+      let decode: @convention(c) (Pointer, Int32) -> Int32 = function(format == .gzip ? "inflate" : "lzma_code")
+      code = decode(stream, 0)
+    }
+    let streamEnd: Int32 = format == .bzip2 ? 4 : 1
+    return (
+      input.count - Int(availableIn.load(as: UInt32.self)), output.count - Int(availableOut.load(as: UInt32.self)),
+      code == streamEnd ? .finished : code == 0 ? .more : .failed
+    )
+  }
+
+  private func function<Function>(_ name: String) -> Function { unsafeBitCast(dlsym(library, name), to: Function.self) }
+}
