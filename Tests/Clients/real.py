@@ -111,6 +111,26 @@ def processes():
     assert do("run --rm -v kept:/v busybox ls /v") == "f"
 
 
+def images():
+    def build(text, *words):
+        (folder / "Other").write_text(text)
+        return do(f"build -q -f {folder}/Other", *words, str(folder)).split()[-1]
+
+    one = 'FROM busybox\nCMD ["echo", "one"]'
+    assert do("run --rm " + build('FROM busybox\nCMD ["echo", "nameless"]')) == "nameless"
+    build(one, "-t", "app")
+    do("rmi app")
+    build(one, "-t", "app")
+    do("tag app app:v1")
+    build(one.replace("one", "two"), "-t", "app")
+    engine.ask("POST", "/images/prune")
+    assert do("run --rm app:v1") == do("run --rm " + build("FROM app:v1\nENV A=b")) == "one"
+    has(do("history --no-trunc app:v1"), "one")
+    do(f"save -o {lab.root}/saved app:v1")
+    assert b'"app:v1"' in Path(lab.root, "saved").read_bytes()
+    assert "app:v1" not in str(engine.ask("GET", "/images/json"))
+
+
 def stackdemo():
     do("service create -d --name registry --constraint node.role==manager -p 5000:5000 registry:2")
     has(do(f"build -t {IMAGE} {folder}"), "Successfully built")
@@ -188,7 +208,7 @@ def gone():
 def belongings():
     return (
         [(row["Id"], row["State"]) for row in engine.ask("GET", "/containers/json?all=1")],
-        engine.ask("GET", "/volumes")["Volumes"] or [], [row for row in engine.ask("GET", "/images/json") if row["Labels"]])
+        engine.ask("GET", "/volumes")["Volumes"] or [], [row for row in engine.ask("GET", "/images/json") if "swarmlab" in str(row)])
 
 
 def start_seconds(node):
@@ -218,7 +238,7 @@ with Dockerd() as engine:
             (folder / name).write_text(content)
             (folder / name).chmod(0o755)
         if mode == "test":
-            for part in [processes, stackdemo, network, faults, killed, gone]:
+            for part in [processes, images, stackdemo, network, faults, killed, gone]:
                 began = time.monotonic()
                 part()
                 print(f"{part.__name__}: {time.monotonic() - began:.0f} s", flush=True)

@@ -53,7 +53,7 @@ struct BuildWish {
     filename = options["filename"] ?? "Dockerfile"
   }
 
-  private static func names(in request: Proto) throws(CallFault) -> [String]? {
+  static func names(in request: Proto) throws(CallFault) -> [String]? {
     var exporters = request.messages(13).map { (type: $0.text(1), options: $0.map(2)) }
     // Older clients have one at most.
     if exporters.isEmpty, request.has(3) { exporters = [(request.text(3), request.map(4))] }

@@ -30,17 +30,31 @@ extension LabServer {
   func askReal(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int, or goOn: @escaping () -> Void
   ) {
-    guard let real, let verdict = world.real.verdict(request, node) else { return goOn() }
+    guard let real, world.real.verdict(request, node) != nil else { return goOn() }
+    let decide = NIOLoopBound(
+      { [self] in
+        pump()  // Takes in the images that were just reported.
+        follow(world.real.verdict(request, node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
+      }, eventLoop: loop)
+    real.showImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
+  }
+
+  private func follow(
+    _ verdict: RealRequest.Verdict, by real: RealRuntime, for connection: HTTPConnection, on node: Int,
+    or goOn: @escaping () -> Void
+  ) {
+    guard connection.isWaiting else { return }
     switch verdict {
     case .refuse(let sentence): connection.refuse(501, sentence)
-    case .showImages:
+    case .simulate: goOn()
+    case .hold(let image):
       let goOn = NIOLoopBound(goOn, eventLoop: loop)
-      real.showImages(dated: epoch) { [loop] in loop.execute { goOn.value() } }
+      real.hold(image) { [loop] in loop.execute { goOn.value() } }
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.passage = passage
       let connection = NIOLoopBound(connection, eventLoop: loop)
-      real.pass(passed, input: input) { [loop] piece in loop.submit { connection.value.say(piece) } }
+      real.pass(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.say(piece) } }
     }
   }
 

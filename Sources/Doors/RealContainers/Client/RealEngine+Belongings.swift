@@ -22,7 +22,13 @@ extension RealEngine {
     try await ask("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
   }
 
-  func remove(containers: [JSON]) async throws { try await askEach(containers, "DELETE", "?force=1&v=1") }
+  func remove(containers: [JSON]) async throws {
+    // Podman refuses to remove a container whose network another one uses.
+    for plugs in [false, true] {
+      let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
+      try await askEach(group, "DELETE", "?force=1&v=1")
+    }
+  }
 
   /// Asks the same about each of these containers, side by side.
   func askEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
@@ -61,6 +67,7 @@ extension RealEngine {
   private func removeAll() async throws {
     try await remove(containers: ownContainers())
     for name in try await ownVolumes() { try await askIfThere("DELETE", "/volumes/" + name) }
+    try await removeAliases(andHolds: true)
     for id in try await ownImages().compactMap({ $0["Id"].string }) { try await askIfThere("DELETE", "/images/" + id) }
   }
 }

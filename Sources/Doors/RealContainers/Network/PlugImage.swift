@@ -56,6 +56,11 @@ import SimBase
     let change = "LABEL " + labels.map { "\($0.key)=\($0.value.text)" }.joined(separator: " ")
     let request = try await onThread {
       var archive = TapeArchive()
+      // Docker 20.10, rootless or on vfs, gives the folders that an archive leaves out mode 0600.
+      let folders = (PlugImage.libraries + [PlugProgram.path]).flatMap { path in
+        path.indices.dropFirst().filter { path[$0] == "/" }.map { String(path[..<$0].dropFirst()) }
+      }
+      for path in Set(folders).sorted() { archive.add(TapeArchive.Item(path: path, kind: .directory, mode: 0o755)) }
       for (source, path) in [("/proc/self/exe", PlugProgram.path)] + PlugImage.libraries.map({ ($0, $0) }) {
         archive.add(
           TapeArchive.Item(path: String(path.dropFirst()), kind: .file(try PlugImage.read(source)), mode: 0o755))
