@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup build install uninstall dist test test-all fmt lint lint-scripts macos labs released real browser \
-  screenshots kills clients packages chaos replay golden bench bench-build history docs
+  screenshots kills clients packages chaos fuzz replay golden bench bench-build history docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 PREFIX ?= /usr/local
@@ -30,7 +30,7 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test
 
-test-all: test lint-scripts macos labs history chaos kills clients real browser packages  ## `test`, then every other suite
+test-all: test lint-scripts macos labs history chaos fuzz kills clients real browser packages  ## `test`, then every other suite
 
 fmt:  ## format the Swift sources
 	@swift format -i -r -p $(SWIFT_SOURCES)
@@ -71,6 +71,10 @@ packages: dist  ## run a swarm from each package, and from a git URL
 chaos:  ## run storms and check the invariants; ARGS="FIRST LAST"
 	@sh scripts/build bench
 	@$(OPTIMISED)-bench storm $(or $(ARGS),1 $(or $(SWARMLAB_SEEDS),200))
+
+fuzz:  ## look for inputs that trap or hang; ARGS="COUNT SEED"
+	@sh scripts/build bench
+	@sh scripts/fuzz $(ARGS)
 
 replay:  ## run a journal again; FILE=a lab's folder
 	@./swarmlab replay $(FILE)

@@ -138,7 +138,7 @@ let package = Package(
         .unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))
       ]),
     .executableTarget(
-      name: "swarmlab-bench", dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer"],
+      name: "swarmlab-bench", dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer", "LabBook", "Personas"],
       path: "Sources/Doors/Bench", swiftSettings: standard),
 
     support("Transcripts", []),

@@ -22,7 +22,7 @@ enum Rooms {
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
     "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"], "RealContainers": ["World", "BuildKit"],
     "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
-    "Bench": ["Chaos", "EngineServer"],
+    "Bench": ["Chaos", "EngineServer", "LabBook"],
     "Desk": ["LabBook", "EngineServer"],
     "swarmlab": ["Desk", "Machines", "Chaos"],
   ]

@@ -45,12 +45,12 @@ private struct FormatSpec {
       rest.removeFirst()
     }
     let digits = rest.prefix { $0.isASCII && $0.isNumber }
-    width = Int(digits) ?? 0
+    width = min(Int(digits) ?? 0, 1_000_000)  // Go's own bound.
     rest = rest.dropFirst(digits.count)
     if rest.first == "." {
       rest.removeFirst()
       let digits = rest.prefix { $0.isASCII && $0.isNumber }
-      precision = Int(digits) ?? 0
+      precision = min(Int(digits) ?? 0, 1_000_000)
       rest = rest.dropFirst(digits.count)
     }
   }

@@ -54,14 +54,18 @@ private struct TemplateRun {
   var output = ""
   /// What is being looked at: an error says so, even where it is found only later.
   var place = (text: "", offset: 0)
-  var callDepth = 0
-
-  static let maxCallDepth = 10_000
+  var depth: Int = 0
+  var steps: Int = 0
 
   enum Flow { case on, breakLoop, continueLoop }
 
   mutating func walk(_ nodes: [TemplateNode], dot: GoValue) throws(TemplateError) -> Flow {
+    depth += 1
+    defer { depth -= 1 }
+    if depth > InputLimits.nesting { throw error("exceeded maximum template depth (\(InputLimits.nesting))") }
+    try spend(1 + nodes.count)
     for node in nodes {
+      try checkSize(of: output)
       switch node {
       case .text(let text): output += text
       case .action(let pipeline):
@@ -108,16 +112,20 @@ private struct TemplateRun {
     let argument = pipeline.map { " " + $0.text } ?? ""
     place = ("{{template \(called.goQuoted)\(argument)}}", offset)
     guard let nodes = definitions[called] else { throw error("template \(called.goQuoted) not defined") }
-    if callDepth == TemplateRun.maxCallDepth {
-      throw error("exceeded maximum template depth (\(TemplateRun.maxCallDepth))")
-    }
     let value = try pipeline.map { (pipeline) throws(TemplateError) in try evaluate(pipeline, dot: dot) } ?? nil
     let outer = (name, variables)
     (name, variables) = (called, [("$", value ?? .none)])
-    callDepth += 1
     _ = try walk(nodes, dot: value ?? .none)
-    callDepth -= 1
     (name, variables) = outer
+  }
+
+  private mutating func spend(_ more: Int) throws(TemplateError) {
+    steps = steps.saturatingAdd(more)
+    if steps > InputLimits.templateSteps { throw error("takes more than the limit of \(InputLimits.templateSteps) steps") }
+  }
+
+  private func checkSize(of text: String) throws(TemplateError) {
+    if text.utf8.count > InputLimits.jsonBytes { throw error("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB") }
   }
 
   private mutating func loop(
@@ -131,7 +139,9 @@ private struct TemplateRun {
     case .slice(_, let elements): items = (elements ?? []).enumerated().map { (.int(Int64($0)), $1) }
     case .map(_, let entries): items = entries?.map { (.string($0.key), $0.value) } ?? []
     case .bytes(let bytes): items = bytes.enumerated().map { (.int(Int64($0)), .uint(UInt64($1))) }
-    case .int(let count): items = (0..<max(0, count)).map { (.int($0), .int($0)) }
+    case .int(let count):
+      try spend(Int(clamping: max(0, count)))
+      items = (0..<max(0, count)).map { (.int($0), .int($0)) }
     case .none: break
     default: throw error("range can't iterate over \(value.printed)")
     }
@@ -154,7 +164,10 @@ private struct TemplateRun {
   ) throws(TemplateError) -> GoValue? {
     place = (pipeline.text, pipeline.offset)
     var value: GoValue?
-    for command in pipeline.commands { value = try evaluate(command, dot: dot, final: value) }
+    for command in pipeline.commands {
+      value = try evaluate(command, dot: dot, final: value)
+      if case .string(let text)? = value { try checkSize(of: text) }
+    }
     let result = value ?? .none
     for name in pipeline.variables {
       if pipeline.assigns, let index = variables.lastIndex(where: { $0.name == name }) {

@@ -10,6 +10,7 @@ struct TemplateParser {
   /// Names of variables in scope, `$` first.
   private var variables = ["$"]
   private var rangeDepth = 0
+  private var depth: Int = 0
   private let functions: Set<String>
   /// What errors call the template.
   private let title: String
@@ -86,6 +87,11 @@ struct TemplateParser {
   private mutating func expect(_ kind: TemplateToken.Kind, _ context: String) throws(TemplateError) {
     let token = nextNonSpace()
     if token.kind != kind { throw unexpected(token, context) }
+  }
+
+  private mutating func descend() throws(TemplateError) {
+    depth += 1
+    if depth > InputLimits.nesting { throw trouble(InputLimits.tooDeep) }
   }
 
   private func trouble(_ message: String) -> TemplateError {
@@ -180,6 +186,8 @@ struct TemplateParser {
   private mutating func control(
     _ word: String, _ make: (TemplateNode.Pipeline, [TemplateNode], [TemplateNode]) -> TemplateNode
   ) throws(TemplateError) -> TemplateNode {
+    try descend()
+    defer { depth -= 1 }
     let scope = variables.count
     defer { variables.removeSubrange(scope...) }
     let head = try pipeline(word, end: .rightDelimiter)
@@ -211,6 +219,8 @@ struct TemplateParser {
   }
 
   private mutating func block(at place: Int) throws(TemplateError) -> TemplateNode {
+    try descend()
+    defer { depth -= 1 }
     let context = "block clause"
     let name = try templateName(context)
     let argument = try pipeline(context, end: .rightDelimiter)
@@ -334,6 +344,8 @@ struct TemplateParser {
     case .characterConstant: return .constant(try character(token), text: text, offset: place)
     case .string, .rawString: return .constant(.string(try unquoted(token)), text: text, offset: place)
     case .leftParen:
+      try descend()
+      defer { depth -= 1 }
       let inner = try pipeline("parenthesized pipeline", end: .rightParen)
       return .nested(inner, fields: [], offset: place)
     default:

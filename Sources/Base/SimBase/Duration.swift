@@ -1,4 +1,4 @@
-/// A span of virtual time in nanoseconds; may be negative. The range is about ±292 years.
+/// A span of virtual time in nanoseconds; may be negative. The range is about ±292 years, and arithmetic saturates.
 ///
 /// It stands in for the standard library's `Duration`, whose 128 bits cost the event queue more than they give it.
 public struct Duration: Hashable, Comparable, Sendable {
@@ -14,15 +14,15 @@ public struct Duration: Hashable, Comparable, Sendable {
   /// A span of `n` nanoseconds.
   public static func nanoseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n) }
   /// A span of `n` microseconds.
-  public static func microseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n * 1_000) }
+  public static func microseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000)) }
   /// A span of `n` milliseconds.
-  public static func milliseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n * 1_000_000) }
+  public static func milliseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000_000)) }
   /// A span of `n` seconds.
-  public static func seconds(_ n: Int64) -> Duration { Duration(nanoseconds: n * 1_000_000_000) }
+  public static func seconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000_000_000)) }
   /// A span of `n` minutes.
-  public static func minutes(_ n: Int64) -> Duration { .seconds(n * 60) }
+  public static func minutes(_ n: Int64) -> Duration { .seconds(n.saturatingMultiply(60)) }
   /// A span of `n` hours.
-  public static func hours(_ n: Int64) -> Duration { .seconds(n * 3_600) }
+  public static func hours(_ n: Int64) -> Duration { .seconds(n.saturatingMultiply(3_600)) }
 
   /// The span in whole milliseconds, cut towards zero.
   public var milliseconds: Int64 { nanoseconds / 1_000_000 }
@@ -32,17 +32,17 @@ public struct Duration: Hashable, Comparable, Sendable {
   /// Shorter spans come first.
   public static func < (a: Duration, b: Duration) -> Bool { a.nanoseconds < b.nanoseconds }
   /// The two spans one after the other.
-  public static func + (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds + b.nanoseconds) }
+  public static func + (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingAdd(b.nanoseconds)) }
   /// What is left of `a` after `b`.
-  public static func - (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds - b.nanoseconds) }
+  public static func - (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds)) }
   /// The span `n` times over.
-  public static func * (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds * n) }
+  public static func * (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingMultiply(n)) }
   /// The span cut into `n` parts, rounded towards zero.
   public static func / (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds / n) }
   /// Lengthens the span.
-  public static func += (a: inout Duration, b: Duration) { a.nanoseconds += b.nanoseconds }
+  public static func += (a: inout Duration, b: Duration) { a = a + b }
   /// Shortens the span.
-  public static func -= (a: inout Duration, b: Duration) { a.nanoseconds -= b.nanoseconds }
+  public static func -= (a: inout Duration, b: Duration) { a = a - b }
 }
 
 extension Duration: CustomStringConvertible {
@@ -124,7 +124,7 @@ extension Duration: CustomStringConvertible {
       }
       let (sum, tooLong) = total.addingReportingOverflow(product)
       if tooLong { return nil }
-      total = sum + part
+      total = sum.saturatingAdd(part)
     }
     self.init(nanoseconds: negative ? -total : total)
   }

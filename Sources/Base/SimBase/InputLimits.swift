@@ -3,7 +3,7 @@ public enum InputLimits {
   /// The replicas of all services of a swarm together.
   public static let tasks: Int = 200_000
   /// The published ports of a service or a container.
-  public static let publishedPorts: Int = 2_048
+  public static let publishedPorts: Int = 16_384
   /// A request's body, unless it is an archive.
   public static let jsonBytes: Int = 8 << 20
   /// An archive, packed or unpacked.
@@ -14,6 +14,8 @@ public enum InputLimits {
   public static let nesting: Int = 100
   /// A Dockerfile's word or a Compose value once its variables are expanded. Linux allows no longer variable.
   public static let expandedBytes: Int = 128 << 10
+  /// The actions and loop rounds of one run of a Go template.
+  public static let templateSteps: Int = 200_000
   /// The journal with its bodies.
   public static let historyBytes: Int = 64 << 20
   /// How far a lab's clock goes. It leaves room for dates and timers in 64 bits of nanoseconds.

@@ -17,13 +17,12 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   public static func < (a: Instant, b: Instant) -> Bool { a.nanoseconds < b.nanoseconds }
   /// The moment `d` after `a`; a sum past the end of time is `distantFuture`.
   public static func + (a: Instant, d: Duration) -> Instant {
-    let (sum, overflow) = a.nanoseconds.addingReportingOverflow(d.nanoseconds)
-    return overflow ? .distantFuture : Instant(nanoseconds: sum)
+    Instant(nanoseconds: a.nanoseconds.saturatingAdd(d.nanoseconds))
   }
   /// The moment `d` before `a`.
-  public static func - (a: Instant, d: Duration) -> Instant { Instant(nanoseconds: a.nanoseconds - d.nanoseconds) }
+  public static func - (a: Instant, d: Duration) -> Instant { Instant(nanoseconds: a.nanoseconds.saturatingSubtract(d.nanoseconds)) }
   /// The time from `b` to `a`.
-  public static func - (a: Instant, b: Instant) -> Duration { Duration(nanoseconds: a.nanoseconds - b.nanoseconds) }
+  public static func - (a: Instant, b: Instant) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds)) }
   /// Moves the moment on.
   public static func += (a: inout Instant, d: Duration) { a = a + d }
 

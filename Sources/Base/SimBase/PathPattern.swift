@@ -58,29 +58,24 @@ public struct PathPattern: Sendable {
 
   /// Whether the whole path fits.
   public func matches(_ path: String) -> Bool {
-    PathPattern.match(pieces[...], Array(path.unicodeScalars)[...])
-  }
-
-  private static func match(_ pieces: ArraySlice<Piece>, _ text: ArraySlice<Unicode.Scalar>) -> Bool {
-    guard let piece = pieces.first else { return text.isEmpty }
-    let others = pieces.dropFirst()
-    switch piece {
-    case .exactly(let scalar): return text.first == scalar && match(others, text.dropFirst())
-    case .any: return text.first.map { $0 != "/" } ?? false && match(others, text.dropFirst())
-    case .oneOf(let ranges, let isNegated):
-      guard let next = text.first, next != "/" else { return false }
-      return ranges.contains { $0.contains(next) } != isNegated && match(others, text.dropFirst())
-    case .many:
-      var rest = text
-      while true {
-        if match(others, rest) { return true }
-        guard let next = rest.popFirst(), next != "/" else { return false }
+    let text = Array(path.unicodeScalars)
+    // Where in the text the pieces so far can end. Backtracking would take exponential time.
+    var ends = [true] + text.map { _ in false }
+    for (number, piece) in pieces.enumerated() {
+      guard let first = ends.firstIndex(of: true) else { return false }
+      switch piece {
+      case .many: for index in first..<text.count where ends[index] && text[index] != "/" { ends[index + 1] = true }
+      case .anywhere:
+        // It ends where a part ends, or where everything does.
+        if number == pieces.count - 1 { return true }
+        for index in first..<text.count where text[index] == "/" { ends[index + 1] = true }
+      case .exactly(let scalar): ends = [false] + zip(ends, text).map { $0 && $1 == scalar }
+      case .any: ends = [false] + zip(ends, text).map { $0 && $1 != "/" }
+      case .oneOf(let ranges, let isNegated):
+        ends = [false] + zip(ends, text).map { isEnd, next in isEnd && next != "/" && ranges.contains { $0.contains(next) } != isNegated }
       }
-    case .anywhere:
-      // It ends where a part ends, or where everything does.
-      if others.isEmpty || match(others, text) { return true }
-      return text.indices.contains { text[$0] == "/" && match(others, text[($0 + 1)...]) }
     }
+    return ends[text.count]
   }
 }
 

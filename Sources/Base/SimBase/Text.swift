@@ -43,16 +43,13 @@ extension StringProtocol {
   /// Where `needle` first occurs, or nil. An empty needle is found at the start.
   public func firstRange(of needle: String) -> Range<Index>? {
     if needle.isEmpty { return startIndex..<startIndex }
-    let pattern = Array(needle.utf8)
-    let bytes = utf8
-    var start = bytes.startIndex
-    while start != bytes.endIndex {
-      if bytes[start...].starts(with: pattern) {
-        return start..<bytes.index(start, offsetBy: pattern.count)
-      }
-      start = bytes.index(after: start)
-    }
-    return nil
+    let (pattern, bytes) = (Array(needle.utf8), Substring(self).utf8)
+    let found =
+      bytes.withContiguousStorageIfAvailable { $0.firstOffset(of: pattern) }
+      ?? Array(bytes).withUnsafeBufferPointer { $0.firstOffset(of: pattern) }
+    guard let found else { return nil }
+    let start = bytes.index(bytes.startIndex, offsetBy: found)
+    return start..<bytes.index(start, offsetBy: pattern.count)
   }
 
   /// Whether `needle` occurs anywhere.
@@ -117,4 +114,18 @@ private func distance(from a: String, to b: String) -> Int {
     }
   }
   return row[other.count]
+}
+
+extension [UInt8] {
+  /// Whether a text stands somewhere in these bytes.
+  public func includes(_ needle: String) -> Bool {
+    withUnsafeBufferPointer { $0.firstOffset(of: Array(needle.utf8)) != nil }
+  }
+}
+
+extension UnsafeBufferPointer<UInt8> {
+  fileprivate func firstOffset(of pattern: [UInt8]) -> Int? {
+    guard let first = pattern.first else { return 0 }
+    return indices.first { self[$0] == first && self[$0...].starts(with: pattern) }
+  }
 }

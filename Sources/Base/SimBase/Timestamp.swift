@@ -10,17 +10,17 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   public static func < (a: Timestamp, b: Timestamp) -> Bool { a.unixNanoseconds < b.unixNanoseconds }
   /// The date `d` after `a`.
   public static func + (a: Timestamp, d: Duration) -> Timestamp {
-    Timestamp(unixNanoseconds: a.unixNanoseconds + d.nanoseconds)
+    Timestamp(unixNanoseconds: a.unixNanoseconds.saturatingAdd(d.nanoseconds))
   }
   /// The time from `b` to `a`.
   public static func - (a: Timestamp, b: Timestamp) -> Duration {
-    .nanoseconds(a.unixNanoseconds - b.unixNanoseconds)
+    .nanoseconds(a.unixNanoseconds.saturatingSubtract(b.unixNanoseconds))
   }
 
   /// The calendar's view: year, month (1–12), day (1–31), hour, minute, second, nanosecond.
   public var calendar: (year: Int, month: Int, day: Int, hour: Int, minute: Int, second: Int, nanosecond: Int) {
     let seconds = unixNanoseconds.flooredQuotient(1_000_000_000)
-    let nanosecond = Int(unixNanoseconds - seconds * 1_000_000_000)
+    let nanosecond = Int(unixNanoseconds &- seconds &* 1_000_000_000)
     let days = seconds.flooredQuotient(86_400)
     let second = Int(seconds - days * 86_400)
     // Days since 0000-03-01, in eras of 400 years: Hinnant, "chrono-compatible low-level date algorithms".
@@ -45,7 +45,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
     let days = era * 146_097 + Int64(dayOfEra) - 719_468
     let seconds = days * 86_400 + Int64(hour * 3_600 + minute * 60 + second)
-    unixNanoseconds = seconds * 1_000_000_000 + Int64(nanosecond)
+    unixNanoseconds = seconds.saturatingMultiply(1_000_000_000).saturatingAdd(Int64(nanosecond))
   }
 
   /// RFC 3339 in UTC with up to nine decimals, trailing zeros cut: `2026-11-21T03:06:55.18226918Z`.
@@ -161,6 +161,6 @@ extension [UInt8] {
 
 extension Int64 {
   fileprivate func flooredQuotient(_ divisor: Int64) -> Int64 {
-    self >= 0 ? self / divisor : -((-self + divisor - 1) / divisor)
+    self / divisor - (self % divisor < 0 ? 1 : 0)
   }
 }

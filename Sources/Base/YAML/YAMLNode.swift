@@ -28,11 +28,19 @@ public struct YAMLNode: Sendable, Equatable {
   public var line: Int
   /// How many values it is made of, itself among them: what it costs to write it out where an alias stands.
   let weight: Int
+  /// How many levels it has.
+  let height: Int
 
   init(_ content: Content, tag: String? = nil, at mark: Mark) {
     self.content = content
     self.tag = tag == "!" ? nil : tag
     line = mark.line + 1
+    height =
+      switch content {
+      case .scalar: 1
+      case .sequence(let elements): 1 + elements.reduce(0) { max($0, $1.height) }
+      case .mapping(let pairs): 1 + pairs.reduce(0) { max($0, $1.key.height, $1.value.height) }
+      }
     weight =
       switch content {
       case .scalar: 1

@@ -162,6 +162,9 @@ public struct YAMLStream {
       troubleOfMeaning = troubleOfMeaning ?? YAMLTrouble("anchor '\(name)' value contains itself", line: mark.line + 1)
       return empty(at: mark)
     }
+    if depth + node.height > YAMLStream.depthLimit {
+      throw YAMLTrouble("exceeded max depth of \(YAMLStream.depthLimit)", line: mark.line + 1)
+    }
     weight += node.weight
     repeatedWeight += node.weight
     let share = 0.99 - 0.89 * min(max(Double(weight - 400_000) / 3_600_000, 0), 1)

@@ -17,6 +17,7 @@ import World
 /// - `swarmlab-bench history N`: hashes of the standard history, a line per seed;
 /// - `swarmlab-bench events SEED`: that history, a line per event;
 /// - `swarmlab-bench storm FROM TO`: storms, with their reports where something was found;
+/// - `swarmlab-bench fuzz SEED FROM TO FILE`, `fuzz-samples`: see `scripts/fuzz`;
 /// - `swarmlab-bench shrink SEED`: the report of the smallest part of a storm that still fails.
 @main struct Bench {
   static func main() {
@@ -28,6 +29,10 @@ import World
       case "storm":
         let from = UInt64(arguments.dropFirst().first ?? "") ?? 1
         try storms(from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
+      case "fuzz-samples": try Fuzzer(seed: 1).checkSamples()
+      case "fuzz" where arguments.count == 5:
+        let numbers = arguments[1...3].map { Int($0) ?? 0 }
+        try Fuzzer(seed: UInt64(numbers[0])).run(numbers[1]..<numbers[2], notingIn: arguments[4])
       case "shrink": try shrink(UInt64(arguments.dropFirst().first ?? "") ?? 1)
       default:
         var file: String?

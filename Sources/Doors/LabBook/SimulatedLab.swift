@@ -18,6 +18,12 @@ public final class SimulatedLab: LabHost {
   /// The seed of this history.
   public let seed: UInt64
 
+  /// The simulation, to take a snapshot of it or go back to one.
+  package var state: Lab {
+    get { session.lab }
+    set { session.lab = newValue }
+  }
+
   /// The programs beside the shell's own.
   public let programs = LabPlace.programs
 

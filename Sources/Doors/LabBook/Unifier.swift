@@ -35,19 +35,18 @@ public struct Unifier: Sendable {
   }
 
   private mutating func agreeOrdered(_ wanted: ArraySlice<String>, _ found: ArraySlice<String>) -> Bool {
-    guard let first = wanted.first else { return found.isEmpty }
-    if first == "..." {
-      for count in 0...found.count {
-        let saved = self
-        if agreeOrdered(wanted.dropFirst(), found.dropFirst(count)) { return true }
-        self = saved
-      }
-      return false
-    }
+    let head = wanted.prefix { $0 != "..." }
     // Without a line of dots the counts must be equal, which is cheaper to see first.
-    if !wanted.contains("...") && wanted.count != found.count { return false }
-    guard let line = found.first, agree(first, line) else { return false }
-    return agreeOrdered(wanted.dropFirst(), found.dropFirst())
+    if head.count > found.count || head.count == wanted.count && head.count != found.count { return false }
+    for (line, other) in zip(head, found) where !agree(line, other) { return false }
+    if head.count == wanted.count { return true }
+    let rest = wanted.dropFirst(head.count).drop { $0 == "..." }
+    for count in head.count...found.count {
+      let saved = self
+      if agreeOrdered(rest, found.dropFirst(count)) { return true }
+      self = saved
+    }
+    return false
   }
 
   private mutating func agreeUnordered(_ wanted: [String], _ found: [String]) -> Bool {

@@ -27,6 +27,9 @@ extension HostConfig {
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`).
   var limitFault: String? {
+    if portBindings?.count ?? 0 > InputLimits.publishedPorts {
+      return "too many published ports: a lab's limit is \(InputLimits.publishedPorts)"
+    }
     if memory == 0 && memorySwap > 0 {
       return "You should always set the Memory limit when using Memoryswap limit, see usage"
     }

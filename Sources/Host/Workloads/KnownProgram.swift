@@ -27,9 +27,11 @@ enum KnownProgram {
       }
     }
     for word in words + words.compactMap(module) where !word.hasPrefix("-") {
-      guard let (path, text) = image.file(word) else { continue }
+      guard let (path, bytes) = image.file(word) else { continue }
+      // A compiled program has no settings to read, and may have many megabytes.
+      let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
       let name = MadeImage.baseName(path)
-      if let known = texts.first(where: { $0.words.allSatisfy(text.includes) })?.persona,
+      if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona,
         let persona = library.likeness(named: known)
       {
         return Likeness(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))

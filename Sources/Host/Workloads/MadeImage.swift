@@ -67,10 +67,10 @@ public struct MadeImage: Sendable {
   }
 
   /// The file that a word of its command names.
-  func file(_ word: String) -> (path: String, text: String)? {
+  func file(_ word: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
     let path = files.exists(path(word)) ? path(word) : files.program(named: word, on: search) ?? path(word)
-    return files.isDirectory(path) ? nil : files.text(path).map { (path, $0) }
+    return (try? files.read(path)).map { (path, $0) }
   }
 }
 
@@ -114,8 +114,8 @@ extension Persona {
   private func knows(_ words: [String], _ plain: [String], _ image: MadeImage) -> Bool {
     let name = MadeImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
-    if let file = image.file(plain[0]), file.text.hasPrefix("#!") {
-      let line = file.text.prefix { $0 != "\n" }
+    if let file = image.file(plain[0]), file.bytes.starts(with: "#!".utf8) {
+      let line = String(decoding: file.bytes.prefix { $0 != 0x0A }, as: UTF8.self)
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }
     }
     switch try? launch(words) {

@@ -178,7 +178,8 @@ public struct ImageChange: Sendable {
   ) throws(WordExpansion.Fault) -> String {
     var named: [String] = []
     for word in words { named += try WordExpansion.words(word, variables, escape: instruction.escape) }
-    for text in named {
+    var exposed = Set(config.exposedPorts)
+    for text in Set(named).sorted() {
       let numbers = text.prefix { $0 != "/" }.split(separator: "-", omittingEmptySubsequences: false)
       let transport = String(text.dropFirst(text.prefix { $0 != "/" }.count + 1))
       guard let low = numbers.first.flatMap({ UInt16($0) }), let high = numbers.last.flatMap({ UInt16($0) }),
@@ -187,12 +188,9 @@ public struct ImageChange: Sendable {
       guard let kind = transport.isEmpty ? .tcp : ContainerPort.Transport(name: transport) else {
         throw fault("Invalid proto: \(transport)")
       }
-      for number in low...high {
-        let port = ContainerPort(number, kind)
-        if !config.exposedPorts.contains(port) { config.exposedPorts.append(port) }
-      }
+      for number in low...high { exposed.insert(ContainerPort(number, kind)) }
     }
-    config.exposedPorts.sort()
+    config.exposedPorts = exposed.sorted()
     return "EXPOSE \(named.sorted().joined(separator: " "))"
   }
 

@@ -46,6 +46,9 @@ struct InstructionWords: Hashable {
     case "ONBUILD":
       words = rest.isEmpty ? [] : [rest]
       // What is wrong with its words is wrong now; what it means is looked at by the build that it is for.
+      if plainWords.prefix(while: { $0.uppercased() == "ONBUILD" || $0.hasPrefix("--") }).count > InputLimits.nesting {
+        throw DockerfileFault("ONBUILD is \(InputLimits.tooDeep)")
+      }
       if !rest.isEmpty { _ = try InstructionWords(rest, escape: escape) }
     default: words = plainWords
     }

@@ -1,3 +1,5 @@
+import SimBase
+
 /// What is cut off or replaced in a variable's value: `*` and `?`, without `[…]`.
 ///
 /// Docker makes a regular expression of it. Here all ends of a match are found in one walk from the value's end, so that
@@ -84,7 +86,8 @@ struct ShellPattern {
     var result = String.UnicodeScalarView()
     var place = 0
     var lastEnd = 0
-    while place <= scalars.count {
+    // Its caller refuses what is longer.
+    while place <= scalars.count, String(result).utf8.count <= InputLimits.expandedBytes {
       if let end = ends[place], end > lastEnd || place == 0 {
         result += other.unicodeScalars
         lastEnd = end

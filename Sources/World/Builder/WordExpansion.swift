@@ -52,6 +52,9 @@ struct WordExpansion {
   private let variables: Table<String, String>
   private let escape: Unicode.Scalar
   private let manner: Manner
+  private var depth: Int = 0
+  /// What its variables have come to so far.
+  private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
   private init(_ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Manner) {
@@ -146,6 +149,16 @@ struct WordExpansion {
   // MARK: Variables
 
   private mutating func variable() throws(Fault) -> String {
+    depth += 1
+    defer { depth -= 1 }
+    if depth > InputLimits.nesting { throw Fault(reason: InputLimits.tooDeep) }
+    let value = try substitution()
+    expandedBytes += value.utf8.count
+    if expandedBytes > InputLimits.expandedBytes { throw Fault(reason: InputLimits.tooLong) }
+    return value
+  }
+
+  private mutating func substitution() throws(Fault) -> String {
     guard rest.first == "{" else {
       let name = takeName()
       if name.isEmpty { return "$" }

@@ -29,6 +29,9 @@ struct FaultTargets {
 
   /// The nodes that a word means, in the nodes' order; never none.
   mutating func hosts(_ word: String) throws(FaultWords.Trouble) -> [HostID] {
+    if word.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
+      throw FaultWords.Trouble(reason: "the selector is \(InputLimits.tooDeep)")
+    }
     let found = try meant(by: word)
     if found.isEmpty && word.contains("*") { throw FaultWords.Trouble(reason: "no node's name matches \(word)") }
     if found.isEmpty { throw FaultWords.Trouble(reason: "no node is \(word) now") }

@@ -32,6 +32,7 @@ struct ModelFile {
 
   /// Adds a file's documents.
   mutating func add(_ bytes: [UInt8], from path: String) throws(Failure) {
+    if including.count > InputLimits.nesting { throw Failure("\(path): extends and include are \(InputLimits.tooDeep)") }
     for (raw, resets) in try documents(bytes, path) { try add(raw, resets, from: path) }
   }
 
@@ -124,6 +125,7 @@ struct ModelFile {
   ) throws(Failure) -> JSON {
     guard let extends = service[field: "extends"] else { return service }
     let mark = "\(name) in \(path)"
+    if seen.count > InputLimits.nesting { throw Failure("extends of \(mark) is \(InputLimits.tooDeep)") }
     if seen.contains(mark) {
       throw Failure("circular reference:\n  \(seen.joined(separator: "\n  extends "))\n  extends \(mark)")
     }
@@ -153,7 +155,7 @@ struct ModelFile {
   /// Another file's services, their paths made whole.
   private func part(at path: String) throws(Failure) -> JSON {
     var file = ModelFile(session: session, notices: notices, environment: environment, folder: parentFolder(path))
-    (file.isPart, file.interpolates) = (true, interpolates)
+    (file.isPart, file.interpolates, file.including) = (true, interpolates, including + [path])
     try file.add(try ProjectLoader.read(path, session), from: path)
     return try ModelPaths(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(file.document)
   }

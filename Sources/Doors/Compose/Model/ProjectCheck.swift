@@ -95,6 +95,7 @@ struct ProjectCheck {
 
   private func searchCircle(_ path: [String], _ cleared: inout Set<String>) throws(Failure) {
     guard let last = path.last, !cleared.contains(last), let service = project.services[last] else { return }
+    if path.count > InputLimits.nesting { throw Failure("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
     for name in service.dependencies.keys {
       if let place = path.firstIndex(of: name) {
         throw Failure("dependency cycle detected: \(path[place...].joined(separator: " -> ")) -> \(name)")

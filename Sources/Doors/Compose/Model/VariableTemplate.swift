@@ -7,9 +7,12 @@ enum TemplateTrouble: Error, Equatable {
   case malformed(String)
   /// `${A:?why}` and no `A`.
   case missing(String, why: String)
+  /// Beyond one of `InputLimits`.
+  case limit(String)
 
   var words: String {
     switch self {
+    case .limit(let words): "the value \(words)"
     case .malformed(let text): "Invalid template: \(text.goQuoted)"
     case .missing(let name, let why):
       "required variable \(name) is missing a value" + (why.isEmpty ? "" : ": \(why)")
@@ -49,6 +52,7 @@ struct VariableTemplate {
       } else {
         value.append(character)
       }
+      if value.utf8.count > text.utf8.count + InputLimits.expandedBytes { throw .limit(InputLimits.tooLong) }
     }
   }
 
@@ -70,8 +74,9 @@ struct VariableTemplate {
     let end = rest.firstIndex { character in
       if character == "{" { depth += 1 }
       if character == "}" { depth -= 1 }
-      return depth == 0
+      return depth == 0 || depth > InputLimits.nesting
     }
+    if depth > InputLimits.nesting { throw .limit("is " + InputLimits.tooDeep) }
     guard let end else { throw .malformed(whole) }
     let inside = rest[rest.index(after: rest.startIndex)..<end]
     rest = rest[rest.index(after: end)...]

@@ -99,6 +99,9 @@ package struct PortMapping {
     transport = suffix.isEmpty ? "tcp" : suffix.lowercased()
     if port.isEmpty { throw FlagTrouble("no port specified: \(text)<empty>") }
     guard let targets = Self.range(port) else { throw FlagTrouble("invalid containerPort: \(port)") }
+    if targets.count > InputLimits.publishedPorts {
+      throw FlagTrouble("too many published ports: a lab's limit is \(InputLimits.publishedPorts)")
+    }
     self.targets = targets
     if !host.isEmpty {
       guard let range = Self.range(host) else { throw FlagTrouble("invalid hostPort: \(host)") }

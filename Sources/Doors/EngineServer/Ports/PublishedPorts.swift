@@ -106,13 +106,14 @@ final class PublishedPorts {
     let old = ports[node]
     if new == old { return }
     ports[node] = new
-    for port in old where !new.contains(port) {
+    let (before, after) = (Set(old), Set(new))
+    for port in old where !after.contains(port) {
       close(Spot(node: node, number: port.number, isUDP: port.isUDP))
       let shared = Spot(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 1] -= 1
       if holders[shared] == 0 { close(shared) }
     }
-    for port in new where !old.contains(port) {
+    for port in new where !before.contains(port) {
       let shared = Spot(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
       open(shared, on: Loopback.localhost)

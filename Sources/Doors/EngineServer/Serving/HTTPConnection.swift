@@ -54,7 +54,6 @@ final class HTTPConnection: ChannelInboundHandler {
   private let isAdmitted: Bool
   private var streamsJSON: Bool = false
 
-  private static let bodyLimit = 512 << 20
   private static let queueLimit = 64
 
   private init(_ channel: any Channel, door: Door, service: any HTTPService, gate: EarlyBytesGate) {
@@ -94,8 +93,8 @@ final class HTTPConnection: ChannelInboundHandler {
     switch (state, part) {
     case (.idle, .head(let head)): begin(head)
     case (.receiving, .body(let buffer)):
-      if body.count + buffer.readableBytes > HTTPConnection.bodyLimit {
-        refuse(413, "request body is larger than \(HTTPConnection.bodyLimit >> 20) MiB")
+      if body.count + buffer.readableBytes > bodyLimit {
+        refuseLargeBody()
       } else {
         body.append(contentsOf: buffer.readableBytesView)
       }
@@ -117,9 +116,23 @@ final class HTTPConnection: ChannelInboundHandler {
       refuse(400, "missing required Host header")
     } else if let reason = door.pages?.refusal(of: head.headers) {
       refuse(403, reason)
+    } else if head.headers.first(name: "Content-Length").flatMap({ Int($0) }) ?? 0 > bodyLimit {
+      refuseLargeBody()
     } else if head.headers[canonicalForm: "Expect"].contains(where: { $0.lowercased() == "100-continue" }) {
       write(Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))
     }
+  }
+
+  private var bodyLimit: Int {
+    let path = head.uri.prefix { $0 != "?" }
+    if path.hasSuffix("/build") { return InputLimits.buildContextBytes }
+    let takesArchive = ["/archive", "/images/load", "/images/create", "/plugins/create"].contains { path.hasSuffix($0) }
+    return takesArchive ? InputLimits.archiveBytes : InputLimits.jsonBytes
+  }
+
+  private func refuseLargeBody() {
+    body = []
+    refuse(413, "request body is larger than a lab's limit of \(bodyLimit >> 20) MiB")
   }
 
   private func dispatch() {

@@ -192,6 +192,9 @@ extension LabServer {
     guard let span = span.flatMap(Duration.init(span:)), span >= .zero else {
       return refuse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
     }
+    if world.now() + span > .zero + InputLimits.virtualTime {
+      return refuse(connection, 400, "a lab's clock has a limit of 100 years: advance it by less")
+    }
     if refuseForRealTime("jump ahead", connection) { return }
     if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
     jump = Jump(from: world.now(), target: world.now() + span, connection: connection)
@@ -203,7 +206,7 @@ extension LabServer {
     if refuseForRealTime("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
-      guard let next = world.nextEventAt(), world.run(next, 1) > 0 else { break }
+      guard let next = world.nextEventAt(), next - .zero < InputLimits.virtualTime, world.run(next, 1) > 0 else { break }
     }
     pace.pause(at: world.now(), clock)
     pump()

@@ -41,6 +41,7 @@ struct StormVerb: ParsableCommand {
         "--managers \(managers) --workers \(workers): a storm takes 1 to 9 managers and at most 100 workers.")
     }
     if count == 0 { throw ValidationError("--count 0: write how many storms, 1 or more.") }
+    if count > .max - seed { throw ValidationError("--seed \(seed) --count \(count): seeds end below \(UInt64.max).") }
     if let only, steps == nil {
       throw ValidationError("--only \(only): write the numbers of steps, with commas: 3,7,12.")
     }

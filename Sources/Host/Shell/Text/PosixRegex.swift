@@ -7,8 +7,8 @@ import SimBase
 /// `RegexMatcher`; one that would try for too long is walked along the line in all its states at once.
 ///
 /// Source: POSIX.1-2017, Base Definitions, chapter 9; `\+`, `\?`, `\|`, `\w`, `\s`, `\b`, `\<`, `\>` are GNU's.
-struct PosixRegex: Sendable {
-  struct Failure: Error, Sendable { var message: String }
+package struct PosixRegex: Sendable {
+  package struct Failure: Error, Sendable { var message: String }
 
   struct Match: Sendable {
     var range: Range<Int>
@@ -37,7 +37,7 @@ struct PosixRegex: Sendable {
   var groupCount: Int { program.groupCount }
 
   /// Reads an expression.
-  init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(Failure) {
+  package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(Failure) {
     var reader = RegexReader(bytes: Array(text.utf8), isExtended: isExtended)
     let root = try reader.whole()
     var program = RegexProgram(groupCount: reader.groupCount, ignoresCase: ignoresCase)
@@ -48,7 +48,7 @@ struct PosixRegex: Sendable {
   }
 
   /// The expression that means this very text.
-  init(literal text: String, ignoresCase: Bool = false) {
+  package init(literal text: String, ignoresCase: Bool = false) {
     program = RegexProgram(literal: Array(text.utf8), ignoresCase: ignoresCase)
   }
 
@@ -58,7 +58,7 @@ struct PosixRegex: Sendable {
     return matcher.firstMatch(from: start)
   }
 
-  func matches(_ bytes: [UInt8]) -> Bool { firstMatch(in: bytes) != nil }
+  package func matches(_ bytes: [UInt8]) -> Bool { firstMatch(in: bytes) != nil }
 
   /// All matches from left to right; an empty one right after another match does not count.
   func allMatches(in bytes: [UInt8]) -> [Match] {

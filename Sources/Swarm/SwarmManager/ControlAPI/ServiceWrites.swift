@@ -11,6 +11,7 @@ enum ServiceWrites {
     of submission: ServiceSubmission, in store: Store, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
     let spec = try completed(submission, in: store, dice: &dice)
+    try ServiceLimits.check(spec, replacing: nil, in: store)
     try relayed { () throws(ControlError) in
       try ServiceValidation.check(spec)
       try checkNetworks(of: spec, in: store)
@@ -29,6 +30,7 @@ enum ServiceWrites {
   ) throws(APIError) -> ControlWrite {
     var spec = try completed(update.submission, in: store, dice: &dice)
     let service = try Lookup(store: store).service(text).value
+    try ServiceLimits.check(spec, replacing: service, in: store)
     try keepCredentials(in: &spec, of: service, from: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")

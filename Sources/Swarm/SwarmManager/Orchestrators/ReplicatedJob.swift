@@ -34,7 +34,7 @@ func planReplicatedJob(
   // Both differences wrap around where there is less than nothing left, as swarmkit's unsigned numbers do; if both wrap,
   // its guard gives the whole pass up.
   let missing = min(maxConcurrent &- running, totalCompletions &- complete &- running)
-  if missing > totalCompletions { return }
+  if missing > totalCompletions || missing > InputLimits.tasks { return }
   var slot: UInt64 = 0
   for _ in 0..<missing {
     while taken.contains(slot) { slot += 1 }

@@ -122,7 +122,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       let updatable = restarts.updatableTasks(in: slot, of: service.value)
       if updatable.isEmpty { dead.append(slot) } else { running.append(updatable) }
     }
-    let wanted = Int(clamping: replicas)
+    // Only a lab from before the limit can be beyond it.
+    let wanted = replicas > InputLimits.tasks ? running.count : Int(replicas)
     if wanted > running.count {
       updates.update(service, slots: running, in: &tx)
       addTasks(wanted - running.count, of: service, besides: running, dead: &dead)

@@ -1,0 +1,54 @@
+import SimBase
+
+/// Derives inputs from the samples in `Tests/Fuzz/samples.txt`, which explains its own form.
+struct FuzzCases {
+  private static let boundaries: [String] = [
+    "0", "-1", "1", "65535", "2562047", "4294967295", "9999999999", "9223372036854775807", "-9223372036854775808",
+    "18446744073709551615", "1e400",
+  ]
+  private static let fragments: [String] = ["\"", "'", "\\", "\n", "\0", "é", "{{", "${", "(", "[", "*", ":", "-", ".", "/", "="]
+
+  /// Each sample cut at its marks: the parts at odd positions may be varied.
+  private let samples: [[String]]
+  /// Every marked number with every boundary, and every other marked part repeated; shuffled.
+  private var sweep: [(sample: Int, part: Int, value: String)] = []
+  private let seed: UInt64
+
+  init(_ texts: [String], seed: UInt64) {
+    self.seed = seed
+    samples = texts.map { $0.split(omittingEmptySubsequences: false) { "«»".contains($0) }.map(String.init) }
+    for (sample, parts) in samples.enumerated() {
+      for part in stride(from: 1, to: parts.count, by: 2) {
+        let values = Int(parts[part]) != nil ? Self.boundaries : [0, 60, 5_000].map { String(repeating: parts[part], count: $0) }
+        sweep += values.map { (sample, part, $0) }
+      }
+    }
+    var rng = Dice(seed: seed, label: "fuzz")
+    rng.shuffle(&sweep)
+  }
+
+  var originals: [String] { samples.map { $0.joined() } }
+
+  /// Even numbers go through the sweep. All others are random mutations.
+  subscript(number: Int) -> String {
+    if number % 2 == 0, number / 2 < sweep.count {
+      let (sample, part, value) = sweep[number / 2]
+      var parts = samples[sample]
+      parts[part] = value
+      return parts.joined()
+    }
+    var rng = Dice(seed: seed, label: "fuzz/\(number)")
+    var text = Array((rng.pick(samples) ?? []).joined())
+    for _ in 0...rng.below(2) where text.count > 8 {
+      let start = rng.int(in: 4..<text.count)
+      let range = start..<min(text.count, start + rng.int(in: 1..<8))
+      switch rng.below(4) {
+      case 0: text.removeSubrange(range)
+      case 1: text.insert(contentsOf: rng.pick(Self.fragments) ?? "", at: start)
+      case 2: text.replaceSubrange(range, with: rng.pick(Self.boundaries) ?? "")
+      default: text.insert(contentsOf: String(repeating: String(text[range]), count: rng.pick([1, 30]) ?? 1), at: start)
+      }
+    }
+    return String(text)
+  }
+}
