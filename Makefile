@@ -1,10 +1,11 @@
 # `make` alone lists the targets.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help setup build install uninstall dist test test-all fmt lint lint-scripts macos labs released real browser \
+.PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real browser \
   screenshots kills clients packages chaos fuzz replay golden bench bench-build history docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
+SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
 TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
@@ -28,9 +29,12 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 	@sh scripts/dist
 
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
-	@sh scripts/test
+	@sh scripts/test --skip '$(SWEEPS)'
 
-test-all: test lint-scripts macos labs history chaos fuzz kills clients real browser packages  ## `test`, then every other suite
+test-all: test sweeps lint-scripts macos labs released history chaos fuzz kills clients real browser packages  ## `test`, then every other suite
+
+sweeps:  ## the unit tests that go through many seeds
+	@sh scripts/unit --filter '$(SWEEPS)'
 
 fmt:  ## format the Swift sources
 	@swift format -i -r -p $(SWIFT_SOURCES)
@@ -47,7 +51,7 @@ macos:  ## type-check the sources for macOS, on Linux
 labs: build  ## test every lab and its exercises on five seeds
 	@$(OPTIMISED) lab test labs/*.lab.md
 
-released:  ## open the lab folders of earlier builds, and check that all is there
+released: build  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)
 
 real: build  ## run real containers on a Docker of the test's own; needs root

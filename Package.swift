@@ -4,11 +4,11 @@ import PackageDescription
 // Every room is a target; its folder is `Sources/<Floor>/<Room>` (see ARCHITECTURE.md). A floor builds on the floors
 // above it in this list, and a room may import only what is listed here: `TidyTests` reads the import lines.
 
-/// `make test` turns warnings into errors. A user's build does not, so that a newer Swift's warning stops nobody.
-let isMakeTest: Bool = Context.environment["SWARMLAB_TEST_BUILD"] != nil
+/// The build folder, set by `make test` alone. Only there are warnings errors: a newer Swift's must not stop a user.
+let testBuild: String? = Context.environment["SWARMLAB_TEST_BUILD"]
 
 let standard: [SwiftSetting] =
-  (isMakeTest ? [.treatAllWarnings(as: .error)] : []) + [
+  (testBuild != nil ? [.treatAllWarnings(as: .error)] : []) + [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
     // Generic machines (Raft, tables, queues) cross module borders; without this each call goes through a witness table.
@@ -19,9 +19,8 @@ let standard: [SwiftSetting] =
 let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
 /// The quick build writes no index, but SwiftPM needs one of the test modules.
-let indexFlags: [String] = [
-  "-index-store-path", Context.packageDirectory + "/.build/debug/index/store", "-index-ignore-system-modules",
-]
+let indexing: [SwiftSetting] =
+  testBuild.map { [.unsafeFlags(["-index-store-path", $0 + "/index/store", "-index-ignore-system-modules"])] } ?? []
 
 func room(
   _ floor: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = standard
@@ -30,7 +29,8 @@ func room(
 }
 
 func tests(_ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
-  .testTarget(name: name, dependencies: imports, path: "Tests/\(name)", resources: resources, swiftSettings: standard + (isMakeTest ? [.unsafeFlags(indexFlags)] : []))
+  .testTarget(
+    name: name, dependencies: imports, path: "Tests/\(name)", resources: resources, swiftSettings: standard + indexing)
 }
 
 /// What several test targets share.
@@ -138,7 +138,8 @@ let package = Package(
         .unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))
       ]),
     .executableTarget(
-      name: "swarmlab-bench", dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer", "LabBook", "Personas"],
+      name: "swarmlab-bench",
+      dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer", "LabBook", "Personas"],
       path: "Sources/Doors/Bench", swiftSettings: standard),
 
     support("Transcripts", []),

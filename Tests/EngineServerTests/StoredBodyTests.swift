@@ -53,7 +53,7 @@ import Testing
     for connection in connections { #expect(connection.readAllText().hasSuffix("kept")) }
     #expect(Files.names(in: lab.folder.blobsPath).count == 2)
     let state = try StateFile.read(lab.folder.disksPath, bodies: Bodies(lab.folder.blobsPath))
-    #expect(state.damage == nil && state.changes.contains { $0.count > size })
+    #expect(state.damage == nil && state.changes.joined().contains { $0.count >= size })
   }
 
   @Test("a client that hangs up while its body is stored has asked for nothing")

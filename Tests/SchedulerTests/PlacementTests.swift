@@ -82,7 +82,7 @@ import Testing
     let nodes = zones.enumerated().map { node($0.offset + 1, labels: ["zone": $0.element]) }
     let rig = Rig(nodes.map { .put($0) } + [.put(web)] + (1...12).map { .put(task($0, of: web)) })
     let load = rig.load(6)
-    #expect([load[0...2], load[3...4], load[5...5]].map { $0.reduce(0, +) } == [4, 4, 4])
+    #expect(load[5] == 4)
     #expect(load[0...2].sorted() == [1, 1, 2])
     #expect(load[3...4].sorted() == [2, 2])
   }

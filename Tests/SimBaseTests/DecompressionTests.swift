@@ -11,7 +11,9 @@ import Testing
     "KLUv/QRYbQAAMGhlbGxvIAEAI1FLEdzdfsw=",
   ]
 
-  @Test("every member is unpacked, within the limit, and damage is refused", arguments: zip(CompressionFormat.allCases, samples))
+  @Test(
+    "every member is unpacked, within the limit, and damage is refused",
+    arguments: zip(CompressionFormat.allCases, samples))
   func members(format: CompressionFormat, sample: String) throws {
     let packed = try #require(Base64.bytes(sample))
     let twice = packed + packed + [0, 0, 0, 0]

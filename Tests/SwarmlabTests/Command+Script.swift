@@ -23,7 +23,8 @@ extension Command {
     }
     let own = ["HOME": home, "PATH": "\(home):\(Command.path)", "SHELL": "/bin/sh"]
     let result = try run(
-      ["-ec", "cd; trap 'echo \"failed: $BASH_COMMAND\" >&2' ERR\n" + text], environment: own.merging(environment) { $1 },
+      ["-ec", "cd; trap 'echo \"failed: $BASH_COMMAND\" >&2' ERR\n" + text],
+      environment: own.merging(environment) { $1 },
       program: "/bin/bash")
     try #require(result.code == 0, "\(result.out)\(result.error)", sourceLocation: sourceLocation)
     return result

@@ -5,7 +5,8 @@ final class Command {
   let home: String
   static let binary =
     ProcessInfo.processInfo.environment["SWARMLAB"]
-    ?? URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().appendingPathComponent("swarmlab").path
+    ?? URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().appendingPathComponent("swarmlab")
+    .path
 
   init() throws {
     home = "/tmp/slv\(ProcessInfo.processInfo.processIdentifier)-\(UInt16.random(in: 0 ... .max))"

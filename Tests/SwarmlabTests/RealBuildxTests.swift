@@ -13,7 +13,9 @@ import Testing
     return folders.map { $0 + "/docker-buildx" }.first(where: FileManager.default.isExecutableFile)
   }()
 
-  @Test("the real buildx builds on a node", .enabled(if: buildx != nil || Command.requiresClients, "docker's buildx plugin is not installed"))
+  @Test(
+    "the real buildx builds on a node",
+    .enabled(if: buildx != nil || Command.requiresClients, "docker's buildx plugin is not installed"))
   func building() throws {
     let command = try Command()
     try command.run("up", "--managers", "1", "--workers", "0")

@@ -49,7 +49,8 @@ struct RealDockerTests {
     bogus|service bogus|ps --bogus|ps -Z|--help|service create --help|help service nope|-H bogus://x ps|cp a b|build nope
     """
 
-  @Test("the same output, the same errors, the same exit status", .enabled(if: docker != nil || Command.requiresClients))
+  @Test(
+    "the same output, the same errors, the same exit status", .enabled(if: docker != nil || Command.requiresClients))
   func agree() throws {
     let docker = try #require(Self.docker)
     let command = try Command()

@@ -9,7 +9,8 @@ import Testing
   func tutorial(number: String) throws {
     let result = try Command().script(
       "swarmlab up --lab \(number); swarmlab lab goto end; swarmlab ports --json", environment: layout)
-    let nodes = try #require(JSONSerialization.jsonObject(with: Data((result.lines.last ?? "").utf8)) as? [[String: Any]])
+    let nodes = try #require(
+      JSONSerialization.jsonObject(with: Data((result.lines.last ?? "").utf8)) as? [[String: Any]])
     let addresses = Set(nodes.compactMap { $0["tcp"] as? String })
     #expect(nodes.count >= 2 && addresses.count == nodes.count)
     #expect(addresses.allSatisfy { $0.hasPrefix("127.0.0.1:") && !$0.hasSuffix(":0") })

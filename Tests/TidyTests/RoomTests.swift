@@ -6,7 +6,8 @@ enum Rooms {
   static let floors = ["Base", "Host", "Swarm", "World", "Doors"]
 
   static let imports: [String: [String]] = [
-    "SimBase": [], "Decompression": ["SimBase"], "SimKernel": ["SimBase"], "GoTemplate": ["SimBase"], "YAML": ["SimBase"], "EngineTypes": ["SimBase"],
+    "SimBase": [], "Decompression": ["SimBase"], "SimKernel": ["SimBase"], "GoTemplate": ["SimBase"],
+    "YAML": ["SimBase"], "EngineTypes": ["SimBase"],
     "Shell": ["SimBase"], "Sockets": ["EngineTypes"], "NetTools": ["Sockets"], "Servers": ["Sockets"],
     "Workloads": ["Shell", "Servers", "EngineTypes"], "Addresses": ["SimBase"],
     "Engine": ["Workloads", "NetTools", "Addresses"], "Dataplane": ["Engine", "SimKernel"],
@@ -16,11 +17,13 @@ enum Rooms {
     "Builder": ["Workloads", "EngineTypes", "Decompression"], "EngineAPI": ["SwarmNode", "Builder"],
     "World": ["EngineAPI", "Dataplane"],
     "Checkers": ["World"], "Chronicle": ["World"], "Lab": ["Checkers"], "Chaos": ["Lab"],
-    "DockerCLI": ["EngineTypes", "GoTemplate", "YAML", "Decompression"], "Machines": ["DockerCLI"], "Compose": ["DockerCLI"],
+    "DockerCLI": ["EngineTypes", "GoTemplate", "YAML", "Decompression"], "Machines": ["DockerCLI"],
+    "Compose": ["DockerCLI"],
     "Personas": ["Engine", "YAML"],
     "Aboard": ["Compose", "Engine"],
     "LabBook": ["Aboard", "Machines", "Personas", "Lab"],
-    "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"], "RealContainers": ["World", "BuildKit"],
+    "BuildKit": ["Builder"], "EmbeddedFiles": [], "Page": ["EmbeddedFiles", "SimBase"],
+    "RealContainers": ["World", "BuildKit"],
     "EngineServer": ["Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab"],
     "Bench": ["Chaos", "EngineServer", "LabBook"],
     "Desk": ["LabBook", "EngineServer"],
@@ -30,7 +33,8 @@ enum Rooms {
   /// Modules that are no rooms, by the room that may use them. The system's own are open to all doors.
   static let outside: [String: Set<String>] = [
     "EngineServer": ["NIOCore", "NIOPosix", "NIOHTTP1"], "swarmlab": ["ArgumentParser"],
-    "RealContainers": ["NIOCore", "NIOPosix"], "EmbeddedFiles": ["CEmbeddedFiles"], "Decompression": ["Glibc", "Darwin"],
+    "RealContainers": ["NIOCore", "NIOPosix"], "EmbeddedFiles": ["CEmbeddedFiles"],
+    "Decompression": ["Glibc", "Darwin"],
   ]
   static let system: Set<String> = ["Glibc", "Darwin", "MachO", "Musl", "Synchronization"]
 
@@ -73,7 +77,9 @@ enum Rooms {
       let room = String(match.2)
       let declared = Set((match.3 ?? "").matches(of: /"(\w+)"/).map { String($0.1) })
       let used = Set(Repository.swift.filter { $0.room == room }.flatMap(\.imports))
-      #expect(declared.subtracting(Rooms.reach(of: room).union(Rooms.outside[room] ?? [])).sorted() == [], "\(room) declares more than the table allows")
+      #expect(
+        declared.subtracting(Rooms.reach(of: room).union(Rooms.outside[room] ?? [])).sorted() == [],
+        "\(room) declares more than the table allows")
       #expect(declared.subtracting(used).sorted() == [], "\(room) declares what it does not import")
       seen += 1
     }

@@ -14,7 +14,9 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
   public init?(of bytes: some Collection<UInt8>) {
     // pzstd begins with a skippable frame.
     let isSkippable = bytes.first.map { $0 >> 4 == 5 } == true && bytes.dropFirst().starts(with: [0x2A, 0x4D, 0x18])
-    guard let format = isSkippable ? .zstd : Self.allCases.first(where: { bytes.starts(with: $0.magic) }) else { return nil }
+    guard let format = isSkippable ? .zstd : Self.allCases.first(where: { bytes.starts(with: $0.magic) }) else {
+      return nil
+    }
     self = format
   }
 
@@ -38,7 +40,9 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
       size += $0.count
       return size <= limit
     }
-    if size > limit { throw DecompressionError(message: "\(format): unpacks to more than the limit of \(limit >> 20) MiB") }
+    if size > limit {
+      throw DecompressionError(message: "\(format): unpacks to more than the limit of \(limit >> 20) MiB")
+    }
     var plain: [UInt8] = []
     plain.reserveCapacity(size)
     try format.decode(bytes) {

@@ -26,7 +26,8 @@ final class SystemDecoder {
       }
     let paths = ["\(name).so.\(version)"] + ["/usr", "/opt/homebrew", "/usr/local"].map { "\($0)/lib/\(name).dylib" }
     guard let library = paths.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else {
-      throw DecompressionError(message: "\(format): this machine has no \(name): install it (\(package)), or use a plain tar")
+      throw DecompressionError(
+        message: "\(format): this machine has no \(name): install it (\(package)), or use a plain tar")
     }
     (self.format, self.library) = (format, library)
     if format != .zstd { stream = calloc(1, 256) }

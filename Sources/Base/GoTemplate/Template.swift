@@ -121,11 +121,15 @@ private struct TemplateRun {
 
   private mutating func spend(_ more: Int) throws(TemplateError) {
     steps = steps.saturatingAdd(more)
-    if steps > InputLimits.templateSteps { throw error("takes more than the limit of \(InputLimits.templateSteps) steps") }
+    if steps > InputLimits.templateSteps {
+      throw error("takes more than the limit of \(InputLimits.templateSteps) steps")
+    }
   }
 
   private func checkSize(of text: String) throws(TemplateError) {
-    if text.utf8.count > InputLimits.jsonBytes { throw error("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB") }
+    if text.utf8.count > InputLimits.jsonBytes {
+      throw error("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB")
+    }
   }
 
   private mutating func loop(

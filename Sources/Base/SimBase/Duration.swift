@@ -32,11 +32,17 @@ public struct Duration: Hashable, Comparable, Sendable {
   /// Shorter spans come first.
   public static func < (a: Duration, b: Duration) -> Bool { a.nanoseconds < b.nanoseconds }
   /// The two spans one after the other.
-  public static func + (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingAdd(b.nanoseconds)) }
+  public static func + (a: Duration, b: Duration) -> Duration {
+    Duration(nanoseconds: a.nanoseconds.saturatingAdd(b.nanoseconds))
+  }
   /// What is left of `a` after `b`.
-  public static func - (a: Duration, b: Duration) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds)) }
+  public static func - (a: Duration, b: Duration) -> Duration {
+    Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds))
+  }
   /// The span `n` times over.
-  public static func * (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingMultiply(n)) }
+  public static func * (a: Duration, n: Int64) -> Duration {
+    Duration(nanoseconds: a.nanoseconds.saturatingMultiply(n))
+  }
   /// The span cut into `n` parts, rounded towards zero.
   public static func / (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds / n) }
   /// Lengthens the span.

@@ -10,6 +10,12 @@ public enum FNV {
 
   /// The hash of the bytes, after those whose hash is given.
   public static func hash(_ bytes: some Sequence<UInt8>, after start: UInt64 = start) -> UInt64 {
+    // The loop is not generic, so that it is fast for unoptimised callers too.
+    bytes.withContiguousStorageIfAvailable { hash(buffer: $0, after: start) }
+      ?? Array(bytes).withUnsafeBufferPointer { hash(buffer: $0, after: start) }
+  }
+
+  private static func hash(buffer bytes: UnsafeBufferPointer<UInt8>, after start: UInt64) -> UInt64 {
     var hash = start
     for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01B3 }
     return hash

@@ -20,9 +20,13 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
     Instant(nanoseconds: a.nanoseconds.saturatingAdd(d.nanoseconds))
   }
   /// The moment `d` before `a`.
-  public static func - (a: Instant, d: Duration) -> Instant { Instant(nanoseconds: a.nanoseconds.saturatingSubtract(d.nanoseconds)) }
+  public static func - (a: Instant, d: Duration) -> Instant {
+    Instant(nanoseconds: a.nanoseconds.saturatingSubtract(d.nanoseconds))
+  }
   /// The time from `b` to `a`.
-  public static func - (a: Instant, b: Instant) -> Duration { Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds)) }
+  public static func - (a: Instant, b: Instant) -> Duration {
+    Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds))
+  }
   /// Moves the moment on.
   public static func += (a: inout Instant, d: Duration) { a = a + d }
 

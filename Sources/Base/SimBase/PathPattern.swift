@@ -72,7 +72,11 @@ public struct PathPattern: Sendable {
       case .exactly(let scalar): ends = [false] + zip(ends, text).map { $0 && $1 == scalar }
       case .any: ends = [false] + zip(ends, text).map { $0 && $1 != "/" }
       case .oneOf(let ranges, let isNegated):
-        ends = [false] + zip(ends, text).map { isEnd, next in isEnd && next != "/" && ranges.contains { $0.contains(next) } != isNegated }
+        ends =
+          [false]
+          + zip(ends, text).map { isEnd, next in
+            isEnd && next != "/" && ranges.contains { $0.contains(next) } != isNegated
+          }
       }
     }
     return ends[text.count]

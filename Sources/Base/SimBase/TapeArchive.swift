@@ -139,7 +139,9 @@ public struct TapeArchive: Sendable {
   }
 
   /// Whether a block is the header of an entry.
-  public static func isHeader(_ block: [UInt8]) -> Bool { block.count == 512 && number(block[148..<156]) == checksum(block) }
+  public static func isHeader(_ block: [UInt8]) -> Bool {
+    block.count == 512 && number(block[148..<156]) == checksum(block)
+  }
 
   /// Reads an archive; nil if it is broken or compressed. Stored layers come here, so sparse files are not refused.
   public init?(_ bytes: [UInt8]) { try? self.init(reading: bytes, refusingSparseFiles: false) }

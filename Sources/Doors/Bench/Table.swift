@@ -73,7 +73,9 @@ enum Table {
   }
 
   private static func runAlone(_ key: String) throws -> String {
-    guard let line = try ShellCommand.firstLine(of: "'\(CommandLine.arguments[0])' \(key)") else { throw RowFailure(key: key) }
+    guard let line = try ShellCommand.firstLine(of: "'\(CommandLine.arguments[0])' \(key)") else {
+      throw RowFailure(key: key)
+    }
     return line
   }
 
@@ -84,7 +86,8 @@ enum Table {
 
   /// Replaces the table, which ends the page.
   private static func write(_ lines: [String], to path: String) throws {
-    let page = String(decoding: try Files.read(path), as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+    let page = String(decoding: try Files.read(path), as: UTF8.self).split(
+      separator: "\n", omittingEmptySubsequences: false)
     let text = (page.map(String.init).prefix { $0 != head[0] } + lines).joined(separator: "\n") + "\n"
     try Files.write(Array(text.utf8), to: path, mode: 0o666)
   }

@@ -32,7 +32,8 @@ public final class CallFilter {
       call.heard = { [unowned self] in names += (try? BuildWish.names(in: $0)) ?? [] }
     } else if call.method.hasSuffix("Control/Prune") {
       let headers = lastFrame
-      call.finish(CallFault("this build cache is the real engine's, and a lab does not prune it: do that outside the lab"))
+      call.finish(
+        CallFault("this build cache is the real engine's, and a lab does not prune it: do that outside the lab"))
       refusal = headers + lastFrame
     }
   }

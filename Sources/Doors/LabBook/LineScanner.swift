@@ -169,6 +169,10 @@ enum LineScanner {
   /// `5 seconds ago`, `About a minute`, in any case.
   private static func ageLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
     func starts(_ text: String, _ place: Int) -> Bool {
+      // Most places differ in their first letter, whatever its case.
+      if place < scalars.count, let first = text.utf8.first, scalars[place].value | 32 != UInt32(first | 32) {
+        return false
+      }
       let wanted = Array(text.unicodeScalars)
       guard place + wanted.count <= scalars.count else { return false }
       return zip(scalars[place...], wanted).allSatisfy {

@@ -116,7 +116,11 @@ import SimBase
       throw RealTrouble("a real container can share the network of a real one only: put both on one network instead")
     }
     let made = try await findOrMake(name) {
-      if plan.image.hasPrefix("sha256:") { try await runtime.images.hold(plan.image) } else { _ = try await runtime.images.fetch(ImageReference(plan.image), login: "") }
+      if plan.image.hasPrefix("sha256:") {
+        try await runtime.images.hold(plan.image)
+      } else {
+        _ = try await runtime.images.fetch(ImageReference(plan.image), login: "")
+      }
       limits = plan.limits
       return plan.request(to: engine, on: node, network: network)
     }

@@ -44,7 +44,9 @@ import Workloads
   ) async throws {
     aliasUsers += 1
     var failure: (any Error)?
-    do { try await body(aliasLine.inTurn { [engine] in try await engine.addAliases(idsByName) }) } catch { failure = error }
+    do { try await body(aliasLine.inTurn { [engine] in try await engine.addAliases(idsByName) }) } catch {
+      failure = error
+    }
     aliasUsers -= 1
     try await aliasLine.inTurn { [self] in if aliasUsers == 0 { try await engine.removeAliases() } }
     if let failure { throw failure }

@@ -62,7 +62,9 @@ public struct RealRequest: Sendable {
       for name in names { real.idsByName[name] = realImage(name) }
       return .pass(real)
     }
-    func realImage(_ name: String) -> String? { (try? engine.image(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil } }
+    func realImage(_ name: String) -> String? {
+      (try? engine.image(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
+    }
     var allNames: [String] { engine.images.flatMap { engine.names(of: $0.id).tags } }
     func real(_ key: String) -> ContainerID? {
       (try? engine.container(.typed(key)).id).flatMap { engine.isReal($0) ? $0 : nil }
@@ -73,7 +75,8 @@ public struct RealRequest: Sendable {
       || path == "images/create" && query["fromImage"].isEmpty
     if makesImage, request.method == "POST", choice == .all {
       return pass(
-        .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [], making: path == "build" ? query.all("t") : nil)
+        .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [],
+        making: path == "build" ? query.all("t") : nil)
     }
     switch (request.method, parts.first, verb) {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
@@ -121,14 +124,18 @@ extension RealRuntime {
   public nonisolated func hold(_ image: String, then goOn: @escaping @Sendable () -> Void) {
     post { [self] in
       Task {
-        do { try await images.hold(image) } catch { log("image \(image) could not be held on the real engine: \(error)") }
+        do { try await images.hold(image) } catch {
+          log("image \(image) could not be held on the real engine: \(error)")
+        }
         goOn()
       }
     }
   }
 
   /// Has the real engine answer a client. `input` is what he sends after an upgrade.
-  public nonisolated func pass(_ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client) {
+  public nonisolated func pass(
+    _ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
+  ) {
     post { [self] in
       Task {
         do {
@@ -150,13 +157,16 @@ extension RealRuntime {
   /// A name that means another image on the real engine would be used for the wrong one.
   private func checkNames(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
-      let words = "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
+      let words =
+        "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
       // Which names a build uses shows only once it runs.
       if request.method == "GET" { throw RealTrouble(words) } else { log(words) }
     }
   }
 
-  private func answer(_ passed: RealRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client) async throws {
+  private func answer(_ passed: RealRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
+    async throws
+  {
     var request = passed.request
     var renamed: [(real: String, own: String)] = []
     switch passed.subject {
@@ -181,7 +191,7 @@ extension RealRuntime {
         if request.target.hasPrefix("/images/load") {
           let lines = JSON.parseStream(bytes).compactMap { $0["stream"].string }
           let names = lines.compactMap { $0.split(whereSeparator: \.isWhitespace).last.map(String.init) }
-          if !names.isEmpty { post { self.images.expect(names, on: node) } }
+          if !names.isEmpty { self.post { self.images.expect(names, on: node) } }
         }
         var bytes = bytes
         for name in renamed where hasNames {
@@ -192,7 +202,9 @@ extension RealRuntime {
     }
   }
 
-  private func join(_ request: EngineRequest, as kind: String, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
+  private func join(
+    _ request: EngineRequest, as kind: String, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
+  )
     async throws
   {
     let duct = try await engine.upgrade(request, to: kind, on: loop)

@@ -48,7 +48,9 @@ struct LabGrowth {
     let (manager, tokens) = try workingManager()
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
-      if Interrupt.isRaised { throw DoorError.interrupted("interrupted before \(name); the same command goes on there.") }
+      if Interrupt.isRaised {
+        throw DoorError.interrupted("interrupted before \(name); the same command goes on there.")
+      }
       let isNew = !existing.contains(name)
       if isNew {
         lastAddress += 1

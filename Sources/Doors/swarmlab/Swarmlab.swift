@@ -17,7 +17,8 @@ struct Swarmlab: ParsableCommand {
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
-      CommandGroup(name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
+      CommandGroup(
+        name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
       CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(

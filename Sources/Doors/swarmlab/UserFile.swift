@@ -12,7 +12,9 @@ struct UserFile {
   let path: String
 
   /// Its lines, however they were saved.
-  func read() throws -> SavedText { SavedText(try BuiltInLabs.substitute(for: path).map(BuiltInLabs.bytes) ?? Files.read(path)) }
+  func read() throws -> SavedText {
+    SavedText(try BuiltInLabs.substitute(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
+  }
 
   /// Its text as YAML, which is Unicode: no other encoding is guessed at, and docker does not either.
   func readYAML() throws -> String {

@@ -33,8 +33,9 @@ public struct IDSpace: Sendable {
 
   /// The numbers in use, ascending.
   public var numbers: [UInt32] {
-    words.flatMap { place, word in
-      (0..<64).lazy.filter { word & (1 << UInt64($0)) != 0 }.map { place << 6 | UInt32($0) }
+    words.flatMap { (place: UInt32, word: UInt64) -> [UInt32] in
+      let bits: [UInt32] = (0..<64).filter { (bit: UInt32) in word >> bit & 1 != 0 }
+      return bits.map { place << 6 | $0 }
     }
   }
 

@@ -25,7 +25,9 @@ extension TapeArchive.Item.Kind {
 
 extension TapeArchive.Item {
   /// When the thing was last changed, by the world's clock.
-  public var modified: Instant { Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(seconds).nanoseconds)) }
+  public var modified: Instant {
+    Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(seconds).nanoseconds))
+  }
 }
 
 extension FileTree {

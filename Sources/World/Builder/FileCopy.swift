@@ -52,9 +52,12 @@ public struct FileCopy: Sendable {
     for path in paths {
       digests.append(digest(of: path))
       let archive: TapeArchive?
-      do { archive = try self.archive(at: path) } catch { throw Fault("ADD failed: \(path.dropFirst()): \(error.message)") }
+      do { archive = try self.archive(at: path) } catch {
+        throw Fault("ADD failed: \(path.dropFirst()): \(error.message)")
+      }
       do throws(FileError) {
-        try put(path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
+        try put(
+          path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
       } catch {
         throw Fault("\(name) failed: \(error.sentence.lowercased())")
       }
@@ -73,7 +76,9 @@ public struct FileCopy: Sendable {
     let archive: TapeArchive?
     do { archive = try self.archive(at: path) } catch { throw SolveFault("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
-      try put(path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree, now)
+      try put(
+        path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
+        now)
     } catch {
       throw SolveFault("cannot write \(place): \(error.sentence.lowercased())")
     }
@@ -116,7 +121,8 @@ public struct FileCopy: Sendable {
   }
 
   private func put(
-    _ path: String, unpacking archive: TapeArchive?, at place: String, isDirectory: Bool, into tree: inout FileTree, _ now: Instant
+    _ path: String, unpacking archive: TapeArchive?, at place: String, isDirectory: Bool, into tree: inout FileTree,
+    _ now: Instant
   ) throws(FileError) {
     let real = source.realPath(path) ?? path
     guard let entry = source.linkEntry(real) else { return }

@@ -15,7 +15,7 @@ extension Lab {
     if inGoodOrder { world.shutDown() }
     var read = kept
     let changes = changes(since: &kept)
-    precondition(read.take(changes.flatMap { $0 }), "what was written cannot be read")
+    precondition(read.take(changes), "what was written cannot be read")
     kept = read
     loseConnections()
     var plan = world.plan

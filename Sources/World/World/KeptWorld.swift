@@ -47,7 +47,9 @@ public struct KeptWorld: Sendable {
 
   /// Names what consists of these bytes, for a report of damage. `planned` are the names of the lab's first nodes.
   public func users(of bytes: [UInt8], planned: [String]) -> [String] {
-    zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in node.users(of: bytes).map { "\($0) on \(name)" } }
+    zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
+      node.users(of: bytes).map { "\($0) on \(name)" }
+    }
   }
 
   private mutating func update(

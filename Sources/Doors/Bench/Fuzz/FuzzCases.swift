@@ -6,7 +6,9 @@ struct FuzzCases {
     "0", "-1", "1", "65535", "2562047", "4294967295", "9999999999", "9223372036854775807", "-9223372036854775808",
     "18446744073709551615", "1e400",
   ]
-  private static let fragments: [String] = ["\"", "'", "\\", "\n", "\0", "é", "{{", "${", "(", "[", "*", ":", "-", ".", "/", "="]
+  private static let fragments: [String] = [
+    "\"", "'", "\\", "\n", "\0", "é", "{{", "${", "(", "[", "*", ":", "-", ".", "/", "=",
+  ]
 
   /// Each sample cut at its marks: the parts at odd positions may be varied.
   private let samples: [[String]]
@@ -19,7 +21,8 @@ struct FuzzCases {
     samples = texts.map { $0.split(omittingEmptySubsequences: false) { "«»".contains($0) }.map(String.init) }
     for (sample, parts) in samples.enumerated() {
       for part in stride(from: 1, to: parts.count, by: 2) {
-        let values = Int(parts[part]) != nil ? Self.boundaries : [0, 60, 5_000].map { String(repeating: parts[part], count: $0) }
+        let values =
+          Int(parts[part]) != nil ? Self.boundaries : [0, 60, 5_000].map { String(repeating: parts[part], count: $0) }
         sweep += values.map { (sample, part, $0) }
       }
     }
@@ -46,7 +49,8 @@ struct FuzzCases {
       case 0: text.removeSubrange(range)
       case 1: text.insert(contentsOf: rng.pick(Self.fragments) ?? "", at: start)
       case 2: text.replaceSubrange(range, with: rng.pick(Self.boundaries) ?? "")
-      default: text.insert(contentsOf: String(repeating: String(text[range]), count: rng.pick([1, 30]) ?? 1), at: start)
+      default:
+        text.insert(contentsOf: String(repeating: String(text[range]), count: rng.pick([1, 30]) ?? 1), at: start)
       }
     }
     return String(text)

@@ -59,7 +59,9 @@ struct Fuzzer {
     if refusal != nil { return refusal }
     cluster.advance(by: .seconds(7))
     _ = try? send("POST", "/containers/new/stop")
-    for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] { _ = try? send("GET", path) }
+    for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
+      _ = try? send("GET", path)
+    }
     return nil
   }
 
@@ -72,7 +74,7 @@ struct Fuzzer {
     var request = Lab.request(method, target, [:])
     request.body = Array(body.utf8)
     let answer = try cluster.ask(DateRewriting.rewrite(request, with: .fixed), of: "manager1")
-    if answer.status >= 400 { return answer.text }
+    if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
     return target.hasPrefix("/containers/create") ? try send("POST", "/containers/new/start") : nil
   }
 

@@ -32,7 +32,9 @@ struct ModelFile {
 
   /// Adds a file's documents.
   mutating func add(_ bytes: [UInt8], from path: String) throws(Failure) {
-    if including.count > InputLimits.nesting { throw Failure("\(path): extends and include are \(InputLimits.tooDeep)") }
+    if including.count > InputLimits.nesting {
+      throw Failure("\(path): extends and include are \(InputLimits.tooDeep)")
+    }
     for (raw, resets) in try documents(bytes, path) { try add(raw, resets, from: path) }
   }
 

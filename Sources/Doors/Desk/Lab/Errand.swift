@@ -55,7 +55,8 @@ final class Errand {
   }
 
   fileprivate func allows(_ request: EngineRequest) -> Bool {
-    !isAbandoned && (!isInterrupted || tidiesUp || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT"))
+    !isAbandoned
+      && (!isInterrupted || tidiesUp || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT"))
   }
 
   func interrupt() {

@@ -57,7 +57,9 @@ private struct RecordReader {
       var (isBlob, code, stored) = (false, RepairCode(), [UInt8]())
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
-      if isBlob, blobs[stored] == nil { blobs[stored] = (try? bodies.get(stored)) ?? salvage(stored, code, after: pieces) }
+      if isBlob, blobs[stored] == nil {
+        blobs[stored] = (try? bodies.get(stored)) ?? salvage(stored, code, after: pieces)
+      }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
     return archive.isWhole && archive.isAtEnd ? (door, pieces) : nil

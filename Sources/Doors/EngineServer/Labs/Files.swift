@@ -25,7 +25,9 @@ public enum Files {
   }
 
   /// Replaces the file as one step: a reader, or a crash, or a full disk, leaves the old bytes or the new ones.
-  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600) throws(DoorError) {
+  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600)
+    throws(DoorError)
+  {
     let draft = path + ".new"
     let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
     if file < 0 { throw .system(doing: "write", path, errno) }

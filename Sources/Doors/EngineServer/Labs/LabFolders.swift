@@ -175,7 +175,8 @@ public struct LabFolder: Sendable {
   /// becomes `unfinished` first, and what shows that there is a lab goes last.
   private var files: [String] {
     [
-      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath, deskPath, mountsPath,
+      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath,
+      deskPath, mountsPath,
       socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath,
     ]
   }
@@ -184,7 +185,10 @@ public struct LabFolder: Sendable {
   public var isThere: Bool { hasContent || Files.exists(pidPath) }
 
   /// Whether the folder holds a lab, be it a damaged one.
-  public var hasContent: Bool { [planPath, planCopyPath].contains(where: Files.exists) || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath) }
+  public var hasContent: Bool {
+    [planPath, planCopyPath].contains(where: Files.exists)
+      || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath)
+  }
 
   /// Makes sure that the lab has a machine of this name, be it one that came later.
   public func checkMachine(_ name: String) throws(DoorError) {
@@ -231,7 +235,9 @@ public struct LabFolder: Sendable {
 
   /// Brings `lab.json` and its copy up to date.
   func save(_ plan: LabPlan) throws(DoorError) {
-    for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json { try Files.write(plan.json, to: path) }
+    for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
+      try Files.write(plan.json, to: path)
+    }
   }
 
   /// Makes the lab's folder this process's own place, and gives it as it is seen from there: its files are then found

@@ -22,7 +22,8 @@ public struct Retelling {
     let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
       for frame in chronicle.takeDone() { film.append(frame) }
     }
-    let outcome = try replay.run(past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
+    let outcome = try replay.run(
+      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
     for frame in chronicle.takeAll() { film.append(frame) }
 
     let shortfalls: [(holds: Bool, words: String)] = [

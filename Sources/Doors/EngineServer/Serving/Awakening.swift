@@ -43,7 +43,9 @@ struct Awakening {
     if plan.real != nil { return }
     var oversized: [String] = []
     wait(on: manager, "/v1.51/services?status=true") { services in
-      let waiting = services.filter { $0["ServiceStatus"]["RunningTasks"].int != $0["ServiceStatus"]["DesiredTasks"].int }
+      let waiting = services.filter {
+        $0["ServiceStatus"]["RunningTasks"].int != $0["ServiceStatus"]["DesiredTasks"].int
+      }
       oversized = waiting.filter { $0["ServiceStatus"]["DesiredTasks"].int ?? .max > InputLimits.tasks }
         .compactMap { $0["Spec"]["Name"].string }
       return waiting.count == oversized.count

@@ -44,7 +44,9 @@ extension LabOpening {
   func compareWithJournal(_ door: DoorState) {
     let length = Files.size(of: folder.journalPath)
     if length < door.journalEnd {
-      remark("\(Files.absolute(folder.journalPath)) is short or missing. That costs only the history, not the lab's content.")
+      remark(
+        "\(Files.absolute(folder.journalPath)) is short or missing. That costs only the history, not the lab's content."
+      )
     }
     // With a noted length, a short state has been recognised already.
     guard length > door.journalEnd, !Files.exists(folder.disksPath + ".length"),
@@ -73,7 +75,7 @@ extension LabOpening {
       guard !usable.changes.isEmpty, let kept = try? usable.world(plan, folder.disksPath) else { continue }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
-        remark("the lab is as it was after \(kept.now - .zero) of virtual time: what was changed later is lost.")
+        remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
       }
       let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
         let users = kept.users(of: lost.substitute, planned: plan.nodes.map(\.name))
@@ -100,7 +102,8 @@ extension LabOpening {
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
     let old = folder.recoveryPath
-    let offsets = (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies")))?.changeOffsets.suffix(steps) ?? []
+    let offsets =
+      (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies")))?.changeOffsets.suffix(steps) ?? []
     let candidates = [
       ("disks", offsets.first ?? 0, "its last \(offsets.count) recorded changes and all after them"),
       ("start", .max, "all changes since its last start"),

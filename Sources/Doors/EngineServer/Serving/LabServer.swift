@@ -233,7 +233,9 @@ final class LabServer {
     armWake(isCaughtUp: isCaughtUp && inbox.isEmpty)
   }
 
-  private var horizon: Instant { max(world.now(), min(jump?.target ?? pace.due(clock), .zero + InputLimits.virtualTime)) }
+  private var horizon: Instant {
+    max(world.now(), min(jump?.target ?? pace.due(clock), .zero + InputLimits.virtualTime))
+  }
 
   /// Handles due events, and writes out what comes of them, until the slice ends; whether none is left.
   private func runDue(until end: NIODeadline) -> Bool {

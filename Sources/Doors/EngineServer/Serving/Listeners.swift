@@ -41,7 +41,8 @@ struct Listeners: Sendable {
   /// Binds the control socket and each node's two doors, and waits for that off the loop. An address in use is named in
   /// the error.
   func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(DoorError) -> Bound {
-    let entrance = Entrance(pages: PageGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
+    let entrance = Entrance(
+      pages: PageGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
     let (sockets, control) = try folder.settleSockets(plan) { sockets throws(DoorError) in
       try bind(unix: sockets.control, entrance.control)
     }

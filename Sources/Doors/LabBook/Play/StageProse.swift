@@ -76,7 +76,10 @@ struct StageProse {
       rows.map { column < $0.count ? size($0[column]) : 0 }.max() ?? 0
     }
     return rows.map { cells in
-      let padded = zip(cells.dropLast(), widths).map { text($0) + "".padded(to: $1 - size($0) + 3) }
+      let padded = zip(cells.dropLast(), widths).map { cell, width -> String in
+        let gap: Int = width - size(cell) + 3
+        return text(cell) + "".padded(to: gap)
+      }
       return padded.joined() + text(cells.last ?? [])
     }
   }

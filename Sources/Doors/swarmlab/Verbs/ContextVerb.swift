@@ -19,7 +19,8 @@ struct ContextVerb: ParsableCommand {
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(Failure) {
-      try folder.contexts.save(name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
+      try folder.contexts.save(
+        name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
     } catch {
       throw DoorError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
     }

@@ -30,7 +30,9 @@ struct Env: ParsableCommand {
 
   private var saved: [JSON.Field] {
     let bytes = Terminal.environment(Env.savedVariable).flatMap { Base64.bytes($0) } ?? []
-    return ((try? JSON.parse(bytes))?.fields ?? []).filter { (Env.dockerVariables + Env.proxyVariables).contains($0.key) }
+    return ((try? JSON.parse(bytes))?.fields ?? []).filter {
+      (Env.dockerVariables + Env.proxyVariables).contains($0.key)
+    }
   }
 
   func run() throws {

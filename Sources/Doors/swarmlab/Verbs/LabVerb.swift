@@ -104,7 +104,8 @@ struct LabVerb: ParsableCommand {
       for file in named { rows.append([file, try LabSources.read(file).title]) }
       Terminal.table(rows)
       if files.isEmpty, Terminal.isInteractive {
-        Terminal.say("\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
+        Terminal.say(
+          "\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
       }
     }
   }
@@ -163,7 +164,9 @@ enum LabSources {
   }
 
   /// Reads a lab for a running lab to remember.
-  static func book(_ file: String) throws -> Book { Book(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file)) }
+  static func book(_ file: String) throws -> Book {
+    Book(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
+  }
 
   /// The seed that a lab's transcript holds on.
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }

@@ -25,7 +25,8 @@ struct Serve: ParsableCommand {
         throw DoorError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.entered(), report: { Serve.tell("progress \($0)") }, remark: {
+        try folder.entered(), report: { Serve.tell("progress \($0)") },
+        remark: {
           ProcessFacts.log($0)
           Serve.tell("remark \($0)")
         })

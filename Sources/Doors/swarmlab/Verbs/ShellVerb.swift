@@ -59,7 +59,8 @@ private struct ShellPlace {
   private var variables: [(String, String)] {
     let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
     var variables = [
-      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab), ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
+      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
+      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
       ("SWARMLAB_HOME", folder.folders.state),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
     ]

@@ -29,7 +29,9 @@ struct Up: ParsableCommand {
   @Option(
     name: [.customShort("f"), .customLong("file")], help: ArgumentHelp("Nodes from a compose file.", valueName: "file"))
   var file: String?
-  @Option(name: .customLong("lab"), help: ArgumentHelp("The lab file to work through, or a built-in one's number: see `lab ls`.", valueName: "file"))
+  @Option(
+    name: .customLong("lab"),
+    help: ArgumentHelp("The lab file to work through, or a built-in one's number: see `lab ls`.", valueName: "file"))
   var lesson: String?
   @Option(
     help: ArgumentHelp(
@@ -107,7 +109,8 @@ struct Up: ParsableCommand {
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
         try process.run(hold, allowingOtherUsers: allowOtherUsers) { ready(folder, plan, isNew) }
       } else {
-        try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
+        try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
+          hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
         Terminal.progress("")
         if isNew, let file { try ComposeCompanions(file: file, services: companions(in: file)).start(beside: folder) }
         ready(folder, plan, isNew)

@@ -108,7 +108,12 @@ extension Engine {
   /// Takes what has happened at the real engine. What concerns a process that is over here is passed over.
   public mutating func take(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
     switch report {
-    case .image(let image, let name): if let name = try? ImageReference(name) { add(image, as: name, at: now) } else if !disk.images.contains(image.id) { keep(image) }
+    case .image(let image, let name):
+      if let name = try? ImageReference(name) {
+        add(image, as: name, at: now)
+      } else if !disk.images.contains(image.id) {
+        keep(image)
+      }
     case .fetched(let call, let image): registryReplied(.init(number: call), .found(image), at: now, into: &out)
     case .notFetched(let call, let why): registryReplied(.init(number: call), .failed(why), at: now, into: &out)
     case .started(let id):

@@ -1,0 +1,102 @@
+import Foundation
+import Testing
+
+@Suite struct RecoveryTests {
+  /// Runs a script on a lab with the service `web`, whose folder is `$F`. Only what goes to descriptor 3 is its output.
+  private func run(_ script: String) throws -> Command.Result {
+    try Command().script(
+      """
+      exec 3>&1 >/dev/null; ulimit -c 0; F=$SWARMLAB_HOME/lab
+      signal() { kill -$1 "$(head -n 1 $F/pid)"; while swarmlab ls | grep -q running; do sleep 0.1; done; }
+      services() { swarmlab clock advance 30s; docker service ls --format '{{.Name}}' >&3; }
+      swarmlab up --workers 1 --seed 7 --speed 10; swarmlab stop; swarmlab up
+      docker service create -d --name web --replicas 2 -p 18090:80 nginx
+      \(script)
+      """)
+  }
+
+  @Test(
+    "a missing or short file is named, and costs no service",
+    arguments: [
+      ("formed", "rm $F/formed"), ("lab.json", "rm $F/lab.json"), ("journal", ": >$F/journal"),
+      ("disks", "rm $F/disks"),
+      ("disks", "cp $F/start $F/disks"),
+    ])
+  func files(name: String, damage: String) throws {
+    let result = try run("swarmlab stop; \(damage); swarmlab up; services; swarmlab stop; swarmlab up 2>&3; services")
+    #expect(result.lines == ["web", "web"])
+    #expect(result.error.contains("/lab/\(name) "))
+  }
+
+  @Test(
+    "a damaged byte in a blob is corrected, and a missing blob costs the one file that is named",
+    arguments: [
+      ("printf x | dd of=$blob bs=1 seek=70 conv=notrunc", "1", "nothing is lost"),
+      ("rm $blob", "0", "/numbers in container box on manager1"),
+    ])
+  func blobs(damage: String, matches: String, words: String) throws {
+    let result = try run(
+      """
+      docker run --name box alpine sh -c 'seq 770000 771000 >/numbers'; swarmlab stop; swarmlab up; swarmlab stop
+      blob=$(grep -rl 770010 $F/blobs); \(damage); swarmlab up; swarmlab stop; swarmlab up 2>&3; services
+      docker cp box:/numbers numbers; grep -c 770010 numbers >&3 || true
+      """)
+    #expect(result.lines == ["web", matches])
+    #expect(result.error.contains(words))
+  }
+
+  @Test("a crash is in the log with its input, which is kept aside; after a second one the last change is undone")
+  func crash() throws {
+    let result = try run(
+      """
+      docker service create -d --name last nginx; signal ILL
+      grep -c 'SIGILL.*last change: POST .*/services/create' $F/log >&3
+      swarmlab up; services; swarmlab replay $F/recovery; swarmlab stop
+      cat $F/recovery/crashes $F/recovery/crashes >$F/crashes; swarmlab up; services
+      """)
+    #expect(result.lines == ["1", "last", "web", "web"])
+    #expect(result.error.contains("without replaying that input") && result.error.contains("are undone"))
+  }
+
+  @Test("a lab with an added node comes back from a kill while a client was connected")
+  func addedNode() throws {
+    let result = try run(
+      """
+      swarmlab up --workers 2; docker events --since 1h >events & until [ -s events ]; do sleep 0.1; done
+      signal KILL; swarmlab up; swarmlab exec worker2 docker info -f '{{.Name}}' >&3
+      """)
+    #expect(result.lines == ["worker2"])
+  }
+
+  @Test("a build that cannot be stored fails")
+  func fullDisk() throws {
+    let result = try run(
+      "rm -rf $F/blobs; : >$F/blobs; printf 'FROM alpine\\nRUN seq 5000 >/x' | docker build -q - || echo failed >&3")
+    #expect(result.lines == ["failed"] && result.error.contains("cannot be kept"))
+  }
+
+  @Test("removed files and rotated logs do not outlive the next start")
+  func size() throws {
+    let result = try run(
+      """
+      docker run --name box alpine sh -c 'seq 770000 771000 >/numbers'; swarmlab stop; swarmlab up; docker rm box
+      docker run --name log --log-opt max-size=2k alpine sh -c 'for i in 1 2 3; do seq 50; sleep 8; done'
+      docker logs log >before; swarmlab stop; swarmlab up
+      docker logs log | diff before - >&3; grep -rl 770010 $F >&3 || true
+      """)
+    #expect(result.lines == [])
+  }
+
+  @Test(
+    "a fault during a long advance is in effect when it is answered, and restarting a running node loses no request")
+  func faults() throws {
+    let result = try run(
+      """
+      swarmlab clock advance 30s; swarmlab chaos restart all; swarmlab clock advance 1m
+      swarmlab load http://manager1:18090/ --for 1s | grep -c ' 0 lost' >&3
+      swarmlab clock advance 9000d & until swarmlab clock | grep -q advancing; do :; done
+      swarmlab chaos kill worker1; swarmlab chaos ls | grep -c 'kill worker1' >&3; swarmlab clock pause
+      """)
+    #expect(result.lines == ["1", "1"])
+  }
+}
