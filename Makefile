@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real browser \
-  screenshots kills clients packages chaos fuzz replay golden bench bench-build history docs
+  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage history docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
@@ -93,6 +93,9 @@ bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, ngin
 
 bench-build:  ## time the first build, `make test` and `make build`, each in a fresh clone
 	@bash scripts/bench-build
+
+bench-storage: build  ## measure folder size, memory and resume time at 1x and 10x
+	@python3 -B Tests/Clients/storage.py $(OPTIMISED)
 
 history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 	@sh scripts/history

@@ -9,7 +9,7 @@ import Testing
       ("web", "my-web-1", true), ("^web", "my-web", false), ("^web$", "web", true), ("w.b", "wob", true),
       ("w[a-e]+b", "wadb", true), ("w[^a-e]b", "wab", false), ("a*b", "b", true), ("(ab)+c", "ababc", true),
       ("a|b", "xb", true), ("a?b$", "ab", true), ("\\.", "ab", false), ("(a*)*b", "aaaa", false), ("[", "x[", true),
-      ("a**", "a**b", true), ("x{2}", "x{2}", true),
+      ("a**", "a**b", true), ("x{2}", "xx", true),
     ])
   func patterns(pattern: String, text: String, isFound: Bool) {
     #expect(Pattern(pattern).isFound(in: text) == isFound)

@@ -60,7 +60,7 @@ import World
     let isTaken = kept.take(bytes)
     #expect(isTaken)
     var plan = WorldPlan(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))
-    plan.authoritySeed = 7
+    plan.authority = .seed(7)
     var again = Lab(World(plan, from: kept))
     again.advance(by: .seconds(5))
     #expect(again.world.machines.map { again.world.node($0).hostname } == ["manager1", "two"])

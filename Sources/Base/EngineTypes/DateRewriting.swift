@@ -74,7 +74,9 @@ public enum DateRewriting {
   /// The date of `1795231401.25`; nil for zero, which is "no limit", and for what is no number.
   private static func unixSeconds(_ text: String) -> Timestamp? {
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
-    guard let whole = parts.first.flatMap({ Int64($0) }), whole != 0, abs(whole) < 9_000_000_000 else { return nil }
+    guard let whole = parts.first.flatMap({ Int64($0) }), whole != 0, whole.magnitude < 9_000_000_000 else {
+      return nil
+    }
     let decimals = parts.count > 1 ? String(parts[1].prefix(9)) : ""
     guard let fraction = Int64(decimals + String(repeating: "0", count: 9 - decimals.count)), fraction >= 0 else {
       return nil

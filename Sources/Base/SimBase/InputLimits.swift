@@ -1,5 +1,7 @@
 /// The limits on what comes from outside. `docs/LIMITS.md` lists them.
 public enum InputLimits {
+  /// The nodes of a lab.
+  public static let nodes: Int = 20_000
   /// The replicas of all services of a swarm together.
   public static let tasks: Int = 200_000
   /// The published ports of a service or a container.

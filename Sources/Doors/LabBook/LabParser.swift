@@ -158,6 +158,9 @@ struct LabParser {
         guard let count = Int(value), count >= 0 else { throw LabError(line: line, "not a number: \(key): \(value)") }
         if key == "managers" { counts.managers = count } else { counts.workers = count }
       }
+      guard counts.managers >= 1, counts.managers.saturatingAdd(counts.workers) <= InputLimits.nodes else {
+        throw LabError(line: line, "a swarm has at least 1 manager, and a lab at most \(InputLimits.nodes) nodes.")
+      }
       return .formed(managers: counts.managers, workers: counts.workers)
     }
     return .bare(

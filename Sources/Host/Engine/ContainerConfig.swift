@@ -54,7 +54,8 @@ public struct ContainerConfig: Equatable, Sendable {
   public func filled(from image: ImageConfig) -> ContainerConfig {
     var filled = self
     if filled.user.isEmpty { filled.user = image.user }
-    for port in image.exposedPorts where !filled.exposedPorts.contains(port) { filled.exposedPorts.append(port) }
+    var exposed = Set(filled.exposedPorts)
+    for port in image.exposedPorts where exposed.insert(port).inserted { filled.exposedPorts.append(port) }
     filled.exposedPorts.sort()
     for entry in image.env {
       let name = entry.prefix { $0 != "=" }

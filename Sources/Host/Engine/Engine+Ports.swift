@@ -54,13 +54,14 @@ extension Engine {
       throw .network(fault)
     }
     // Ephemeral ports come in a row and do not come back before the row has wrapped.
-    while true {
+    for _ in 32_768...60_999 {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
       if isFree(HostPort(transport: transport, number: candidate), on: address) {
         return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
       }
     }
+    throw refusal("all ports are allocated")
   }
 
   private func isOwn(_ address: IPv4Address) -> Bool {

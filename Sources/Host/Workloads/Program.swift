@@ -134,7 +134,9 @@ public struct ProgramRun: Sendable {
         if inRound + 1 == program.rounds.count {
           place = UInt32(program.prologue.count)
           round &+= 1
-          let passesTime = program.rounds.contains { if case .pause = $0 { true } else { false } }
+          let passesTime = program.rounds.contains {
+            if case .pause(let span) = $0 { span >= .milliseconds(1) } else { false }
+          }
           if !passesTime { nextDeadline = now + .milliseconds(1) }
         }
       }

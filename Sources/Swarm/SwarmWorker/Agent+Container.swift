@@ -31,11 +31,8 @@ extension Agent {
     if !spec.args.isEmpty { config.command = spec.args }
     config.stopSignal = spec.stopSignal.isEmpty ? nil : spec.stopSignal
     config.healthCheck = spec.healthcheck.map(HealthCheck.init)
-    for port in task.endpoint?.ports ?? [] where port.mode == .host && !config.exposedPorts.contains(port.containerPort)
-    {
-      config.exposedPorts.append(port.containerPort)
-    }
-    config.exposedPorts.sort()
+    let hostPorts = (task.endpoint?.ports ?? []).filter { $0.mode == .host }.map(\.containerPort)
+    config.exposedPorts = Set(config.exposedPorts + hostPorts).sorted()
     let name = task.name
     var container = EngineContainerSpec(name: name, config: config, host: hostConfig(for: task, spec))
     for attachment in task.networks {

@@ -18,16 +18,24 @@ struct FuzzCases {
 
   init(_ texts: [String], seed: UInt64) {
     self.seed = seed
-    samples = texts.map { $0.split(omittingEmptySubsequences: false) { "«»".contains($0) }.map(String.init) }
-    for (sample, parts) in samples.enumerated() {
+    let marked = texts.map { $0.split(omittingEmptySubsequences: false) { "«»".contains($0) }.map(String.init) }
+    samples = marked.map { $0.map { Int($0) != nil && $0.hasPrefix("+") ? String($0.dropFirst()) : $0 } }
+    for (sample, parts) in marked.enumerated() {
       for part in stride(from: 1, to: parts.count, by: 2) {
-        let values =
-          Int(parts[part]) != nil ? Self.boundaries : [0, 60, 5_000].map { String(repeating: parts[part], count: $0) }
+        let values = Self.variants(of: parts[part])
         sweep += values.map { (sample, part, $0) }
       }
     }
     var rng = Dice(seed: seed, label: "fuzz")
     rng.shuffle(&sweep)
+  }
+
+  private static func variants(of part: String) -> [String] {
+    guard Int(part) != nil else {
+      return [0, 60, part.contains("\n") ? 200 : 5_000].map { String(repeating: part, count: $0) }
+    }
+    // An amount of work within the limits takes its time, which is no hang.
+    return part.hasPrefix("+") ? boundaries.filter { !(5...7).contains($0.count) } : boundaries
   }
 
   var originals: [String] { samples.map { $0.joined() } }

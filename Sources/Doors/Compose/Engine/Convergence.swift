@@ -85,6 +85,9 @@ final class Convergence {
 
   private func ensure(_ name: String) throws(Failure) {
     guard var service = project.services[name] else { return }
+    guard (0...InputLimits.tasks).contains(service.scale) else {
+      throw Failure("service \(name): scale \(service.scale) is not within a lab's limit of 0 to \(InputLimits.tasks)")
+    }
     try resolve(&service)
     let isNamed = options.services.isEmpty || options.services.contains(name)
     let policy = isNamed ? options.recreation : options.recreationOfOthers

@@ -21,7 +21,9 @@ struct HostResources {
           return .string(text.cut("=").map { "\($0.before):\($0.after)" } ?? text)
         })
     }
-    if let processors = service["cpus"].double { host[field: "NanoCpus"] = .int(Int64(processors * 1_000_000_000)) }
+    if let processors = service["cpus"].double {
+      host[field: "NanoCpus"] = .int(Int64(saturating: processors * 1_000_000_000))
+    }
     addLimits(service["deploy"]["resources"], to: &host)
     if let logging = service.json[field: "logging"] {
       host[field: "LogConfig"] = ["Type": .string(logging["driver"].string ?? ""), "Config": logging["options"]]
@@ -65,7 +67,9 @@ struct HostResources {
     let (limits, reservations) = (resources["limits"], resources["reservations"])
     if let size = limits["memory"].string.flatMap({ Int64($0) }) { host[field: "Memory"] = .int(size) }
     if let size = reservations["memory"].string.flatMap({ Int64($0) }) { host[field: "MemoryReservation"] = .int(size) }
-    if let processors = limits["cpus"].double { host[field: "NanoCpus"] = .int(Int64(processors * 1_000_000_000)) }
+    if let processors = limits["cpus"].double {
+      host[field: "NanoCpus"] = .int(Int64(saturating: processors * 1_000_000_000))
+    }
     if let count = limits["pids"].int, count > 0 { host[field: "PidsLimit"] = .int(count) }
   }
 }

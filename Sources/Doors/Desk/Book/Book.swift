@@ -53,9 +53,6 @@ public struct Book: Equatable {
   public func machines() throws(DoorError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):
-      guard (1...LabPlan.mostNodes).contains(managers), workers <= LabPlan.mostNodes - managers else {
-        throw .refused("\(path): a swarm has at least 1 manager, and a lab at most \(LabPlan.mostNodes) nodes.")
-      }
       return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {

@@ -36,6 +36,7 @@ struct DockerFunctions: TemplateFunctions {
       _ = try call.exactly(3)
       let (text, left, right) = (try call.text(), try call.whole(1), try call.whole(2))
       if text.isEmpty { return .string("") }
+      if max(left, right) > InputLimits.expandedBytes { throw TemplateTrouble(message: InputLimits.tooLong) }
       return .string(String(repeating: " ", count: left) + text + String(repeating: " ", count: right))
     default:
       if isForHeaders { return call.arguments.first ?? .none }

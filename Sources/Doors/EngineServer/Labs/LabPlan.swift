@@ -218,9 +218,6 @@ public struct NodeAddresses: Sendable {
 }
 
 extension LabPlan {
-  /// How many nodes a lab holds.
-  public static let mostNodes = 20_000
-
   /// What the nodes of a formed swarm are called.
   public static func names(managers: Int, workers: Int) -> [String] {
     (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }

@@ -56,9 +56,9 @@ struct Up: ParsableCommand {
     if let workers, workers < 0 { throw ValidationError("--workers \(workers): a swarm has 0 workers or more.") }
     // One by one first: their sum may be more than a number holds.
     let asked = [managers ?? 0, workers ?? 0]
-    if asked.contains(where: { $0 > LabPlan.mostNodes }) || asked.reduce(0, +) > LabPlan.mostNodes {
+    if asked.contains(where: { $0 > InputLimits.nodes }) || asked.reduce(0, +) > InputLimits.nodes {
       throw ValidationError(
-        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(LabPlan.mostNodes) nodes in all.")
+        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
     }
     if let speed, !(0.001...1_000_000).contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")

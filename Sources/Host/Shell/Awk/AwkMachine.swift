@@ -293,7 +293,7 @@ struct AwkMachine: Sendable {
       return .unset
     case .field:
       let number = Int(address) ?? 0
-      return number == 0 ? .input(record) : fields.indices.contains(number - 1) ? fields[number - 1] : .unset
+      return number == 0 ? .input(record) : fields.indices.contains(number &- 1) ? fields[number - 1] : .unset
     }
   }
 

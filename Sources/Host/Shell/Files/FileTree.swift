@@ -143,6 +143,7 @@ public struct FileTree: Sendable, Equatable {
     _ path: String, parents: Bool = false, mode: UInt16 = 0o755, at now: Instant
   ) throws(FileError) {
     if parents {
+      if path.utf8.count > FileTree.longestPath { throw .nameTooLong }
       var prefix = ""
       for part in FileTree.normal(path).split(separator: "/") {
         prefix += "/" + part
@@ -335,6 +336,11 @@ public struct FileTree: Sendable, Equatable {
     // Most paths have no link: one look-up then answers.
     let plain = FileTree.normal(path)
     if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
+    if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
+    // Nor has a new name in a real directory.
+    if path == plain, entries[plain] == nil, entries[FileTree.directory(of: plain)]?.isDirectory == true {
+      return plain
+    }
     var rest = path.split(separator: "/").map(String.init)
     var done: [String] = []
     var hops = 0

@@ -276,7 +276,7 @@ struct Expander {
     var end = Int64(characters.count)
     if let length {
       let count = try arithmetic(try text(length))
-      end = count < 0 ? end + count : min(end, from + count)
+      end = count < 0 ? end + count : min(end, from.saturatingAdd(count))
     }
     var result = String.UnicodeScalarView()
     if from < end { result.append(contentsOf: characters[Int(from)..<Int(end)]) }

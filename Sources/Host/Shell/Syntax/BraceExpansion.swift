@@ -147,7 +147,7 @@ struct BraceExpansion {
   }
 
   private func number(_ value: Int64, _ width: Int) -> String {
-    let digits = String(abs(value))
+    let digits = String(value.magnitude)
     let sign = value < 0 ? "-" : ""
     return sign + String(repeating: "0", count: max(0, width - digits.count - sign.count)) + digits
   }

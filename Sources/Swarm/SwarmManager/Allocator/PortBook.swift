@@ -108,26 +108,26 @@ struct PortBook: Sendable {
 
 /// Ports that a service holds, to be matched with those it wants.
 private struct HeldPorts {
-  private var ports: [PortConfig]
+  private var portsByTarget: [UInt32: [PortConfig]] = [:]
 
   /// The ports of one mode. Of two with the same key and number the later one counts.
   init(_ all: [PortConfig], mode: PublishMode) {
-    ports = []
     for port in all where port.mode == mode {
-      ports.removeAll { $0.publishedPort == port.publishedPort && $0.hasKey(of: port) }
-      ports.append(port)
+      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasKey(of: port) }
+      portsByTarget[port.targetPort, default: []].append(port)
     }
   }
 
   /// Takes out the port that serves a wish: with that number, or for a wish without number the lowest that has one.
   mutating func remove(_ wish: PortConfig) -> PortConfig? {
+    let ports = portsByTarget[wish.targetPort] ?? []
     let fits = ports.indices.filter { index in
       guard ports[index].hasKey(of: wish) else { return false }
       return wish.publishedPort == 0
         ? ports[index].publishedPort != 0 : ports[index].publishedPort == wish.publishedPort
     }
     guard let best = fits.min(by: { ports[$0].publishedPort < ports[$1].publishedPort }) else { return nil }
-    return ports.remove(at: best)
+    return portsByTarget[wish.targetPort]?.remove(at: best)
   }
 }
 

@@ -123,11 +123,10 @@ enum ServiceValidation {
   }
 
   private static func check(_ endpoint: EndpointSpec) throws(ControlError) {
-    for (place, port) in endpoint.ports.enumerated() {
+    var seen: Set<[UInt32]> = []
+    for port in endpoint.ports {
       if endpoint.mode == .dnsrr && port.mode == .ingress { throw .ingressPortWithDNSRR }
-      let isTaken = endpoint.ports[..<place].contains {
-        $0.publishedPort == port.publishedPort && $0.protocol == port.protocol
-      }
+      let isTaken = !seen.insert([port.publishedPort, UInt32(port.protocol.rawValue)]).inserted
       if port.publishedPort != 0 && isTaken { throw .publishedPortTwice }
     }
   }

@@ -11,13 +11,13 @@ enum ServiceWrites {
     of submission: ServiceSubmission, in store: Store, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
     let spec = try completed(submission, in: store, dice: &dice)
-    try ServiceLimits.check(spec, replacing: nil, in: store)
     try relayed { () throws(ControlError) in
       try ServiceValidation.check(spec)
       try checkNetworks(of: spec, in: store)
       try checkPorts(of: spec, except: nil, in: store)
       try checkIngress(of: spec, in: store)
     }
+    try ServiceLimits.check(spec, replacing: nil, in: store)
     var service = Service()
     service.id = ServiceID(drawnFrom: &dice)
     service.spec = Shared(spec)
@@ -30,7 +30,6 @@ enum ServiceWrites {
   ) throws(APIError) -> ControlWrite {
     var spec = try completed(update.submission, in: store, dice: &dice)
     let service = try Lookup(store: store).service(text).value
-    try ServiceLimits.check(spec, replacing: service, in: store)
     try keepCredentials(in: &spec, of: service, from: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
@@ -42,6 +41,7 @@ enum ServiceWrites {
         try checkPorts(of: spec, except: service.id, in: store)
       }
     }
+    try ServiceLimits.check(spec, replacing: service, in: store)
     return .updateService(
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }
@@ -109,10 +109,11 @@ enum ServiceWrites {
   ) throws(ControlError) {
     let mine = (spec.endpoint?.ports ?? []).filter { $0.publishedPort != 0 }
     if mine.isEmpty { return }
+    let byNumber = Dictionary(grouping: mine, by: \.publishedPort)
     for (id, object) in store.services where id != updated {
       let service = object.value
       for theirs in (service.spec.value.endpoint?.ports ?? []) + (service.endpoint?.ports ?? [])
-      where mine.contains(where: { $0.collides(with: theirs) }) {
+      where byNumber[theirs.publishedPort, default: []].contains(where: { $0.collides(with: theirs) }) {
         throw .portInUse(theirs, by: service)
       }
     }

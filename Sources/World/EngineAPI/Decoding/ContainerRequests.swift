@@ -104,7 +104,7 @@ enum VirtualTime {
   static func instant(_ text: String) throws(APIError) -> Instant? {
     if text.isEmpty || text == "0" { return nil }
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-    guard let whole = Int64(parts[0]), abs(whole) < 9_000_000_000 else {
+    guard let whole = Int64(parts[0]), whole.magnitude < 9_000_000_000 else {
       throw APIError(.system, GoNumber.Fault.syntax.message(of: "ParseInt", text))
     }
     let digits = parts.count > 1 ? String(parts[1].prefix(9)) : ""

@@ -63,7 +63,7 @@ public struct LoadPlan: Sendable, Equatable {
   }
 
   /// How many requests there will be.
-  var requests: Int64 { max(1, span.nanoseconds / 1_000_000 * rate / 1_000) }
+  var requests: Int64 { max(1, span.milliseconds.saturatingMultiply(rate) / 1_000) }
 
   private static func span(_ text: String, _ flag: String) throws(Trouble) -> Duration {
     guard let span = Duration(span: text), span > .zero else {
