@@ -68,6 +68,16 @@ import Testing
     #expect(result.lines == ["worker2"])
   }
 
+  @Test("a manager with hundreds of tasks of its own starts again")
+  func manyTasks() throws {
+    let result = try run(
+      """
+      docker service create -d --name many --replicas 500 --constraint node.role==manager alpine sleep 1d
+      swarmlab clock advance 20s; swarmlab stop; swarmlab up 2>&3; services
+      """)
+    #expect(result.lines == ["many", "web"])
+  }
+
   @Test("a build that cannot be stored fails")
   func fullDisk() throws {
     let result = try run(

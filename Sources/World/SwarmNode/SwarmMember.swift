@@ -53,6 +53,8 @@ struct SwarmMember: Sendable {
   /// Whether it has started as a manager, got no session of its own and asks another: it may have been demoted meanwhile.
   var asksAround = false
   var agentCalls = Table<UInt64, AgentSession.Activity>()
+  /// The agent's status report that is being sent, and the one after it.
+  var statusReports: [DispatcherCall] = []
   /// What requests here asked a manager over the agent's connection, by the calls' numbers.
   var requestCalls = Table<UInt64, RequestID>()
   var certificate: CertificateRequest?

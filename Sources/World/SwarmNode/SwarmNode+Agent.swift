@@ -39,6 +39,7 @@ extension SwarmNode {
   ) {
     switch order {
     case .connect: connectAgent(at: now, into: &orders)
+    case .call(.status, let call): report(call, at: now)
     case .call(let activity, let call): callDispatcher(activity, call, at: now)
     case .disconnect: disconnectAgent(at: now)
     case .registered: becomeActiveIfReady(at: now)
@@ -76,6 +77,17 @@ extension SwarmNode {
     let connection = uplink.dial(to: address)
     uses[connection] = .agent(peer)
     swarm?.agentChannel = .remote(connection, peer)
+  }
+
+  /// A manager on this node answers a status report at once, and the answer brings the next report. They take turns in a
+  /// loop: by recursion, some hundred tasks would overflow the stack.
+  private mutating func report(_ call: DispatcherCall, at now: Instant) {
+    swarm?.statusReports.append(call)
+    guard swarm?.statusReports.count == 1 else { return }
+    while let next = swarm?.statusReports.first {
+      callDispatcher(.status, next, at: now)
+      if swarm?.statusReports.isEmpty == false { swarm?.statusReports.removeFirst() }
+    }
   }
 
   private mutating func callDispatcher(

@@ -41,6 +41,8 @@ final class PublishedPorts {
   private let folder: String
   /// The ports of each node, as they were last seen.
   private var ports: [[LabPort]]
+  /// The same by their spots.
+  private var portsBySpot: [Spot: LabPort] = [:]
   private var listeners: [Spot: Listener] = [:]
   /// On how many nodes a port is open.
   private var holders: [Spot: Int] = [:]
@@ -106,6 +108,8 @@ final class PublishedPorts {
     let old = ports[node]
     if new == old { return }
     ports[node] = new
+    for port in old { portsBySpot[Spot(node: node, number: port.number, isUDP: port.isUDP)] = nil }
+    for port in new.reversed() { portsBySpot[Spot(node: node, number: port.number, isUDP: port.isUDP)] = port }
     let (before, after) = (Set(old), Set(new))
     for port in old where !after.contains(port) {
       close(Spot(node: node, number: port.number, isUDP: port.isUDP))
@@ -130,7 +134,7 @@ final class PublishedPorts {
     let laptop = lab.plan.nodes.count
     for node in spot.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
     {
-      if let port = ports[node].first(where: { $0.number == spot.number && $0.isUDP == spot.isUDP }) { return port }
+      if let port = portsBySpot[Spot(node: node, number: spot.number, isUDP: spot.isUDP)] { return port }
     }
     return nil
   }
