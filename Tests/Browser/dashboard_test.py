@@ -101,6 +101,7 @@ class Failures(Stage):
     def test_the_page_outlives_all_managers_and_the_lab_itself(self):
         self.lab.verb("chaos", "kill", "managers")
         self.shows("#standing", "No quorum")
+        self.assertNotIn(self.address.split("/")[3], self.page.url)
         self.page.reload()
         self.shows("#services", "3/6 running")
         self.lab.verb("stop")

@@ -9,6 +9,18 @@ import Testing
     stride(from: 0, to: hex.count, by: 2).compactMap { UInt8(hex.dropFirst($0).prefix(2), radix: 16) }
   }
 
+  @Test("a real BuildKit gets builds, whose names are noted, and no prune") func filter() {
+    let filter = CallFilter()
+    var verdicts: [CallFilter.Verdict] = []
+    let client = Link(write: { verdicts.append(filter.take($0)) }, hangUp: {})
+    client.call("/moby.buildkit.v1.Control/Solve").send([3: .text("moby"), 4: .entry("name", "app")])
+    #expect(verdicts.last == .pass(building: ["app"]))
+    var fault: CallFault?
+    client.call("/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
+    if case .refuse(let answer)? = verdicts.last { client.receive(answer) }
+    #expect(fault?.message.includes("does not prune") == true)
+  }
+
   @Test("the requests of RFC 7541, C.4 are read, one after the other") func headers() {
     var coding = HeaderCoding()
     for (block, values) in [

@@ -41,7 +41,7 @@ import Testing
     try state.begin(door, pieces)
     try state.begin(door, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
     let left = Files.names(in: folder + "/blobs")
-    #expect(Set(left) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
+    #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
 
   @Test("what a crash tore off is as if it had not been written; damage before the end is named with its place")

@@ -45,6 +45,16 @@ import Testing
     #expect(result.error.contains(words))
   }
 
+  @Test("a lost blob of the swarm's own state comes back from its copy")
+  func raftLog() throws {
+    let result = try run(
+      """
+      seq 770000 771000 | docker config create big -; swarmlab stop; swarmlab up; swarmlab stop
+      rm $(grep -rl 770010 $F/blobs | grep -v copy); swarmlab up; services
+      """)
+    #expect(result.lines == ["web"] && result.error.contains("has been repaired"))
+  }
+
   @Test("a crash is in the log with its input, which is kept aside; after a second one the last change is undone")
   func crash() throws {
     let result = try run(
@@ -76,6 +86,17 @@ import Testing
       swarmlab clock advance 20s; swarmlab stop; swarmlab up 2>&3; services
       """)
     #expect(result.lines == ["many", "web"])
+  }
+
+  @Test("a full history says so and loses no change, and a removed file leaves the folder of a running lab")
+  func fullHistory() throws {
+    let result = try run(
+      """
+      head -c 70000000 /dev/zero >large; docker create --name box alpine; docker cp large box:/; docker rm box
+      for _ in $(seq 300); do [ $(du -sm $F | cut -f 1) -gt 5 ] || { echo small >&3; break; }; sleep 0.1; done
+      docker service create -d --name later nginx; swarmlab replay; signal KILL; swarmlab up; services
+      """)
+    #expect(result.lines == ["small", "later", "web"] && result.error.contains("limit of 64 MiB"))
   }
 
   @Test("a build that cannot be stored fails")

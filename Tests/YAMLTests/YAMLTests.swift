@@ -96,7 +96,7 @@ struct YAMLTests {
 
   @Test("what would fill any memory or stack is refused")
   func bounds() {
-    #expect(read(String(repeating: "[", count: 100_000)) == "yaml: exceeded max depth of 512")
+    #expect(read(String(repeating: "[", count: 100_000)) == "yaml: exceeded max depth of 100")
     let laughs = (1..<12).map { "a\($0): &a\($0) [\(String(repeating: "*a\($0 - 1),", count: 9))]\n" }.joined()
     #expect(read("a0: &a0 ha\n" + laughs) == "yaml: document contains excessive aliasing")
   }

@@ -14,6 +14,8 @@ public enum InputLimits {
   public static let buildContextBytes: Int = 256 << 20
   /// How deep templates, variables, selectors and references may nest.
   public static let nesting: Int = 100
+  /// The parts of a path in a container.
+  public static let pathLevels: Int = 200
   /// A Dockerfile's word or a Compose value once its variables are expanded. Linux allows no longer variable.
   public static let expandedBytes: Int = 128 << 10
   /// The actions and loop rounds of one run of a Go template.

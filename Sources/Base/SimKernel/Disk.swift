@@ -68,7 +68,7 @@ public struct Disk: Sendable {
     }
   }
 
-  /// Whether any file has this record.
+  /// Whether any file has this record. Up to format 4, a large one was stored by itself.
   public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records($0).contains(record) } }
 
   private mutating func nextEdition() -> UInt64 {
@@ -92,7 +92,8 @@ extension Disk {
       a.field(&isNew)
       if a.isReading && isNew { file.records = ChunkedList() }
       var added = a.isReading ? [] : file.records.elements(from: isNew ? 0 : former.records.count)
-      a.list(&added, []) { $0.field(sharing: &$1) }
+      // Not shared: a lab stores fields twice, and one lost record would cost a manager its whole swarm.
+      a.list(&added, []) { $0.field(&$1) }
       if a.isReading {
         for record in added { file.records.append(record) }
         file.synced = file.records.count

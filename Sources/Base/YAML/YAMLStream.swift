@@ -5,7 +5,7 @@ import SimBase
 /// Source: go-yaml v3 `parserc.go`, `decode.go`.
 public struct YAMLStream {
   /// How deep values may stand in each other.
-  public static let depthLimit = 512
+  public static let depthLimit = InputLimits.nesting
 
   private var scanner: Scanner
   private var isAtStart = true

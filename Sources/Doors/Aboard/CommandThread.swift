@@ -60,7 +60,14 @@ package func startThread(_ body: @escaping () -> Void) {
         guard let argument else { return nil }
         let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
       #endif
+      // A second stack, on which a signal handler can report an overflow of the first.
+      var spare = stack_t()
+      (spare.ss_sp, spare.ss_size) = (malloc(1 << 17), 1 << 17)
+      sigaltstack(&spare, nil)
       start.body()
+      spare.ss_flags = Int32(SS_DISABLE)
+      sigaltstack(&spare, nil)
+      free(spare.ss_sp)
       return nil
     }, box)
   precondition(failure == 0, "no thread can be had for a command: \(failure)")

@@ -8,10 +8,14 @@ final class Bodies {
   /// From this size on a piece lies here, and records name it.
   static let leastSize = 4_097
 
+  static let copySuffix: String = ".copy"
+
   /// Where they lie.
   let folder: String
   private let comeAgain: Bool
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
+  /// Those of them that were in use at the last `releaseUnshared`.
+  private var lasting: Set<UnsafeRawPointer> = []
   /// The digests that were asked for or given since `forgetUse`.
   private(set) var used: Set<[UInt8]> = []
   /// The digests whose files `get` found damaged or missing: `put` writes them anew.
@@ -59,6 +63,12 @@ final class Bodies {
     return bytes
   }
 
+  /// Stores a second copy of a piece, to stand in for the first.
+  func duplicate(_ bytes: [UInt8], _ digest: [UInt8]) throws(DoorError) {
+    let copy = path(digest) + Bodies.copySuffix
+    if Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
+  }
+
   /// The repair code of the piece with this digest.
   func code(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
     let code = codes[digest] ?? RepairCode(of: bytes)
@@ -66,9 +76,17 @@ final class Bodies {
     return code
   }
 
-  /// Lets go of the pieces that nothing else holds in memory: they cannot come again.
-  func releaseUnshared() {
-    for place in Array(known.keys) where known[place]?.bytes.isUnshared() == true { known[place] = nil }
+  /// Lets go of the pieces that nothing else holds in memory: they cannot come again. Returns the size of those that
+  /// were in use before, which tells removed content from bytes that were only encoded to be written.
+  @discardableResult
+  func releaseUnshared() -> Int {
+    var removedBytes = 0
+    for place in Array(known.keys) where known[place]?.bytes.isUnshared() == true {
+      let size = known.removeValue(forKey: place)?.bytes.count ?? 0
+      if lasting.contains(place) { removedBytes += size }
+    }
+    lasting = Set(known.keys)
+    return removedBytes
   }
 
   /// Waits until all pieces are on the disk: before a record there names them.
@@ -85,13 +103,13 @@ final class Bodies {
 
   /// Removes pieces that nobody names any more.
   func remove(_ digests: Set<[UInt8]>) {
-    for digest in digests { try? Files.remove(path(digest)) }
+    for digest in digests { for suffix in ["", Bodies.copySuffix] { try? Files.remove(path(digest) + suffix) } }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
   /// Removes all that has not been used: what a killed server left.
   func removeUnused() {
-    let names = Set(used.map(hexText))
+    let names = Set(used.map(hexText).flatMap { [$0, $0 + Bodies.copySuffix] })
     for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
   }
 

@@ -55,7 +55,8 @@ final class Ledger {
 
   /// Frees the large pieces that the world has let go of.
   func releaseMemory() {
-    state.bodies.releaseUnshared()
+    if isStoring { return }
+    state.releaseRemoved()
     journal.bodies.releaseUnshared()
   }
 

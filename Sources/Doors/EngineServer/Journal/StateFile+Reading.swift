@@ -67,17 +67,17 @@ private struct RecordReader {
 
   /// Corrects a damaged blob, or makes a substitute for it.
   ///
-  /// Pieces alternate between encoded fields and the raw content that they share (`Archive.field(sharing:)`). Content
-  /// can be padded to its length, which is the last field before it. Damaged fields are never decoded.
+  /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
   private mutating func salvage(_ digest: [UInt8], _ code: RepairCode, after pieces: [[UInt8]]) -> [UInt8] {
     let path = Files.absolute(bodies.path(digest))
     let found = (try? Files.read(path)) ?? []
-    if let repaired = code.repairing(found), SHA256.digest(repaired) == digest {
+    for case let repaired? in [code.repairing(found), try? Files.read(path + Bodies.copySuffix)]
+    where SHA256.digest(repaired) == digest {
       content.repaired.append(path)
       return repaired
     }
     var length: UInt64 = 0
-    if pieces.count % 2 == 1, let fields = pieces.last {
+    if !StateFile.isFields(pieceAt: pieces.count), let fields = pieces.last {
       let start = fields.dropLast().lastIndex { $0 < 0x80 }.map { $0 + 1 } ?? 0
       var archive = Archive(reading: Array(fields[start...]))
       archive.field(&length)

@@ -55,6 +55,9 @@ final class StateFile {
   /// How long the file may become before it is written anew.
   private var limit = 0
   private var isDirty = false
+  /// The size of the blobs that it names, and of those among them that are no longer needed.
+  private var blobBytes: Int = 0
+  private var removedBytes: Int = 0
 
   /// The least length at which a file is written anew.
   private static let leastLimit = 4 << 20
@@ -67,6 +70,15 @@ final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
+  /// Pieces alternate between encoded fields and the content that they share (`Archive.field(sharing:)`).
+  static func isFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
+
+  /// Frees the content that has been removed. Once that is half of all, the next record is the whole state, without it.
+  func releaseRemoved() {
+    removedBytes += bodies.releaseUnshared()
+    if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
+  }
+
   /// Whether the next record had better be the whole state.
   var wantsWhole: Bool { file < 0 || length > limit }
 
@@ -75,7 +87,7 @@ final class StateFile {
     let before = bodies.used
     bodies.forgetUse()
     var written = 0
-    let bytes = LabFormat.heading("disks") + (try record(door, whole, &written))
+    let bytes = LabFormat.heading("disks") + (try record(door, whole, isWhole: true, &written))
     try bodies.sync()
     note(length: 0, synced: true)
     try Files.write(bytes, to: path)
@@ -84,13 +96,14 @@ final class StateFile {
     file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
     (length, limit, isDirty) = (bytes.count, max(StateFile.leastLimit, 2 * (bytes.count + written)), false)
+    (blobBytes, removedBytes) = (written, 0)
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 
   /// Adds what has changed. It survives a killed process at once, and a power cut after `sync`.
   func add(_ door: DoorState, _ changes: [[UInt8]]) throws(DoorError) {
     var written = 0
-    let bytes = try record(door, changes, &written)
+    let bytes = try record(door, changes, isWhole: false, &written)
     if !Files.writeAll(file, bytes) {
       let failure = errno
       ftruncate(file, off_t(length))
@@ -98,6 +111,7 @@ final class StateFile {
     }
     length += bytes.count
     limit -= written
+    blobBytes += written
     isDirty = true
   }
 
@@ -110,17 +124,22 @@ final class StateFile {
     isDirty = false
   }
 
-  private func record(_ door: DoorState, _ changes: [[UInt8]], _ written: inout Int) throws(DoorError) -> [UInt8] {
+  private func record(_ door: DoorState, _ changes: [[UInt8]], isWhole: Bool, _ written: inout Int) throws(DoorError)
+    -> [UInt8]
+  {
     var archive = Archive()
     var door = door
     archive.field(&door)
     var count = changes.count
     archive.field(&count)
-    for piece in changes {
-      var isApart = piece.count >= Bodies.leastSize
+    for (index, piece) in changes.enumerated() {
+      let isFields = StateFile.isFields(pieceAt: index)
+      var isApart = piece.count >= (isFields && !isWhole ? StoredBody.leastSize : Bodies.leastSize)
       let usedBefore = bodies.used.count
       var stored = isApart ? try bodies.put(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
+      // The journal can stand in for a change, but nothing for the fields of the whole state.
+      if isApart && isFields && isWhole { try bodies.duplicate(piece, stored) }
       var code = isApart ? bodies.code(of: piece, stored) : RepairCode()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)

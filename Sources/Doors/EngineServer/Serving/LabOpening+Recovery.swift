@@ -29,7 +29,7 @@ extension LabOpening {
   func readState(_ path: String) throws(DoorError) -> StateFile.Content {
     do {
       let state = try StateFile.read(path, bodies: blobs)
-      for path in state.repaired { remark("\(path) had a damaged byte, which has been corrected: nothing is lost.") }
+      for path in state.repaired { remark("\(path) was damaged or missing, and has been repaired: nothing is lost.") }
       return state
     } catch {
       switch error {

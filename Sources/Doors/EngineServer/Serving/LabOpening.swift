@@ -93,6 +93,13 @@ struct LabOpening {
     // A damaged state may end before this epoch began.
     let isCovered = past.number == door.epoch ? past.journal.end >= door.journalEnd : past.number > door.epoch
     if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
+    // Only the next record's hash shows whether another build has answered a change alike.
+    if state.damage == nil, past.journal.header.build != Build.identity,
+      past.journal.records.last?.input.isChange == true,
+      past.journal.end == door.journalEnd
+    {
+      throw .refused("the journal is of another build.")
+    }
     (door.isStopped, door.hasGap) = (false, false)
     let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
     let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)

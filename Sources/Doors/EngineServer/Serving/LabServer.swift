@@ -342,7 +342,6 @@ final class LabServer {
     let wall = clock.monotonic()
     if wall - keptAt >= 1_000_000_000 {
       onceKept(synced: false) { _ in }
-      ledger?.releaseMemory()
       noteBugs()
     }
   }
@@ -420,6 +419,7 @@ extension LabServer {
     ledger.keep(synced: synced, on: loop) { [self] trouble in
       if let trouble { noteTrouble(trouble) } else { ledgerTrouble = nil }
       goOn(trouble)
+      loop.assumeIsolated().execute { ledger.releaseMemory() }
     }
   }
 

@@ -43,7 +43,7 @@ struct StormVerb: ParsableCommand {
     if count == 0 { throw ValidationError("--count 0: write how many storms, 1 or more.") }
     if count > .max - seed { throw ValidationError("--seed \(seed) --count \(count): seeds end below \(UInt64.max).") }
     if let only, steps == nil {
-      throw ValidationError("--only \(only): write the numbers of steps, with commas: 3,7,12.")
+      throw ValidationError("--only \(only): write the numbers of steps, up to 1000, with commas: 3,7,12.")
     }
   }
 
@@ -51,7 +51,7 @@ struct StormVerb: ParsableCommand {
     guard let only else { return nil }
     let numbers = only.split(separator: ",").map { Int($0) }
     let steps = numbers.compactMap { $0 }.sorted()
-    return steps.count == numbers.count ? steps : nil
+    return steps.count == numbers.count && steps.allSatisfy((0...1_000).contains) ? steps : nil
   }
 
   func run() throws {

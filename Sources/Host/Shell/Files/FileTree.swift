@@ -143,7 +143,6 @@ public struct FileTree: Sendable, Equatable {
     _ path: String, parents: Bool = false, mode: UInt16 = 0o755, at now: Instant
   ) throws(FileError) {
     if parents {
-      if path.utf8.count > FileTree.longestPath { throw .nameTooLong }
       var prefix = ""
       for part in FileTree.normal(path).split(separator: "/") {
         prefix += "/" + part
@@ -324,6 +323,11 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolve(path, followingLast: followingLast)
     try checkWritable(real)
     if real.utf8.count > FileTree.longestPath { throw .nameTooLong }
+    if real.utf8.count > InputLimits.pathLevels,
+      real.utf8.count(where: { $0 == UInt8(ascii: "/") }) > InputLimits.pathLevels
+    {
+      throw .nameTooLong
+    }
     guard real != "/", let slash = real.lastIndex(of: "/") else { return real }
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
     guard let directory = find(parent) else { throw .notFound }
