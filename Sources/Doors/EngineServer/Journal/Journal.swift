@@ -34,8 +34,8 @@ struct JournalHeader: Sendable, Equatable {
 ///
 /// An epoch is what happens from one start of all machines to the next, and each begins a new journal. It holds
 /// `InputLimits.historyBytes` at most; an empty record then marks that the rest is missing.
-/// Records are `Frames`; large bodies lie beside (`Bodies`). A record is
-/// in the kernel's hands when `append` returns, which a killed process survives.
+/// Records are `Frames`; large bodies lie beside (`Bodies`). A record is in the kernel's hands when `append` returns,
+/// which a killed process survives.
 final class Journal {
   /// What an epoch's part of a journal holds.
   struct Past {

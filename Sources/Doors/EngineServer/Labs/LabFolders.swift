@@ -148,6 +148,8 @@ public struct LabFolder: Sendable {
   var crashesPath: String { path + "/crashes" }
   /// The lab's files as they were before the last recovery from a crash or from damage.
   var recoveryPath: String { path + "/recovery" }
+  /// The same from before the start that is under way, in case that crashes.
+  var beforeStartPath: String { recoveryPath + ".new" }
   /// There once the lab has been made to its end.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
@@ -274,7 +276,7 @@ public struct LabFolder: Sendable {
     let remainder = try sockets.clear(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
-    for folder in [bodiesPath, blobsPath, shellPath, recoveryPath] { try Files.remove(folder) }
+    for folder in [bodiesPath, blobsPath, shellPath, recoveryPath, beforeStartPath] { try Files.remove(folder) }
     for file in files {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A draft that a kill left.

@@ -12,6 +12,7 @@ import EngineTypes
 enum CrashReporter {
   private static let capacity: Int = 512
   nonisolated(unsafe) private static var path: UnsafeMutablePointer<CChar>?
+  nonisolated(unsafe) private static var hangSeconds: Int = 0
   nonisolated(unsafe) private static let lastInput: UnsafeMutablePointer<CChar> = .allocate(capacity: capacity)
   nonisolated(unsafe) private static let lastChange: UnsafeMutablePointer<CChar> = .allocate(capacity: capacity)
 
@@ -43,6 +44,7 @@ enum CrashReporter {
   /// Treats it as a crash if the process uses so much more CPU time. 0 ends the watch.
   static func watchForHang(cpuSeconds: Int) {
     guard path != nil else { return }
+    hangSeconds = cpuSeconds
     var timer = itimerval()
     timer.it_value.tv_sec = cpuSeconds
     #if canImport(Darwin)
@@ -51,6 +53,9 @@ enum CrashReporter {
       setitimer(__itimer_which_t(ITIMER_VIRTUAL.rawValue), &timer, nil)
     #endif
   }
+
+  /// Restarts the watch: a lab whose clock moves is slow, not hung.
+  static func noteProgress() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
 
   /// Remembers an input for the report.
   static func note(_ input: DoorInput) {

@@ -120,21 +120,29 @@ extension LabOpening {
 
   /// Copies the lab's files into `recovery`, which `swarmlab replay` reads, and returns a sentence about it.
   private func keepAside() -> String {
-    let target = folder.recoveryPath
     do throws(DoorError) {
-      try Files.remove(target)
-      for store in ["bodies", "blobs"] {
-        try Files.makeFolder("\(target)/\(store)")
-        for name in Files.names(in: "\(folder.path)/\(store)") {
-          link("\(folder.path)/\(store)/\(name)", "\(target)/\(store)/\(name)")
-        }
-      }
-      for name in ["lab.json", "disks", "start", "journal", "crashes"] where Files.exists("\(folder.path)/\(name)") {
-        try Files.write(Files.read("\(folder.path)/\(name)"), to: "\(target)/\(name)")
+      try Files.remove(folder.recoveryPath)
+      if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return keptAside }
+      try preserveFiles(in: folder.recoveryPath) { source, target throws(DoorError) in
+        try Files.write(Files.read(source), to: target)
       }
       return keptAside
     } catch {
       return "The earlier files could not be kept: \(error)"
+    }
+  }
+
+  /// Makes a second lab folder. Blobs and bodies never change, and are linked.
+  func preserveFiles(in target: String, by copy: (String, String) throws(DoorError) -> Void) throws(DoorError) {
+    try Files.remove(target)
+    for store in ["bodies", "blobs"] {
+      try Files.makeFolder("\(target)/\(store)")
+      for name in Files.names(in: "\(folder.path)/\(store)") {
+        link("\(folder.path)/\(store)/\(name)", "\(target)/\(store)/\(name)")
+      }
+    }
+    for name in ["lab.json", "disks", "start", "journal", "crashes"] where Files.exists("\(folder.path)/\(name)") {
+      try copy("\(folder.path)/\(name)", "\(target)/\(name)")
     }
   }
 }

@@ -3,6 +3,12 @@ import SimBase
 import SwarmNode
 import World
 
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
 /// Opens a lab's folder: makes a new world, or brings back the one that it holds.
 ///
 /// | What the folder holds | How the lab comes back |
@@ -69,6 +75,8 @@ struct LabOpening {
     if !door.isStopped, folder.crashes.isEmpty {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
+    // A start replaces these files and changes none, so links preserve them.
+    try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
     return try startFromDisks(state.world(plan, folder.disksPath), door)
   }
 

@@ -468,6 +468,12 @@ extension LabServer {
   /// Runs the world, unpaced, for a span, or until something is so.
   func runUnpaced(to limit: Instant, until isDone: () -> Bool = { false }) {
     deliver()
-    while !isDone() && world.run(limit, 1) > 0 { deliver() }
+    var reported = world.now()
+    while !isDone() && world.run(limit, 1) > 0 {
+      deliver()
+      if world.now() - reported < .milliseconds(1) { continue }
+      reported = world.now()
+      CrashReporter.noteProgress()
+    }
   }
 }
