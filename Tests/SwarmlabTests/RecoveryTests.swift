@@ -20,7 +20,7 @@ import Testing
     arguments: [
       ("formed", "rm $F/formed"), ("lab.json", "rm $F/lab.json"), ("journal", ": >$F/journal"),
       ("disks", "rm $F/disks"),
-      ("disks", "cp $F/start $F/disks"),
+      ("journal", "printf xxxx | dd of=$F/journal bs=1 seek=90 conv=notrunc"), ("disks", "cp $F/start $F/disks"),
     ])
   func files(name: String, damage: String) throws {
     let result = try run("swarmlab stop; \(damage); swarmlab up; services; swarmlab stop; swarmlab up 2>&3; services")

@@ -81,7 +81,7 @@ extension Agent {
     if let limits = task.spec.resources?.limits {
       (host.memory, host.nanoCPUs) = (limits.memoryBytes, limits.nanoCPUs)
       // As much swap again as memory.
-      host.memorySwap = 2 * limits.memoryBytes
+      host.memorySwap = limits.memoryBytes.saturatingMultiply(2)
       if limits.pids > 0 { host.pidsLimit = limits.pids }
     }
     if !spec.mounts.isEmpty { host.mounts = spec.mounts.map { mount($0) } }

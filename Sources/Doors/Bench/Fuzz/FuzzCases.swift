@@ -40,7 +40,7 @@ struct FuzzCases {
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Even numbers go through the sweep. All others are random mutations.
+  /// Even numbers go through the sweep. The others combine several of its values, or are random mutations.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]
@@ -49,6 +49,12 @@ struct FuzzCases {
       return parts.joined()
     }
     var rng = Dice(seed: seed, label: "fuzz/\(number)")
+    if number % 4 == 1, let sample = rng.pick(sweep)?.sample {
+      var parts = samples[sample]
+      let changes = sweep.filter { $0.sample == sample }
+      for _ in 0..<3 { if let change = rng.pick(changes) { parts[change.part] = change.value } }
+      return parts.joined()
+    }
     var text = Array((rng.pick(samples) ?? []).joined())
     for _ in 0...rng.below(2) where text.count > 8 {
       let start = rng.int(in: 4..<text.count)

@@ -133,6 +133,16 @@ final class Journal {
     length += gathered.count
   }
 
+  /// Whether a record from a place on is damaged, be it only by a bit. It looks at no bodies.
+  static func hasDamage(_ path: String, from start: Int) -> Bool {
+    guard let bytes = try? Files.read(path), let first = try? LabFormat.check(bytes, is: "journal", path) else {
+      return false
+    }
+    var frames = Frames(bytes, from: min(max(first, start), bytes.count))
+    while case .record = frames.next() {}
+    return frames.mended > 0 || frames.next() == .damage
+  }
+
   /// What a journal holds from a place on, by default from its first record.
   static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(DoorError) -> Past {
     let bytes = try Files.read(path)

@@ -10,7 +10,7 @@ import SimBase
 struct DoorState: Sendable, Equatable {
   /// How often all machines have started together from their disks: each time draws its own dice.
   var epoch: UInt64 = 0
-  /// Where the epoch's records begin in the journal; 0 for behind the header, as always since format 5.
+  /// Where the epoch's records begin in the journal; 0 for behind the header.
   var journalStart = 0
   /// How long the journal was.
   var journalEnd = 0

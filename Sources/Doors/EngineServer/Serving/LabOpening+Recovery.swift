@@ -102,8 +102,10 @@ extension LabOpening {
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
     let old = folder.recoveryPath
+    let start = (try? StateFile.read(old + "/start", bodies: Bodies(old + "/blobs")))?.door.journalStart ?? 0
     let offsets =
-      (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies")))?.changeOffsets.suffix(steps) ?? []
+      (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies"), from: start))?.changeOffsets.suffix(steps)
+      ?? []
     let candidates = [
       ("disks", offsets.first ?? 0, "its last \(offsets.count) recorded changes and all after them"),
       ("start", .max, "all changes since its last start"),

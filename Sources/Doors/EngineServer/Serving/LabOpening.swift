@@ -75,7 +75,7 @@ struct LabOpening {
     if !door.isStopped, folder.crashes.isEmpty {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
-    // A start replaces these files and changes none, so links preserve them.
+    // A start replaces these files or appends to them, so links preserve what they hold.
     try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
     return try startFromDisks(state.world(plan, folder.disksPath), door)
   }
@@ -150,16 +150,24 @@ struct LabOpening {
 
   /// Begins a new epoch with what the machines have on their disks.
   func startFromDisks(_ kept: KeptWorld, _ door: DoorState) throws(DoorError) -> Lab {
+    // A damaged journal is not cut at once: the epoch begins behind it, and the next one replaces both.
+    let start = Journal.hasDamage(folder.journalPath, from: door.journalStart) ? Files.size(of: folder.journalPath) : 0
+    if start > 0 {
+      remark("\(Files.absolute(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
+    }
     var door = door
     door.epoch += 1
     // Until the new journal is there, a kill must not lead to a replay of the old one.
-    (door.journalStart, door.journalEnd, door.work, door.hasGap, door.isStopped) = (0, 0, 0, true, false)
+    (door.journalStart, door.journalEnd, door.work, door.hasGap, door.isStopped) = (start, start, 0, true, false)
     let state = StateFile(folder.disksPath, bodies: blobs)
     let whole = kept.whole
     try state.begin(door, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: door.epoch)
-    let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
+    let journal =
+      try start > 0
+      ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)
+      : Journal(creating: folder.journalPath, bodies: bodies, header)
     door.hasGap = false
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
