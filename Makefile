@@ -91,7 +91,7 @@ bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, ngin
 	@sh scripts/build bench
 	@$(OPTIMISED)-bench --write docs/BENCHMARKS.md
 
-bench-build:  ## time the first build, `make test` and `make build`, each in a fresh clone
+bench-build:  ## time the first build, `make test` and `make build` in fresh clones
 	@bash scripts/bench-build
 
 bench-storage: build  ## measure folder size, memory and resume time at 1x and 10x

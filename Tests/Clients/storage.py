@@ -15,8 +15,8 @@ def requests(lab, count):
 
 
 def logs(lab, count):
-    for _ in range(count // 100_000):
-        command = ["sh", "-c", f"yes {'x' * 100} | head -n 100000"]
+    for number in range(count // 100_000):
+        command = ["seq", "-s", f"{number:95}\n", "100000"]
         _, made = lab.node().ask("POST", "/containers/create", {"Image": "alpine", "Cmd": command})
         lab.node().ask("POST", f"/containers/{made['Id']}/start")
         assert lab.node().ask("POST", f"/containers/{made['Id']}/wait")[1]["StatusCode"] == 0

@@ -12,10 +12,10 @@ import Testing
   }
 
   @Test("a plan comes back from its file as it was, the largest seed too")
-  func roundTrip() { 
-let plan = LabPlanTests.plan(3)
-#expect(LabPlan(json: plan.json) == plan)
- }
+  func roundTrip() {
+    let plan = LabPlanTests.plan(3)
+    #expect(LabPlan(json: plan.json) == plan)
+  }
 
   @Test("a lab remembers the format that it was made in, also once its file is written anew")
   func firstFormat() throws {

@@ -72,6 +72,12 @@ public enum ProcessFacts {
     return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }()
 
+  /// Gives freed memory back to the system, which glibc does not do by itself after a peak such as a lab's start.
+  static func returnFreeMemory() {
+    guard let trim = dlsym(dlopen(nil, RTLD_NOW), "malloc_trim") else { return }
+    _ = unsafeBitCast(trim, to: (@convention(c) (Int) -> Int32).self)(0)
+  }
+
   /// Lets the process open as many files as its user may: a lab of a thousand nodes listens on two thousand sockets.
   public static func raiseDescriptorLimit() {
     var limit = rlimit()

@@ -55,6 +55,7 @@ public struct ServerProcess: Sendable {
       for id in orphans { server.value.submit(.hangUp(id)) }
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
+    ProcessFacts.returnFreeMemory()
     try Files.remove(folder.beforeStartPath)
     try Files.removeFile(folder.crashesPath)
     pthread_sigmask(SIG_BLOCK, &signals, nil)
