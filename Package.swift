@@ -1,8 +1,8 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Every room is a target; its folder is `Sources/<Floor>/<Room>` (see ARCHITECTURE.md). A floor builds on the floors
-// above it in this list, and a room may import only what is listed here: `TidyTests` reads the import lines.
+// A module's folder is `Sources/<Layer>/<Module>` (see ARCHITECTURE.md). It may import its dependencies and theirs, and
+// none of them is in a later layer: `TidyTests` checks that.
 
 /// The build folder, set by `make test` alone. Only there are warnings errors: a newer Swift's must not stop a user.
 let testBuild: String? = Context.environment["SWARMLAB_TEST_BUILD"]
@@ -22,10 +22,12 @@ let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(con
 let indexing: [SwiftSetting] =
   testBuild.map { [.unsafeFlags(["-index-store-path", $0 + "/index/store", "-index-ignore-system-modules"])] } ?? []
 
-func room(
-  _ floor: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = standard
+func module(
+  _ layer: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = standard,
+  exclude: [String] = []
 ) -> Target {
-  .target(name: name, dependencies: imports, path: "Sources/\(floor)/\(name)", swiftSettings: settings)
+  .target(
+    name: name, dependencies: imports, path: "Sources/\(layer)/\(name)", exclude: exclude, swiftSettings: settings)
 }
 
 func tests(_ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
@@ -38,12 +40,8 @@ func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
   .target(name: name, dependencies: imports, path: "Tests/Support/\(name)", swiftSettings: standard)
 }
 
-let nio: [Target.Dependency] = ["NIOCore", "NIOPosix", "NIOHTTP1"].map { .product(name: $0, package: "swift-nio") }
-let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
-
-/// What most rooms about whole nodes need beside their own.
-let node: [Target.Dependency] = ["SwarmNode", "Engine", "EngineTypes", "Sockets", "SimKernel", "SimBase"]
-let swarm: [Target.Dependency] = ["SwarmManager", "SwarmWorker", "SwarmStore", "SwarmModel"]
+func library(_ name: String, _ package: String) -> Target.Dependency { .product(name: name, package: package) }
+func nio(_ name: String) -> Target.Dependency { library(name, "swift-nio") }
 
 let package = Package(
   name: "swarmlab",
@@ -59,136 +57,112 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
   ],
   targets: [
-    room("Base", "SimBase", settings: alwaysOptimised),
-    room("Base", "SimKernel", ["SimBase"], settings: alwaysOptimised),
-    room("Base", "Decompression", ["SimBase"]),
-    room("Base", "GoTemplate", ["SimBase"]),
-    room("Base", "YAML", ["SimBase"]),
-    room("Base", "EngineTypes", ["SimBase"], settings: alwaysOptimised),
+    module("Core", "SimBase", settings: alwaysOptimised),
+    module("Core", "Archives", ["SimBase"], settings: alwaysOptimised),
+    module("Core", "Crypto", ["SimBase"], settings: alwaysOptimised),
+    module("Core", "GoTemplate", ["SimBase"]),
+    module("Core", "SimKernel", ["SimBase"], settings: alwaysOptimised),
+    module("Core", "YAML", ["SimBase"]),
+    module("Core", "EngineTypes", ["Crypto"], settings: alwaysOptimised),
 
-    room("Host", "Shell", ["SimBase"]),
-    room("Host", "Sockets", ["EngineTypes", "SimBase"]),
-    room("Host", "NetTools", ["Sockets", "SimBase"]),
-    room("Host", "Servers", ["Sockets", "SimBase"]),
-    room("Host", "Workloads", ["Servers", "Sockets", "EngineTypes", "Shell", "SimBase"]),
-    room("Host", "Addresses", ["SimBase"]),
-    room(
-      "Host", "Engine", ["Workloads", "NetTools", "Servers", "Sockets", "Addresses", "EngineTypes", "Shell", "SimBase"]),
-    room("Host", "Dataplane", ["Engine", "Sockets", "SimKernel", "SimBase"]),
+    module("Host", "Addresses", ["SimBase"]),
+    module("Host", "Shell", ["Crypto"]),
+    module("Host", "SimSockets", ["EngineTypes"]),
+    module("Host", "NetTools", ["SimSockets"]),
+    module("Host", "SimServers", ["SimSockets"]),
+    module("Host", "Workloads", ["Shell", "SimServers"]),
+    module("Host", "Engine", ["Addresses", "Archives", "NetTools", "Workloads"]),
+    module("Host", "Dataplane", ["Engine", "SimKernel"]),
 
-    room("Swarm", "Raft", ["SimBase"]),
-    room("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate", "SimBase"]),
-    room("Swarm", "SwarmStore", ["SwarmModel", "SimBase"]),
-    room("Swarm", "SwarmManager", ["SwarmStore", "SwarmModel", "Addresses", "EngineTypes", "GoTemplate", "SimBase"]),
-    room(
-      "Swarm", "SwarmWorker", ["EngineTypes", "SwarmModel", "Engine", "Workloads", "Sockets", "GoTemplate", "SimBase"]),
+    module("Swarm", "Raft", ["SimBase"]),
+    module("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate"]),
+    module("Swarm", "SwarmStore", ["SwarmModel"]),
+    module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
+    module("Swarm", "SwarmWorker", ["Engine", "SwarmModel"]),
 
-    room(
-      "World", "SwarmNode",
-      swarm + ["Raft", "Engine", "EngineTypes", "Workloads", "Sockets", "Shell", "SimKernel", "SimBase"]),
-    room("World", "Builder", ["Decompression", "EngineTypes", "Workloads", "Sockets", "Shell", "SimBase"]),
-    room("World", "EngineAPI", node + swarm + ["Builder", "Decompression", "Workloads", "Shell", "GoTemplate"]),
-    room("World", "World", node + ["EngineAPI", "Dataplane", "NetTools", "Workloads", "SwarmModel", "SwarmStore"]),
-    room("World", "Checkers", node + swarm + ["World", "Raft"]),
-    room("World", "Chronicle", node + swarm + ["World", "Raft"]),
-    room("World", "Lab", node + ["Checkers", "World", "EngineAPI", "Workloads", "SwarmModel", "SwarmStore"]),
-    room("World", "Chaos", node + swarm + ["Lab", "Checkers", "World", "Raft"]),
+    module("Sim", "Builder", ["Archives", "Workloads"]),
+    module("Sim", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
+    module("Sim", "EngineAPI", ["Builder", "SwarmNode"]),
+    module("Sim", "World", ["Dataplane", "EngineAPI"]),
+    module("Sim", "Invariants", ["World"]),
+    module("Sim", "Timeline", ["World"]),
+    module("Sim", "Simulation", ["Invariants"]),
+    module("Sim", "Chaos", ["Simulation"]),
 
-    room("Doors", "DockerCLI", ["Decompression", "EngineTypes", "GoTemplate", "SimBase", "YAML"]),
-    room("Doors", "Machines", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase"]),
-    room(
-      "Doors", "Aboard", ["Compose", "DockerCLI", "Engine", "EngineTypes", "Shell", "Sockets", "SimBase"]),
-    room("Doors", "Compose", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase", "YAML"]),
-    room(
-      "Doors", "Personas", ["Engine", "EngineTypes", "Workloads", "Servers", "SimBase", "YAML"]),
-    room(
-      "Doors", "LabBook",
-      node + [
-        "Aboard", "Compose", "DockerCLI", "Machines", "Personas", "Lab", "World", "NetTools", "Workloads", "Shell",
-      ]),
-    .target(name: "CEmbeddedFiles", path: "Sources/Doors/CEmbeddedFiles"),
-    room("Doors", "EmbeddedFiles", ["CEmbeddedFiles"]),
-    .target(
-      name: "Page", dependencies: ["EmbeddedFiles", "SimBase"], path: "Sources/Doors/Page", exclude: ["Files"],
-      swiftSettings: standard),
-    room("Doors", "BuildKit", ["Builder", "Decompression", "EngineTypes", "Shell", "SimBase"]),
-    room(
-      "Doors", "RealContainers",
-      ["World", "BuildKit", "EngineAPI", "Engine", "EngineTypes", "Workloads", "Sockets", "SimBase"] + nio),
-    room(
-      "Doors", "EngineServer",
-      node + swarm + [
-        "Aboard", "BuildKit", "Chronicle", "Page", "Personas", "RealContainers", "Lab", "World", "EngineAPI",
-      ] + nio),
-    room(
-      "Doors", "Desk",
-      [
-        "LabBook", "EngineServer", "Aboard", "Compose", "DockerCLI", "Personas", "Lab", "World", "Engine",
-        "EngineTypes", "Shell", "SimBase",
-      ]),
+    .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
+    module("Platform", "EmbeddedFiles", ["CEmbeddedFiles"]),
+    module("Platform", "OSSupport", ["SimBase"]),
+    module("Platform", "TLS", ["EngineTypes"]),
+    module("Platform", "HTTPServer", ["OSSupport", "TLS", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
+
+    module("Clients", "DockerCLI", ["Archives", "EngineTypes", "YAML"]),
+    module("Clients", "EngineTransport", ["OSSupport", "TLS"]),
+    module("Clients", "Compose", ["DockerCLI", "GoTemplate"]),
+    module("Clients", "DockerMachineCLI", ["DockerCLI", "GoTemplate"]),
+    module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
+
+    module("Scenario", "Personas", ["Engine", "YAML"]),
+    module("Scenario", "Scenario", ["DockerMachineCLI", "GuestCLI", "Personas", "Simulation"]),
+
+    module("Server", "BuildKit", ["Builder"]),
+    module("Server", "RealContainers", ["BuildKit", "World", nio("NIOCore"), nio("NIOPosix")]),
+    module("Server", "LabStore", ["GuestCLI", "HTTPServer", "Personas", "RealContainers", "Simulation", "Timeline"]),
+    module("Server", "PortProxy", ["LabStore"]),
+    module("Server", "LabClient", ["EngineTransport", "LabStore"]),
+    module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
+    module("Server", "LabServer", ["Dashboard", "PortProxy"]),
+    module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
+
+    module("Backends", "LiveBackend", ["LabClient", "Scenario"]),
+
+    .executableTarget(
+      name: "swarmlab-bench", dependencies: ["Chaos", "Scenario"],
+      path: "Sources/CLI/Bench", swiftSettings: standard),
     .executableTarget(
       name: "swarmlab",
-      dependencies: [
-        "SimBase", "Engine", "EngineTypes", "EngineServer", "Compose", "DockerCLI", "Machines", "LabBook", "Personas",
-        "Lab", "World", "Chaos", "Desk", "Page", "RealContainers", "YAML", "EmbeddedFiles",
-        argumentParser,
-      ],
-      path: "Sources/Doors/swarmlab", swiftSettings: standard,
-      linkerSettings: [
-        .unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))
-      ]),
-    .executableTarget(
-      name: "swarmlab-bench",
-      dependencies: node + swarm + ["Chaos", "Lab", "Checkers", "World", "EngineServer", "LabBook", "Personas"],
-      path: "Sources/Doors/Bench", swiftSettings: standard),
+      dependencies: ["Chaos", "Dockerd", "LiveBackend", library("ArgumentParser", "swift-argument-parser")],
+      path: "Sources/CLI/swarmlab", swiftSettings: standard,
+      linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
+    support("LeaderRig", ["SwarmManager"]),
     support("Transcripts", []),
-    tests("SimBaseTests", ["Decompression", "SimBase"]),
-    tests("SimKernelTests", ["Transcripts", "SimKernel", "SimBase"], resources: [.copy("Testdata")]),
-    tests("YAMLTests", ["YAML"]),
-    tests("ShellTests", ["Shell", "SimBase"]),
-    tests("WorkloadsTests", ["Workloads", "Sockets", "Servers", "EngineTypes", "Shell", "SimBase"]),
-    tests("NetToolsTests", ["NetTools", "Sockets", "SimBase"]),
-    tests("ServersTests", ["Servers", "Sockets", "SimBase"]),
-    tests("AddressesTests", ["Addresses", "SimBase"]),
-    tests("EngineTests", ["Sockets", "Engine", "EngineTypes", "Workloads", "Shell", "SimBase"]),
-    tests("BuilderTests", ["Builder", "Shell", "SimBase"]),
-    tests("RaftTests", ["Transcripts", "Raft", "SimBase"], resources: [.copy("Testdata")]),
-    tests("OrchestratorTests", ["SwarmManager", "SwarmStore", "SwarmModel", "SimBase"]),
-    support("LeaderRig", ["SwarmManager", "SwarmStore", "SwarmModel", "SimBase"]),
-    tests("SchedulerTests", ["LeaderRig", "SwarmManager", "SwarmStore", "SwarmModel", "SimBase"]),
-    tests("AllocatorTests", ["LeaderRig", "SwarmManager", "SwarmStore", "SwarmModel", "SimBase"]),
-    tests("DispatcherTests", ["LeaderRig", "SwarmManager", "SwarmStore", "SwarmModel", "SimBase", "EngineTypes"]),
-    tests("WorkerTests", ["SwarmWorker", "SwarmModel", "Engine", "Workloads", "SimBase"]),
-    tests("LeaderTests", ["LeaderRig", "SwarmManager", "SwarmStore", "SwarmModel", "EngineTypes", "SimBase"]),
-    tests("ControlAPITests", ["SwarmManager", "EngineTypes", "SwarmStore", "SwarmModel", "GoTemplate", "SimBase"]),
-    tests("EngineTypesTests", ["EngineTypes", "SimBase"]),
-    tests(
-      "EngineAPITests",
-      ["EngineAPI", "SwarmNode", "SwarmManager", "SwarmStore", "SwarmModel", "EngineTypes", "SimBase"],
-      resources: [.copy("Fixtures")]),
-    tests(
-      "EngineOperationTests", node + ["Lab", "World", "EngineAPI", "Workloads", "Shell"],
-      resources: [.copy("Fixtures")]),
-    tests("CheckersTests", node + swarm + ["Checkers", "Lab", "World", "Raft"]),
-    tests("ChronicleTests", node + ["Chronicle", "Lab", "World", "EngineAPI"]),
-    tests("HistoryTests", node + swarm + ["Chaos", "Lab", "Checkers", "World", "Raft"]),
-    tests("DataplaneTests", ["Dataplane", "Engine", "Sockets", "SimKernel", "SimBase"]),
-    tests("LabTests", node + swarm + ["Lab", "World"]),
-    tests(
-      "DockerCLITests", ["DockerCLI", "EngineTypes", "GoTemplate", "SimBase", "YAML"], resources: [.copy("Fixtures")]),
-    tests("MachinesTests", ["Machines", "DockerCLI", "EngineTypes", "SimBase"]),
-    tests("ComposeTests", ["Compose", "DockerCLI", "EngineTypes", "SimBase"]),
-    tests("PersonasTests", ["Servers", "Engine", "EngineTypes", "Personas", "Workloads", "SimBase"]),
-    tests("LabBookTests", ["LabBook", "Personas", "EngineTypes", "Shell", "SimBase"]),
-    tests("EngineServerTests", ["EngineServer", "EngineAPI", "SwarmNode", "EngineTypes", "SimBase"] + nio),
-    tests("BuildKitTests", ["BuildKit", "Builder", "Lab", "World", "EngineTypes", "SimKernel", "SimBase"]),
-    tests("SwarmlabTests", ["swarmlab", "EngineServer", "EngineTypes", "SimBase"] + nio),
-    tests("RealContainersTests", ["RealContainers", "Engine", "EngineTypes", "Sockets", "Workloads", "SimBase"]),
+    tests("AddressesTests", ["Addresses"]),
+    tests("AllocatorTests", ["LeaderRig"]),
+    tests("BuildKitTests", ["BuildKit", "Simulation"]),
+    tests("BuilderTests", ["Builder"]),
+    tests("ComposeTests", ["Compose"]),
+    tests("ControlAPITests", ["SwarmManager"]),
+    tests("DataplaneTests", ["Dataplane"]),
+    tests("DispatcherTests", ["LeaderRig"]),
+    tests("DockerCLITests", ["DockerCLI", "GoTemplate"], resources: [.copy("Fixtures")]),
+    tests("DockerMachineCLITests", ["DockerMachineCLI"]),
+    tests("EngineAPITests", ["EngineAPI"], resources: [.copy("Fixtures")]),
+    tests("EngineOperationTests", ["Simulation"], resources: [.copy("Fixtures")]),
+    tests("EngineTests", ["Engine"]),
+    tests("EngineTypesTests", ["EngineTypes"]),
+    tests("HistoryTests", ["Chaos"]),
+    tests("InvariantsTests", ["Simulation"]),
+    tests("LeaderTests", ["LeaderRig"]),
+    tests("NetToolsTests", ["NetTools"]),
+    tests("OrchestratorTests", ["SwarmManager"]),
+    tests("PersonasTests", ["Personas"]),
+    tests("RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
+    tests("RealContainersTests", ["RealContainers"]),
+    tests("ScenarioTests", ["Scenario"]),
+    tests("SchedulerTests", ["LeaderRig"]),
+    tests("ServerTests", ["Dockerd"]),
+    tests("ShellTests", ["Shell"]),
+    tests("SimBaseTests", ["Archives", "Crypto"]),
+    tests("SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),
+    tests("SimServersTests", ["SimServers"]),
+    tests("SimulationTests", ["Simulation"]),
+    tests("SwarmlabTests", ["swarmlab"]),
     // SwiftPM warns of a pinned package that no target names.
-    tests(
-      "TidyTests",
-      [.product(name: "Atomics", package: "swift-atomics"), .product(name: "SystemPackage", package: "swift-system")]),
+    tests("TidyTests", [library("Atomics", "swift-atomics"), library("SystemPackage", "swift-system")]),
+    tests("TimelineTests", ["Simulation", "Timeline"]),
+    tests("WorkerTests", ["SwarmWorker"]),
+    tests("WorkloadsTests", ["Workloads"]),
+    tests("YAMLTests", ["YAML"]),
   ],
   swiftLanguageModes: [.v6]
 )

@@ -1,7 +1,7 @@
 import Builder
 import EngineTypes
-import Lab
 import SimBase
+import Simulation
 import Testing
 
 @testable import BuildKit

@@ -12,10 +12,10 @@ import Testing
   @Test("a real BuildKit gets builds, whose names are noted, and no prune") func filter() {
     let filter = CallFilter()
     var verdicts: [CallFilter.Verdict] = []
-    let client = Link(write: { verdicts.append(filter.take($0)) }, hangUp: {})
+    let client = GRPCConnection(write: { verdicts.append(filter.take($0)) }, hangUp: {})
     client.call("/moby.buildkit.v1.Control/Solve").send([3: .text("moby"), 4: .entry("name", "app")])
     #expect(verdicts.last == .pass(building: ["app"]))
-    var fault: CallFault?
+    var fault: GRPCError?
     client.call("/moby.buildkit.v1.Control/Prune").ended = { fault = $0 }
     if case .refuse(let answer)? = verdicts.last { client.receive(answer) }
     #expect(fault?.message.includes("does not prune") == true)
@@ -51,13 +51,13 @@ import Testing
   @Test("what is larger than frames and windows arrives whole, however it is cut") func largeCall() {
     var (there, back) = (ByteReader(), ByteReader())
     let long = String(repeating: "ü", count: 20_000)
-    let server = Link(write: { back.append($0) }, hangUp: {}) { call in
+    let server = GRPCConnection(write: { back.append($0) }, hangUp: {}) { call in
       call.heard = {
         call.send($0)
-        call.finish(CallFault(long))
+        call.finish(GRPCError(long))
       }
     }
-    let client = Link(write: { there.append($0) }, hangUp: {})
+    let client = GRPCConnection(write: { there.append($0) }, hangUp: {})
     let call = client.call("/echo")
     var heard = (count: 0, fault: "")
     call.heard = { heard.count = $0.bytes(1).count }
@@ -73,7 +73,7 @@ import Testing
 
   @Test("who does not speak HTTP/2 is hung up on") func stranger() {
     var isGone = false
-    Link(write: { _ in }, hangUp: { isGone = true }, serve: { _ in }).receive(
+    GRPCConnection(write: { _ in }, hangUp: { isGone = true }, serve: { _ in }).receive(
       Array("GET / HTTP/1.1\r\nHost: docker\r\n".utf8))
     #expect(isGone)
   }

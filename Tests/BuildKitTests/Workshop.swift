@@ -1,14 +1,14 @@
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import World
 
 @testable import BuildKit
 
 /// An engine in process, its BuildKit, and a client that makes the calls that buildx makes.
 final class Workshop: BuildEngine {
-  var lab = Lab(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
+  var lab = Simulation(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
   /// The client's one folder, and its secrets.
   var files = Table<String, String>()
   var secrets = Table<String, String>()
@@ -17,7 +17,7 @@ final class Workshop: BuildEngine {
   private(set) var requests: [EngineRequest] = []
   private(set) var timers: [() -> Void] = []
 
-  private lazy var door = BuildDoor(self, limitBytes: 2 << 20)
+  private lazy var server = BuildKitServer(self, limitBytes: 2 << 20)
   private(set) lazy var control = connect("/grpc", serve: nil)
   private var due: [() -> Void] = []
   private var builds = 0
@@ -28,7 +28,7 @@ final class Workshop: BuildEngine {
     var parts: [String] = []
     var output = ""
     var image: String?
-    var fault: CallFault?
+    var fault: GRPCError?
   }
 
   init() { _ = connect("/session", serve: serve) }
@@ -78,19 +78,19 @@ final class Workshop: BuildEngine {
   /// Lets all that is on its way arrive.
   func settle() { while !due.isEmpty { due.removeFirst()() } }
 
-  private func connect(_ path: String, serve: ((Call) -> Void)?) -> Link {
-    var theirs: Link?
-    let ours = Link(
+  private func connect(_ path: String, serve: ((GRPCCall) -> Void)?) -> GRPCConnection {
+    var theirs: GRPCConnection?
+    let ours = GRPCConnection(
       write: { bytes in self.due.append { theirs?.receive(bytes) } }, hangUp: { theirs?.close() }, serve: serve)
     let request = EngineRequest("POST", path, headers: [HTTPHeader("X-Docker-Expose-Session-Uuid", "s")])
-    theirs = door.open(request, write: { bytes in self.due.append { ours.receive(bytes) } }, hangUp: {})
+    theirs = server.open(request, write: { bytes in self.due.append { ours.receive(bytes) } }, hangUp: {})
     return ours
   }
 
-  private func serve(_ call: Call) {
+  private func serve(_ call: GRPCCall) {
     if call.method.hasSuffix("GetSecret") {
       call.heard = { [self] request in
-        guard let secret = secrets[request.text(1)] else { return call.finish(CallFault("not found")) }
+        guard let secret = secrets[request.text(1)] else { return call.finish(GRPCError("not found")) }
         call.finish(with: [1: .text(secret)])
       }
       return

@@ -2,7 +2,7 @@ import Dataplane
 import Engine
 import SimBase
 import SimKernel
-import Sockets
+import SimSockets
 import Testing
 
 @Suite("What a node knows of a network, and whom it picks")

@@ -1,16 +1,17 @@
+import Archives
 import Engine
 import EngineTypes
 import Shell
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 
 @testable import EngineAPI
 
 @Suite struct ArchiveTests {
   @Test("an archive reads back as it was packed, long names and links too") func roundTrip() throws {
-    var archive = TapeArchive()
+    var archive = TarArchive()
     let long = "/" + String(repeating: "d/", count: 70) + "f"
     archive.add("/dir", FileEntry(.directory, mode: 0o755, modified: .zero))
     archive.add("/dir/a", FileEntry(.file(Array("hello".utf8)), mode: 0o640, modified: .zero + .seconds(7)))
@@ -18,24 +19,24 @@ import Testing
     archive.add(long, FileEntry(.file([]), mode: 0o644, modified: .zero))
     let bytes = archive.bytes
     #expect(bytes.count % 512 == 0)
-    #expect(try #require(TapeArchive(bytes)).items == archive.items)
+    #expect(try #require(TarArchive(bytes)).items == archive.items)
     var broken = bytes
     broken[0] ^= 1
-    #expect(TapeArchive(broken) == nil)
+    #expect(TarArchive(broken) == nil)
   }
 
   @Test("files go into a container and come out of it, and its changes show them") func copying() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.run("c1", ["Image": "busybox", "Cmd": ["sleep", "99"]])
-    var archive = TapeArchive()
+    var archive = TarArchive()
     archive.add("/note", FileEntry(.file(Array("hi\n".utf8)), mode: 0o600, modified: .zero))
     var put = EngineRequest(
       "PUT", "/containers/c1/archive?path=/tmp", headers: [HTTPHeader("Content-Type", "text/plain")])
     put.body = archive.bytes
     #expect(try bench.lab.send(put, to: .init(0)).status == 200)
     let out = try bench.ask("GET", "/containers/c1/archive?path=/tmp/note")
-    let items = try #require(TapeArchive(out.body)).items
+    let items = try #require(TarArchive(out.body)).items
     #expect(items.map(\.path) == ["/note"] && items[0].kind == .file(Array("hi\n".utf8)))
     let stat = try bench.ask("HEAD", "/containers/c1/archive?path=/tmp/note")
     let told = try JSON.parse(Base64.bytes(stat.header("X-Docker-Container-Path-Stat") ?? "") ?? [])

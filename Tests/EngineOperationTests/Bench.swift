@@ -1,26 +1,26 @@
 import Engine
 import EngineTypes
 import Foundation
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import SwarmNode
 import Testing
 import World
 
 /// Engines to ask: a lab, and requests in a few words.
 struct Bench {
-  var lab: Lab
+  var lab: Simulation
 
   /// Machines in no swarm.
   static func plain(_ count: Int = 1) -> Bench {
     let nodes = (0..<count).map { WorldPlan.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
-    return Bench(lab: Lab(WorldPlan(seed: 5, nodes: nodes)))
+    return Bench(lab: Simulation(WorldPlan(seed: 5, nodes: nodes)))
   }
 
   /// One manager and so many workers.
   static func swarm(workers: Int = 0) throws -> Bench {
-    Bench(lab: try Lab.formed(managers: 1, workers: workers, seed: 5))
+    Bench(lab: try Simulation.formed(managers: 1, workers: workers, seed: 5))
   }
 
   /// The answer to a request.

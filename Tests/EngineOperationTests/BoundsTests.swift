@@ -1,7 +1,8 @@
+import Archives
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 
 /// What users see when a container wants too much.
@@ -28,9 +29,9 @@ import Testing
 
   @Test("a step of a build that fills the memory ends the build with 137") func build() throws {
     var bench = Bench.plain()
-    var archive = TapeArchive()
+    var archive = TarArchive()
     let file = "FROM busybox\nRUN x=a; while :; do x=$x$x; done\n"
-    archive.add(TapeArchive.Item(path: "Dockerfile", kind: .file(Array(file.utf8)), mode: 0o644))
+    archive.add(TarArchive.Item(path: "Dockerfile", kind: .file(Array(file.utf8)), mode: 0o644))
     let request = EngineRequest(
       "POST", "/v1.51/build", headers: [HTTPHeader("Content-Type", "application/x-tar")], body: archive.bytes)
     let told = JSON.parseStream(try bench.lab.send(request, to: HostID(0)).body)

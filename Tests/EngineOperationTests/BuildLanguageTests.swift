@@ -1,7 +1,8 @@
+import Archives
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 
 /// Dockerfiles and contexts in all the forms that a real engine takes.
@@ -9,8 +10,8 @@ import Testing
   private static func build(_ bench: inout Bench, _ file: String, named name: String = "Dockerfile", cut: Int = 0)
     throws -> [JSON]
   {
-    var archive = TapeArchive()
-    archive.add(TapeArchive.Item(path: name, kind: .file(Array(file.utf8)), mode: 0o644))
+    var archive = TarArchive()
+    archive.add(TarArchive.Item(path: name, kind: .file(Array(file.utf8)), mode: 0o644))
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
     let answer = try bench.lab.send(
       EngineRequest("POST", "/v1.51/build?t=made", headers: headers, body: archive.bytes.dropLast(cut)), to: HostID(0))

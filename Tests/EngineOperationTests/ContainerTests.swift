@@ -1,6 +1,6 @@
 import EngineTypes
-import Lab
 import SimBase
+import Simulation
 import Testing
 
 /// The lists that the command line always sends, and that a recorded answer shows as empty ones.

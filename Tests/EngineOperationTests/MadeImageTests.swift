@@ -1,17 +1,19 @@
+import Archives
+import Crypto
 import EngineTypes
-import Lab
 import Shell
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 
 @testable import EngineAPI
 
 @Suite struct MadeImageTests {
   private static func archive(_ files: [(String, String)]) -> [UInt8] {
-    var archive = TapeArchive()
+    var archive = TarArchive()
     for (path, text) in files {
-      archive.add(TapeArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o644))
+      archive.add(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o644))
     }
     return archive.bytes
   }
@@ -77,7 +79,7 @@ import Testing
   @Test("a saved image is named by its ID, also one that was pulled") func savedName() throws {
     var bench = Bench.plain()
     try bench.pull("redis")
-    let items = try #require(TapeArchive(try bench.ask("GET", "/images/get?names=redis").body)).items
+    let items = try #require(TarArchive(try bench.ask("GET", "/images/get?names=redis").body)).items
     let id = try #require(try bench.get("/images/redis/json")["Id"].string).dropFirst(7)
     #expect(items.contains { $0.path == "/\(id).json" })
   }
@@ -89,12 +91,12 @@ import Testing
     let config =
       #"{"created":"\#(date)","config":{},"rootfs":{"diff_ids":["sha256:\#(hexText(SHA256.digest(layer)))"]}}"#
     let manifest = #"[{"Config":"c.json","RepoTags":["old:1"],"Layers":["b/layer.tar"]}]"#
-    var archive = TapeArchive()
-    archive.add(TapeArchive.Item(path: "b/layer.tar", kind: .link("../a/layer.tar"), mode: 0o777))
+    var archive = TarArchive()
+    archive.add(TarArchive.Item(path: "b/layer.tar", kind: .link("../a/layer.tar"), mode: 0o777))
     for (path, bytes) in [
       ("a/layer.tar", layer), ("c.json", Array(config.utf8)), ("manifest.json", Array(manifest.utf8)),
     ] {
-      archive.add(TapeArchive.Item(path: path, kind: .file(bytes), mode: 0o644))
+      archive.add(TarArchive.Item(path: path, kind: .file(bytes), mode: 0o644))
     }
     #expect(try Self.send(&bench, "/images/load", archive.bytes).first?["stream"] == "Loaded image: old:1\n")
     #expect(try bench.get("/images/old:1/json")["Created"].string == date)
@@ -115,7 +117,7 @@ import Testing
     }
     #expect(try Self.output(&bench, "web", ["cat", "/page"], on: 1) == "1 mine")
     // Every layer is named by the digest of its bytes, as an engine that checks will want it.
-    let items = try #require(TapeArchive(saved)).items
+    let items = try #require(TarArchive(saved)).items
     for item in items where item.path.hasPrefix("/blobs/sha256/") {
       guard case .file(let bytes) = item.kind else { continue }
       #expect(item.path.hasSuffix(hexText(SHA256.digest(bytes))))

@@ -1,7 +1,7 @@
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 import World
 

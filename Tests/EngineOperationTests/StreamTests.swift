@@ -1,6 +1,6 @@
 import EngineTypes
-import Lab
 import SimBase
+import Simulation
 import Testing
 
 @Suite struct StreamTests {

@@ -1,6 +1,6 @@
 import Engine
 import SimBase
-import Sockets
+import SimSockets
 import Testing
 import Workloads
 

@@ -2,7 +2,7 @@ import Engine
 import EngineTypes
 import Shell
 import SimBase
-import Sockets
+import SimSockets
 import Testing
 import Workloads
 

@@ -1,7 +1,7 @@
 import Engine
 import Shell
 import SimBase
-import Sockets
+import SimSockets
 import Testing
 import Workloads
 

@@ -1,8 +1,8 @@
 import Chaos
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import Testing
 import World
 
@@ -30,12 +30,12 @@ import World
   }
 
   @Test("a world that is treated otherwise than its copy does not change the copy") func apart() throws {
-    var lab = try Lab.formed(managers: 3, workers: 2, seed: 1)
+    var lab = try Simulation.formed(managers: 3, workers: 2, seed: 1)
     var other = lab
     other.apply(.kill(HostID(0)))
     other.advance(by: .seconds(30))
     lab.advance(by: .seconds(30))
-    var again = try Lab.formed(managers: 3, workers: 2, seed: 1)
+    var again = try Simulation.formed(managers: 3, workers: 2, seed: 1)
     again.advance(by: .seconds(30))
     #expect(lab.world.traceHash == again.world.traceHash && lab.world.traceHash != other.world.traceHash)
   }

@@ -6,8 +6,8 @@ import SwarmStore
 import Testing
 
 @testable import Chaos
-@testable import Checkers
-@testable import Lab
+@testable import Invariants
+@testable import Simulation
 @testable import SwarmManager
 @testable import SwarmNode
 @testable import SwarmWorker
@@ -19,7 +19,7 @@ import Testing
   /// A bug: which law it breaks, and how it does harm once.
   struct Bug: Sendable, CustomTestStringConvertible {
     let testDescription: String
-    let law: Law
+    let invariant: Invariant
     let harm: @Sendable (inout Storm, Harm) -> Void
   }
 
@@ -30,11 +30,11 @@ import Testing
   }
 
   static let bugs: [Bug] = [
-    Bug(testDescription: "an orchestrator that makes a task in a slot that has one", law: .slots) { storm, harm in
+    Bug(testDescription: "an orchestrator that makes a task in a slot that has one", invariant: .slots) { storm, harm in
       guard let web = harm.store.service(named: "web"), !harm.store.tasks(of: web.value.id).isEmpty else { return }
       storm.change(harm.leader) { $0.replicated.writes.append(.create(web, slot: 1, node: nil)) }
     },
-    Bug(testDescription: "a scheduler that takes every node for what a constraint asks for", law: .placement) {
+    Bug(testDescription: "a scheduler that takes every node for what a constraint asks for", invariant: .placement) {
       storm, harm in
       for box in harm.store.nodes.values {
         var node = box.value
@@ -44,7 +44,7 @@ import Testing
         storm.change(harm.leader) { $0.scheduler.nodes.put(believed) }
       }
     },
-    Bug(testDescription: "an allocator that forgets what it gave away", law: .addresses) { storm, harm in
+    Bug(testDescription: "an allocator that forgets what it gave away", invariant: .addresses) { storm, harm in
       storm.change(harm.leader) { parts in
         var fresh = Allocator().networks
         for box in harm.store.networks.values {
@@ -54,21 +54,21 @@ import Testing
         parts.allocator.networks = fresh
       }
     },
-    Bug(testDescription: "a dispatcher that sends a secret to every node", law: .secrets) { storm, harm in
+    Bug(testDescription: "a dispatcher that sends a secret to every node", invariant: .secrets) { storm, harm in
       for secret in harm.store.secrets.values {
         for host in storm.lab.world.hosts {
           storm.lab.world.sites[host].node.swarm?.agent?.secrets[secret.value.id] = secret
         }
       }
     },
-    Bug(testDescription: "a reaper that deletes what runs", law: .taskMoves) { storm, harm in
+    Bug(testDescription: "a reaper that deletes what runs", invariant: .taskMoves) { storm, harm in
       guard let task = harm.store.tasks.values.first(where: { $0.value.status.state == .running }) else { return }
       storm.change(harm.leader) { $0.reaper.doomed.insert(task.value.id) }
     },
-    Bug(testDescription: "a reaper that keeps everything", law: .history) { storm, harm in
+    Bug(testDescription: "a reaper that keeps everything", invariant: .history) { storm, harm in
       storm.change(harm.leader) { $0.reaper.limit = 1_000 }
     },
-    Bug(testDescription: "a follower that loses a task on its own", law: .storesAgree) { storm, harm in
+    Bug(testDescription: "a follower that loses a task on its own", invariant: .storesAgree) { storm, harm in
       guard let task = harm.store.tasks.keys.last,
         let follower = storm.lab.world.hosts.first(where: { $0 != harm.leader && storm.lab.world[$0].isManager })
       else { return }
@@ -88,7 +88,7 @@ import Testing
         var dice = Dice(seed: seed, label: "visit \(storm.lab.now)")
         for _ in 0..<4 { storm.visit(&dice) }
       }
-      if report.violations.contains(where: { $0.law == .rotation }) { return }
+      if report.violations.contains(where: { $0.invariant == .rotation }) { return }
     }
     Issue.record("twenty storms did not find it")
   }
@@ -105,7 +105,7 @@ import Testing
         bug.harm(&storm, Harm(leader: leader, store: store))
       }
       guard let first = report.violations.first else { continue }
-      #expect(first.law == bug.law, "\(first)")
+      #expect(first.invariant == bug.invariant, "\(first)")
       #expect(report.findings.last?.contains("swarmlab chaos storm --seed \(seed)") == true)
       return
     }

@@ -1,7 +1,7 @@
 import EngineTypes
-import Lab
 import SimBase
 import SimKernel
+import Simulation
 import SwarmNode
 import Testing
 import World
@@ -30,7 +30,7 @@ import World
   }
 
   @Test("what is written after a change is the change, and not all that there is") func changesAreSmall() throws {
-    var lab = try Lab.idle(managers: 1, workers: 3, seed: 5)
+    var lab = try Simulation.idle(managers: 1, workers: 3, seed: 5)
     var kept = KeptWorld(nodes: 4)
     let whole = lab.changes(since: &kept).reduce(0) { $0 + $1.count }
     _ = try lab.call("POST", "/configs/create", ["Name": "c", "Data": "eA=="], at: HostID(0))

@@ -1,9 +1,9 @@
-import Checkers
 import Engine
 import Foundation
-import Lab
+import Invariants
 import SimBase
 import SimKernel
+import Simulation
 import SwarmModel
 import SwarmNode
 import SwarmStore
@@ -31,7 +31,7 @@ enum Seeds {
   }
 }
 
-extension Lab {
+extension Simulation {
   /// Machines whose engines cost nothing, so that what is measured is the control plane's.
   static func plan(managers: Int, workers: Int, seed: UInt64) -> WorldPlan {
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
@@ -42,9 +42,9 @@ extension Lab {
   }
 
   /// A watched swarm of such machines that has been idle for ten seconds.
-  static func idle(managers: Int, workers: Int, seed: UInt64) throws -> Lab {
-    var lab = Lab(plan(managers: managers, workers: workers, seed: seed))
-    lab.watch = Watch()
+  static func idle(managers: Int, workers: Int, seed: UInt64) throws -> Simulation {
+    var lab = Simulation(plan(managers: managers, workers: workers, seed: seed))
+    lab.checker = InvariantChecker()
     try lab.form(managers: managers)
     lab.advance(by: .seconds(10))
     return lab

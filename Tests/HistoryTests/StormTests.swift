@@ -1,7 +1,7 @@
 import Chaos
-import Checkers
-import Lab
+import Invariants
 import SimBase
+import Simulation
 import Testing
 import World
 
@@ -74,8 +74,8 @@ import World
   @Test("sweeping after every event finds nothing more than looking at what changed")
   func sweeps() throws {
     for seed in Seeds.sweep(debug: 1, release: 200) {
-      let reports = try [Watch(), Watch(.collects, sweepsAlways: true)].map { watch in
-        var storm = try Storm(StormPlan(seed: seed), watch: watch)
+      let reports = try [InvariantChecker(), InvariantChecker(.collects, sweepsAlways: true)].map { checker in
+        var storm = try Storm(StormPlan(seed: seed), checker: checker)
         return storm.run()
       }
       #expect(reports[1].violations.isEmpty, "\(reports[1])\n\(Seeds.replay(seed, "StormTests"))")

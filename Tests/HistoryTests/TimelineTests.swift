@@ -1,10 +1,10 @@
-import Checkers
 import Engine
 import EngineTypes
-import Lab
+import Invariants
 import Raft
 import SimBase
 import SimKernel
+import Simulation
 import SwarmModel
 import SwarmNode
 import Testing
@@ -20,7 +20,7 @@ import World
   /// Measures on every seed, and requires every result to be in the range and the laws to hold.
   private func expect(
     _ what: String, in range: ClosedRange<Duration>, source: SourceLocation = #_sourceLocation,
-    _ measure: (UInt64) throws -> (span: Duration?, lab: Lab)
+    _ measure: (UInt64) throws -> (span: Duration?, lab: Simulation)
   ) rethrows {
     var (least, most) = (Duration.seconds(1 << 30), Duration.zero)
     for seed in Self.seeds {
@@ -29,7 +29,7 @@ import World
       #expect(
         span.map(range.contains) == true, "\(what) took \(text); \(Seeds.replay(seed, "TimelineTests"))",
         sourceLocation: source)
-      let broken = lab.watch?.violations ?? []
+      let broken = lab.checker?.violations ?? []
       #expect(broken.isEmpty, "\(broken) \(Seeds.replay(seed, "TimelineTests"))", sourceLocation: source)
       if let span { (least, most) = (min(least, span), max(most, span)) }
     }
@@ -50,8 +50,8 @@ import World
   /// An idle swarm that runs a service; one that publishes a port is on the routing mesh's network.
   private func serving(
     _ managers: Int, _ workers: Int, replicas: Int64, seed: UInt64, sleep: String = "1000000", isPublished: Bool = false
-  ) throws -> Lab {
-    var lab = try Lab.idle(managers: managers, workers: workers, seed: seed)
+  ) throws -> Simulation {
+    var lab = try Simulation.idle(managers: managers, workers: workers, seed: seed)
     let spec = Self.service("web", replicas: replicas, sleep: sleep, isPublished: isPublished)
     let said = try lab.call("POST", "/services/create", spec, at: HostID(0))
     #expect(said.status == 201, "\(said.json.text)")
@@ -61,7 +61,9 @@ import World
   }
 
   /// Changes a node's availability or role over the API.
-  private func update(_ host: HostID, _ key: String, _ value: String, in lab: inout Lab) throws -> Lab.Said {
+  private func update(_ host: HostID, _ key: String, _ value: String, in lab: inout Simulation) throws
+    -> Simulation.Said
+  {
     let id = try #require(lab.world[host].nodeID?.description)
     let asked = lab.leader ?? HostID(0)
     let node = try lab.call("GET", "/nodes/\(id)", at: asked)
@@ -72,7 +74,7 @@ import World
 
   @Test("a created service runs 0.15 to 0.35 s after the request on an idle swarm") func creation() throws {
     try expect("create to running", in: .milliseconds(150) ... .milliseconds(350)) { seed in
-      var lab = try Lab.idle(managers: 1, workers: 3, seed: seed)
+      var lab = try Simulation.idle(managers: 1, workers: 3, seed: seed)
       let start = lab.now
       _ = try lab.call("POST", "/services/create", Self.service("web", replicas: 3), at: HostID(0))
       let runs = lab.advance(upTo: .seconds(5)) { $0.running == 3 }
@@ -163,8 +165,8 @@ import World
     for role in ["Worker", "Manager"] {
       let limit = role == "Worker" ? Duration.milliseconds(500) : .seconds(2)
       try expect("join as \(role.lowercased())", in: .milliseconds(1)...limit) { seed in
-        var lab = Lab(Lab.plan(managers: 3, workers: 1, seed: seed))
-        lab.watch = Watch()
+        var lab = Simulation(Simulation.plan(managers: 3, workers: 1, seed: seed))
+        lab.checker = InvariantChecker()
         let address = lab.world[HostID(0)].ip
         let hello: JSON = ["ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(address)]
         _ = try lab.call("POST", "/swarm/init", hello, at: HostID(0))
@@ -185,7 +187,7 @@ import World
     var observed: [Duration] = []
     var certified: [Duration] = []
     try expect("promotion", in: .milliseconds(500) ... .seconds(3)) { seed in
-      var lab = try Lab.idle(managers: 3, workers: 1, seed: seed)
+      var lab = try Simulation.idle(managers: 3, workers: 1, seed: seed)
       #expect(try update(HostID(3), "Role", "manager", in: &lab).status == 200)
       let span = lab.time(atMost: .seconds(60)) { $0[HostID(3)].raftStatus?.leader != nil }
       lab.advance(by: .seconds(10))
@@ -212,7 +214,7 @@ import World
     throws
   {
     try expect("refusal without a quorum", in: .zero ... .milliseconds(21_100)) { seed in
-      var lab = try Lab.idle(managers: 3, workers: 0, seed: seed)
+      var lab = try Simulation.idle(managers: 3, workers: 0, seed: seed)
       for host in [0, 1] { lab.apply(.powerCut(HostID(host))) }
       let start = lab.now
       let said = try lab.call("GET", "/nodes", at: HostID(2))
@@ -231,8 +233,8 @@ import World
 
   @Test("a join at an address where nobody is gives up after 20 s") func lostJoin() throws {
     try expect("join at a dead address", in: .seconds(19) ... .milliseconds(20_100)) { seed in
-      var lab = try Lab.idle(managers: 1, workers: 1, seed: seed)
-      var bare = Lab(Lab.plan(managers: 2, workers: 0, seed: seed))
+      var lab = try Simulation.idle(managers: 1, workers: 1, seed: seed)
+      var bare = Simulation(Simulation.plan(managers: 2, workers: 0, seed: seed))
       bare.apply(.powerCut(HostID(0)))
       bare.apply(.cut(HostID(0)))
       let token = try lab.call("GET", "/swarm", at: HostID(0)).json["JoinTokens"]["Worker"].string ?? ""

@@ -1,6 +1,6 @@
 import NetTools
 import SimBase
-import Sockets
+import SimSockets
 
 /// A network out of a table, for one tool at a time: names, hosts that answer pings, and ports with what they say.
 ///

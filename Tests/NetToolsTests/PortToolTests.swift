@@ -1,6 +1,6 @@
 import NetTools
 import SimBase
-import Sockets
+import SimSockets
 import Testing
 
 /// `nc`, `telnet` and `traceroute`.

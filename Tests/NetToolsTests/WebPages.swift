@@ -1,6 +1,6 @@
 import NetTools
 import SimBase
-import Sockets
+import SimSockets
 
 extension FakeNetwork.Port {
   /// A web server out of a table: what it sends for each path, and 404 for every other.

@@ -15,7 +15,7 @@ struct StormTests {
     var rig = Rig(latency: .milliseconds(Int64(dice.below(30) + 1)))
     rig.dice = dice.forked("rig")
     var broken: [String] = []
-    rig.law = { store, now in broken += brokenLaws(store).map { "\(now): \($0)" } }
+    rig.law = { store, now in broken += violations(store).map { "\(now): \($0)" } }
     var nodes = rig.addNodes(4)
     var services = (0..<2).map { _ in addService(&rig, &dice) }
     for _ in 0..<60 {
@@ -152,7 +152,7 @@ struct StormTests {
   }
 
   /// The laws that hold after every commit.
-  private func brokenLaws(_ store: Store) -> [String] {
+  private func violations(_ store: Store) -> [String] {
     var broken: [String] = []
     for (id, service) in store.services {
       let mode = service.value.spec.value.mode

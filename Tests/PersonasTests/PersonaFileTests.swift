@@ -1,7 +1,7 @@
 import Engine
 import EngineTypes
-import Servers
 import SimBase
+import SimServers
 import Testing
 import Workloads
 

@@ -1,6 +1,6 @@
 import Foundation
-import Servers
 import SimBase
+import SimServers
 import Testing
 import Workloads
 

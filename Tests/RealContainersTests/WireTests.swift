@@ -1,6 +1,7 @@
+import Crypto
 import Engine
 import SimBase
-import Sockets
+import SimSockets
 import Testing
 import Workloads
 
@@ -39,7 +40,7 @@ import Workloads
   @Test("a packet or a question that is cut short is passed over")
   func short() {
     var orders: [NetOrder] = []
-    let board = Switchboard(toPlug: { _, _ in }, order: { orders.append($0) })
+    let board = PacketRouter(toPlug: { _, _ in }, order: { orders.append($0) })
     let body: [UInt8] = [0, 9, 0, 80] + Segment(flags: .syn, number: 0, acknowledged: 0).bytes
     let packet = Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]

@@ -1,4 +1,4 @@
-import Decompression
+import Archives
 import SimBase
 import Testing
 
@@ -28,9 +28,9 @@ import Testing
 
   @Test("a large user number survives a tar archive")
   func owner() {
-    var (archive, item) = (TapeArchive(), TapeArchive.Item(path: "a", kind: .file([1]), mode: 0o644))
+    var (archive, item) = (TarArchive(), TarArchive.Item(path: "a", kind: .file([1]), mode: 0o644))
     item.user = 1_234_567_890
     archive.add(item)
-    #expect(TapeArchive(archive.bytes)?.items.first?.user == 1_234_567_890)
+    #expect(TarArchive(archive.bytes)?.items.first?.user == 1_234_567_890)
   }
 }

@@ -1,3 +1,4 @@
+import Crypto
 import SimBase
 import Testing
 

@@ -1,4 +1,4 @@
-import EngineServer
+import EngineTransport
 import EngineTypes
 import Foundation
 import Testing

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// A name that simulated rooms may not use, and what to write instead.
+/// A name that simulated modules may not use, and what to write instead.
 struct Ban: Sendable, CustomStringConvertible {
   let pattern: String
   let instead: String
@@ -24,12 +24,12 @@ struct Ban: Sendable, CustomStringConvertible {
   var description: String { pattern }
 
   /// Names that bring in what a seed does not decide.
-  static let inSimulatedRooms = [
+  static let inSimulatedModules = [
     Ban(
       "import Foundation",
       pattern: #"^\s*(@\w+ )*(public |internal )?import Foundation"#,
       instead: "SimBase's text helpers, or add one there"),
-    Ban("Date(", pattern: #"\bDate\("#, instead: "an Instant; the door writes dates"),
+    Ban("Date(", pattern: #"\bDate\("#, instead: "an Instant; the server writes dates"),
     Ban("UUID(", pattern: #"\bUUID\("#, instead: "ID(drawnFrom: &dice)"),
     Ban("SystemRandomNumberGenerator", pattern: #"\bSystemRandomNumberGenerator\b"#, instead: "a Dice passed inout"),
     Ban(".random(", pattern: #"\.random\("#, instead: "dice.int(in:), dice.below(_:)"),
@@ -49,7 +49,7 @@ struct Ban: Sendable, CustomStringConvertible {
 }
 
 @Suite struct NameTests {
-  @Test("simulated rooms use no name that a seed does not decide", arguments: Ban.inSimulatedRooms)
+  @Test("simulated modules use no name that a seed does not decide", arguments: Ban.inSimulatedModules)
   func bans(ban: Ban) throws {
     let isFound = try ban.finder()
     for file in Repository.swift where file.isSimulated {
@@ -59,7 +59,7 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
-  @Test("simulated rooms walk no Dictionary or Set, whose order changes from process to process")
+  @Test("simulated modules walk no Dictionary or Set, whose order changes from process to process")
   func unorderedWalks() throws {
     for file in Repository.swift where file.isSimulated {
       for finding in try UnorderedWalks.find(in: file) {
@@ -76,8 +76,8 @@ struct Ban: Sendable, CustomStringConvertible {
       "Int.random(in: 0..<3)", "list.randomElement()", "list.shuffled()", "Task { }", "func f() async {}", "actor A {}",
       "ContinuousClock.now", "x.hashValue", "ProcessInfo.processInfo", "let m = Mutex(0)", "try! f()",
     ]
-    #expect(bad.count == Ban.inSimulatedRooms.count)
-    for (ban, line) in zip(Ban.inSimulatedRooms, bad) {
+    #expect(bad.count == Ban.inSimulatedModules.count)
+    for (ban, line) in zip(Ban.inSimulatedModules, bad) {
       let isFound = try ban.finder()
       #expect(isFound(Blanking.code(of: line)), "\(ban) misses \(line)")
       for harmless in ["// \(line)", "/* \(line) */", "let text = \"\(line)\"", "let task = SwarmTask()"] {
@@ -99,7 +99,7 @@ struct Ban: Sendable, CustomStringConvertible {
       ("var s: Set<Int>\nlet l = Array(s)", 1), ("let s = Set(a).sorted()\nfor x in s {}", 0),
     ])
   func walks(text: String, count: Int) throws {
-    #expect(try UnorderedWalks.find(in: SourceFile("Sources/Base/SimBase/X.swift", text)).count == count)
+    #expect(try UnorderedWalks.find(in: SourceFile("Sources/Core/SimBase/X.swift", text)).count == count)
   }
 }
 

@@ -55,10 +55,9 @@ import Testing
     #expect(headings.first == "## Unreleased")
   }
 
-  @Test("a file over 600 lines is a place to ask whether it is one idea")
+  @Test("no hand-written source file has over 600 lines")
   func lengths() {
-    for file in Repository.swift where file.lines.count > 600 {
-      Issue.record("\(file) has \(file.lines.count) lines", severity: .warning)
-    }
+    let long = Repository.swift.filter { $0.lines.count > 600 && !$0.path.hasSuffix(".pb.swift") }
+    #expect(long.map(\.path) == [])
   }
 }

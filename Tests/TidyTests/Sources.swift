@@ -17,18 +17,17 @@ struct SourceFile: CustomStringConvertible {
 
   var description: String { path }
 
-  /// `Sources/<Floor>/<Room>/…`
+  /// `Sources/<Layer>/<Module>/…`
   private var parts: [String] { path.components(separatedBy: "/") }
-  var floor: String { parts.count > 3 ? parts[1] : "" }
-  var room: String { parts.count > 3 ? parts[2] : "" }
-  /// All floors but the doors are simulated.
-  var isSimulated: Bool { parts.first == "Sources" && floor != "Doors" }
+  var layer: String { parts.count > 3 ? parts[1] : "" }
+  var module: String { parts.count > 3 ? parts[2] : "" }
+  var isSimulated: Bool { parts.first == "Sources" && Modules.layers.prefix(4).contains(layer) }
 
   /// The modules that the file imports.
-  var imports: [String] { code.compactMap(SourceFile.module) }
+  var imports: [String] { code.compactMap(SourceFile.imported) }
 
   /// The module that a line imports: `@testable import A`, `internal import struct B.C`.
-  private static func module(_ line: String) -> String? {
+  private static func imported(_ line: String) -> String? {
     if !line.contains("import ") { return nil }
     let words = line.split(separator: " ")
     guard let place = words.firstIndex(of: "import"), words.count > place + 1 else { return nil }

@@ -1,7 +1,7 @@
 import EngineTypes
-import Servers
 import Shell
 import SimBase
+import SimServers
 import Testing
 import Workloads
 

@@ -1,8 +1,8 @@
 import EngineTypes
-import Servers
 import Shell
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 import Testing
 import Workloads
 

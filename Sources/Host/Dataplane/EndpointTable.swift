@@ -1,7 +1,7 @@
 import Engine
 import SimBase
 import SimKernel
-import Sockets
+import SimSockets
 
 /// Every node's records of its containers' places on the swarm's networks, with what has befallen them and when.
 ///

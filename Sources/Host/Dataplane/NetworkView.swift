@@ -1,7 +1,7 @@
 import Engine
 import SimBase
 import SimKernel
-import Sockets
+import SimSockets
 
 /// One node's picture of one of the swarm's networks: what it answers to questions for names, and to whom it deals out
 /// connections.

@@ -1,6 +1,6 @@
 import Engine
 import SimBase
-import Sockets
+import SimSockets
 
 /// A network as the resolver of one container sees it.
 public struct NamedNetwork: Sendable {

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// What nodes of a swarm tell each other of a container's place on one of its networks: names, and the service that the
 /// container belongs to. Names, virtual addresses and the routing mesh are made of these alone.

@@ -1,3 +1,4 @@
+import Archives
 import EngineTypes
 import Shell
 import SimBase
@@ -13,7 +14,7 @@ extension Engine {
   public mutating func layer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
     let changes = try changes(of: key, at: now)
     let files = disk.containers[existing: try find(key)].files ?? FileTree()
-    return Image.Layer(TapeArchive(changes, of: files))
+    return Image.Layer(TarArchive(changes, of: files))
   }
 
   /// An image with the files of all its layers at hand: what another one is made on top of.

@@ -1,5 +1,6 @@
+import Crypto
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// What a container's `ip`, `ifconfig`, `route`, `netstat` and `ss` print of its place on networks.

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// Links between containers on the engine's own bridge: `web/db` is another name for the container that `web` calls `db`.

@@ -1,3 +1,4 @@
+import Archives
 import EngineTypes
 import Shell
 import SimBase
@@ -74,7 +75,7 @@ extension Engine {
   }
 
   /// Puts what an archive holds in the place of all that is at a path of the machine's own files.
-  public mutating func showFiles(_ archive: TapeArchive, at path: String, _ now: Instant) {
+  public mutating func showFiles(_ archive: TarArchive, at path: String, _ now: Instant) {
     try? disk.machineFiles.remove(path, recursive: true)
     for item in archive.items {
       // A path that cannot be, below a file say, is left out.

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// What containers' published ports bind on the machine.

@@ -1,6 +1,6 @@
 import Shell
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// Whose process it is.

@@ -1,9 +1,9 @@
 import EngineTypes
 import NetTools
-import Servers
 import Shell
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 import Workloads
 
 /// Names a program in a container that talks over the network. Numbers never repeat while an engine runs.

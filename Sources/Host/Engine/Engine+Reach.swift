@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// Who can be reached in this engine, and by which address: what a packet on this machine would find out.

@@ -1,7 +1,7 @@
 import EngineTypes
-import Servers
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 import Workloads
 
 /// Names a question to a registry in the lab. Numbers never repeat within an engine.

@@ -1,6 +1,6 @@
-import Servers
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 import Workloads
 
 /// What containers answer, and on which of their ports.

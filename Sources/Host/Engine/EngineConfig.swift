@@ -1,7 +1,7 @@
 import EngineTypes
 import Shell
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// What a machine and its engine are like: valid by default.

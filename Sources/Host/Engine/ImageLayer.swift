@@ -1,3 +1,5 @@
+import Archives
+import Crypto
 import Shell
 import SimBase
 import Workloads
@@ -24,10 +26,10 @@ extension Image {
     }
 
     /// A layer of these files.
-    public init(_ archive: TapeArchive) { self.init(LayerContent(archive.bytes), unpacked: archive) }
+    public init(_ archive: TarArchive) { self.init(LayerContent(archive.bytes), unpacked: archive) }
 
     /// A layer of these files as somebody has packed them.
-    public init(_ content: LayerContent, unpacked archive: TapeArchive) {
+    public init(_ content: LayerContent, unpacked archive: TarArchive) {
       let size = archive.items.reduce(UInt64(0)) { sum, item in
         switch item.kind {
         case .file(let bytes): sum + UInt64(bytes.count)
@@ -41,7 +43,7 @@ extension Image {
 
     /// The layer that makes one tree into another.
     public init(from before: FileTree, to after: FileTree) {
-      self.init(TapeArchive(after.changes(since: before), of: after))
+      self.init(TarArchive(after.changes(since: before), of: after))
     }
 
     /// Whether there is nothing in it at all: such a layer is none.
@@ -78,7 +80,7 @@ public struct LayerContent: Sendable {
   public var bytes: [UInt8] { shared.value }
 
   /// The digest of an archive without anything.
-  static let emptyDigest = LayerContent(TapeArchive().bytes).digest
+  static let emptyDigest = LayerContent(TarArchive().bytes).digest
   /// What marks a path as taken away: before its last name.
   static let whiteout = ".wh."
   /// What marks a directory as new: nothing of what was in it below is left.
@@ -107,12 +109,12 @@ extension FileTree {
   public init(_ layers: [Image.Layer]) {
     self.init()
     for layer in layers {
-      if let archive = layer.content.flatMap({ TapeArchive($0.bytes) }) { apply(archive) }
+      if let archive = layer.content.flatMap({ TarArchive($0.bytes) }) { apply(archive) }
     }
   }
 
   /// Puts a layer over what is here.
-  mutating func apply(_ layer: TapeArchive) {
+  mutating func apply(_ layer: TarArchive) {
     for item in layer.items {
       let parts = item.path.split(separator: "/")
       let name = parts.last.map(String.init) ?? ""
@@ -129,7 +131,7 @@ extension FileTree {
   }
 }
 
-extension TapeArchive {
+extension TarArchive {
   /// The layer that holds these changes of a tree.
   init(_ changes: [FileChange], of tree: FileTree) {
     self.init()
@@ -155,14 +157,14 @@ extension TapeArchive {
 extension Persona {
   /// The layers of its image with the files that its containers find: all in the topmost.
   func filled(_ layers: [Image.Layer]) -> [Image.Layer] {
-    var archive = TapeArchive()
+    var archive = TarArchive()
     let tree = freshFiles()
     for path in tree.paths {
       if let entry = tree.linkEntry(path) { archive.add(String(path.dropFirst()), entry) }
     }
     var layers = layers
     for index in layers.indices {
-      layers[index].content = LayerContent((index == layers.indices.last ? archive : TapeArchive()).bytes)
+      layers[index].content = LayerContent((index == layers.indices.last ? archive : TarArchive()).bytes)
     }
     return layers
   }

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// A container's process and what goes on around it: all that a crash takes away.

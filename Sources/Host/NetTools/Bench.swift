@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `ab`, Apache's benchmark: sends the same request again and again, several at a time, and reports how long they took.
 ///

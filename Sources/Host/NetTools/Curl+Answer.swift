@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 // The second half of a transfer: the request, the answer, and how it ends.
 

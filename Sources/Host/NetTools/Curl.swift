@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `curl`: fetches one URL after the other, and keeps the connections that it may use again.
 ///

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// What `curl` knows of one transfer: what `-w` can show.
 struct CurlFacts {

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// Why a transfer of `curl` failed: its exit code, and its words for it.
 ///

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// bind's `dig`: asks the resolver one question and shows the whole answer.
 ///

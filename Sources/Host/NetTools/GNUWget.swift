@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// GNU's `wget`, which Debian's images have: it tells more than busybox's, tries again where a connection broke, keeps
 /// connections, and goes on to the next URL after a fault.

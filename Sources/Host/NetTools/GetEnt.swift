@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `getent`: looks keys up as the C library does: names of hosts by asking, everything else in `/etc`.
 ///

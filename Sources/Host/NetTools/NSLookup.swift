@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `nslookup`: asks the resolver for a name's addresses, or for an address's names, and shows its answers.
 ///

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 // How questions to the resolver and its answers read on the wire: what `nslookup` and `dig` share.
 

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// The commands that talk over the network: `ping`, `curl`, `nslookup` and the like, each a machine that is stepped.
 ///

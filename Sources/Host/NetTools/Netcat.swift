@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `nc`: connects to a port, carries standard input there and what comes back to standard output; or, with `-z`, only looks
 /// whether somebody listens.

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `nc -l`: waits on a port for somebody, and then carries standard input there and what comes to standard output.
 ///

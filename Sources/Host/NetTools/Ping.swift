@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `ping`: asks an address again and again whether it is there.
 ///

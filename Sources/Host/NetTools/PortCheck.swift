@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `pg_isready -h db` and `mysqladmin ping -h db`: whether a database on another machine takes connections.
 ///

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `redis-cli`: gives a Redis server the command of its words, or, without one, each line of its standard input, and shows
 /// the replies: to a person with their types, to a script bare.

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 extension RedisReply {
   /// The reply as it is shown to a person: `(integer) 1`, `1) "a"`. `lead` stands before every line but the first.

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `telnet`: speaks with a port by hand. It ends when the other side does, busybox's also with its standard input.
 ///

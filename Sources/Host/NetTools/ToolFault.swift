@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// What tools say of hosts that they cannot reach: the words of busybox's and of C's library.
 enum ToolFault {

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 // What every tool does with its words and its output.
 

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// `traceroute`: finds the routers on the way to a host, by pings that live for one hop, two, and so on.
 ///

@@ -1,5 +1,5 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// busybox's `wget`: fetches one URL after the other, each over a connection of its own, into a file or to standard output.
 ///

@@ -1,6 +1,6 @@
-import Servers
 import Shell
 import SimBase
+import SimServers
 
 /// A server that is known by the words that start it, whatever image it is in: `python -m http.server 8000`.
 public struct CommandServer: Sendable {

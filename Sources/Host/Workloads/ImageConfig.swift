@@ -1,10 +1,10 @@
 import SimBase
-import Sockets
+import SimSockets
 
 /// A port of a container: number and protocol.
 public struct ContainerPort: Hashable, Comparable, Sendable {
   /// The transport protocol.
-  public typealias Transport = Sockets.Transport
+  public typealias Transport = SimSockets.Transport
 
   /// Its number.
   public var number: UInt16

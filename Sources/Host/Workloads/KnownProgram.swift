@@ -1,7 +1,7 @@
 import EngineTypes
-import Servers
 import Shell
 import SimBase
+import SimServers
 
 /// The programs of well-known tutorials, as people copy them into images of their own.
 enum KnownProgram {

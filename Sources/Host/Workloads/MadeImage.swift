@@ -1,8 +1,8 @@
 import EngineTypes
-import Servers
 import Shell
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 
 /// An image that was made here: what there is to tell by how its containers behave.
 public struct MadeImage: Sendable {

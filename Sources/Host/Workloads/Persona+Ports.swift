@@ -1,6 +1,6 @@
-import Servers
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 
 extension Persona {
   /// What a container answers, each on the port that its words, variables and files say, or else on the usual one.

@@ -1,6 +1,6 @@
-import Servers
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 
 /// What an image is and how containers made from it behave: a value, so that users may write their own.
 public struct Persona: Equatable, Sendable {

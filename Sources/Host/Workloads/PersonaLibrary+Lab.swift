@@ -1,5 +1,5 @@
-import Servers
 import SimBase
+import SimServers
 
 // The images of the namespace `lab/`: small ones that misbehave on purpose.
 

@@ -1,5 +1,5 @@
-import Servers
 import SimBase
+import SimServers
 
 // Servers that run until they are told to stop. Sizes and settings: Docker Hub, 2025.
 

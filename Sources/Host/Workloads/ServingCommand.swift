@@ -1,6 +1,6 @@
-import Servers
 import SimBase
-import Sockets
+import SimServers
+import SimSockets
 
 /// A command that serves as long as it runs: `python -m http.server` in a shell, or as a container's own command.
 public struct ServingCommand: NetProgram {

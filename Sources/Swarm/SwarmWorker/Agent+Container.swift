@@ -2,7 +2,7 @@ import Engine
 import EngineTypes
 import GoTemplate
 import SimBase
-import Sockets
+import SimSockets
 import SwarmModel
 import Workloads
 

@@ -1,6 +1,6 @@
 import EngineTypes
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// What an engine remembers of its real processes.

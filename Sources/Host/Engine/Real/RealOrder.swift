@@ -1,6 +1,6 @@
 import EngineTypes
 import SimBase
-import Sockets
+import SimSockets
 import Workloads
 
 /// Names a real process: a command or a probe by the ID of its exec, a run of a container by one that is drawn for it.

@@ -1,3 +1,4 @@
+import Crypto
 import SimBase
 
 /// Applets that make accounts, with the options of busybox, of Debian and of shadow alike: Dockerfiles use them all.

@@ -1,3 +1,4 @@
+import Crypto
 import EngineTypes
 import SimBase
 import SwarmModel

@@ -1,0 +1,139 @@
+import EngineTypes
+import Scenario
+import Shell
+import SimBase
+
+/// A terminal of the page: it decides whom a typed line is for, and keeps what the page has yet to be shown.
+final class PageTerminal {
+  let seat: Seat
+  /// Whether the page has to hear of it.
+  private(set) var hasNews = true
+  private let desk: Desk
+  private var output: [UInt8] = []
+  /// Lines that wait for the prompt.
+  private var typed: [String] = []
+  /// The lines of a command that is not whole yet.
+  private var begun: [String] = []
+  private var isTaken = false
+  private var isWorkingOff = false
+  /// How often ^C was pressed during the present command.
+  private var interrupts = 0
+
+  /// Of a flood the page gets the end, which is all that its screen would keep.
+  private static let mostUnsent = 128 << 10
+
+  init(_ place: LabPlace, at desk: Desk) {
+    (self.desk, seat) = (desk, desk.seat(at: place))
+    seat.console.size = (120, 24)
+    seat.console.show = { [unowned self] in show($0) }
+  }
+
+  private var baton: Baton { desk.lab.baton }
+
+  private var prompt: String {
+    if !begun.isEmpty { return "> " }
+    let folder = seat.directory == seat.place.home ? "~" : seat.directory.split(separator: "/").last ?? "/"
+    return (seat.place == .laptop ? "[you@laptop \(folder)]$ " : "[root@\(seat.place.name) \(folder)]# ").printable
+  }
+
+  /// What is new for the page. There is no prompt while a command runs.
+  func takeNews() -> JSON {
+    defer { (output, hasNews) = ([], false) }
+    return [
+      "place": .string(seat.place.name), "output": .string(Base64.text(output)),
+      "prompt": isTaken || isWorkingOff ? .null : .string(prompt),
+    ]
+  }
+
+  /// Has the page told of its prompt, which another desk may have moved.
+  func renewPrompt() { hasNews = true }
+
+  // MARK: Keys
+
+  /// Gives a line to the program that reads, or else to the prompt.
+  func type(_ line: String) {
+    if seat.console.partner != nil { interrupts = 0 }
+    if let partner = seat.console.partner { return baton.start { partner.write(Array((line + "\r").utf8)) } }
+    guard seat.isBusy, let shell = seat.shell, shell.isReading else { return enter(line) }
+    show(line + "\n")
+    shell.send(.bytes(Array((line + "\n").utf8)))
+  }
+
+  /// Gives lines to the prompt, as soon as that is free.
+  func enter(_ lines: String) {
+    typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    if isWorkingOff { return }
+    isWorkingOff = true
+    baton.start { [self] in
+      while baton.wait(until: { !isTaken }), !typed.isEmpty { take(typed.removeFirst()) }
+      (isWorkingOff, hasNews) = (false, true)
+    }
+  }
+
+  /// ^C. The second ends whatever runs; a container's own terminal is left at the third. `line` is what stood typed.
+  func interrupt(_ line: String) {
+    typed = []
+    guard seat.isBusy else {
+      show(prompt + line.printable + "^C\n")
+      return begun = []
+    }
+    interrupts += 1
+    if let partner = seat.console.partner, interrupts < 3 { return baton.start { partner.write([3]) } }
+    show("^C\n")
+    if interrupts == 1 { seat.shell?.send(.signal(2)) } else { seat.shell?.kill() }
+  }
+
+  /// ^D.
+  func endInput() {
+    if let partner = seat.console.partner { return baton.start { partner.write([4]) } }
+    if seat.isBusy { seat.endInput() }
+  }
+
+  // MARK: Commands
+
+  /// Runs a command of the book once the prompt is free; false if it was interrupted.
+  func run(_ command: LabCommand, as script: String) -> Bool {
+    baton.wait { !isTaken && !isWorkingOff }
+    begun = []
+    show(prompt + script.printable + "\n")
+    occupy(isScripted: true) {
+      _ = desk.run(command, as: script, Patience(limit: command.isEndless ? Patience.usual : nil))
+    }
+    return interrupts == 0 || command.isEndless
+  }
+
+  private func take(_ line: String) {
+    desk.catchUp()
+    show(prompt + line.printable + "\n")
+    begun.append(line)
+    let script = begun.joined(separator: "\n")
+    if !ShellText.isWhole(script) { return }
+    begun = []
+    occupy(isScripted: false) {
+      if let command = desk.nextCommand(typedAs: script, at: seat.place) {
+        _ = desk.run(command, as: script, Patience())
+      } else {
+        _ = seat.run(script, Patience())
+        desk.keep()
+      }
+    }
+  }
+
+  private func occupy(isScripted: Bool, by work: () -> Void) {
+    (isTaken, interrupts, seat.console.isScripted) = (true, 0, isScripted)
+    work()
+    // A record separator: the screen knows whether the last line is ended.
+    show([0x1E])
+    (isTaken, hasNews) = (false, true)
+  }
+
+  private func show(_ text: String) { show(Array(text.utf8)) }
+
+  private func show(_ bytes: [UInt8]) {
+    output += bytes
+    if output.count > 2 * PageTerminal.mostUnsent {
+      output = Array("\n[output left out]\n".utf8) + output.suffix(PageTerminal.mostUnsent)
+    }
+    hasNews = true
+  }
+}

@@ -1,0 +1,96 @@
+import EngineTypes
+import OSSupport
+import Personas
+import Scenario
+import SimBase
+import Simulation
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Gives inputs to copies of a small swarm. A trap or a hang ends the process; `scripts/fuzz` reports it and goes on.
+struct Fuzzer {
+  private let cluster: SimulatedLab
+  private var snapshot: Simulation
+  private let cases: FuzzCases
+
+  init(seed: UInt64) throws {
+    let text = String(decoding: try Files.read("Tests/Fuzz/samples.txt"), as: UTF8.self)
+    let samples = text.split(separator: "\n\n").filter { !$0.hasPrefix("#") }.map(String.init)
+    cases = FuzzCases(Array(samples.dropFirst()), seed: seed)
+    cluster = try SimulatedLab(LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n"), seed: 1)
+    snapshot = cluster.state
+    _ = run(samples[0])
+    snapshot = cluster.state
+  }
+
+  /// Fails unless every sample is accepted as it stands: one that is refused anyway tests little.
+  func checkSamples() throws {
+    let refusals = cases.originals.compactMap { sample in run(sample).map { "\(sample.prefix(70))\n  \($0)" } }
+    if !refusals.isEmpty { throw LabError.refused("samples are refused:\n" + refusals.joined(separator: "\n")) }
+  }
+
+  /// Runs cases, and writes each one's number and input into a file first.
+  func run(_ numbers: Range<Int>, notingIn path: String) throws {
+    for number in numbers {
+      let input = cases[number]
+      try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, synced: false)
+      alarm(UInt32(getenv("FUZZ_SECONDS").map { atoi($0) } ?? 60))
+      _ = run(input)
+    }
+  }
+
+  /// Runs an input, lets time pass, and lists what came of it. Returns the refusal, if there is one.
+  private func run(_ input: String) -> String? {
+    cluster.state = snapshot
+    let refusal: String?
+    do {
+      let words = input.split(separator: " ", maxSplits: 2).map(String.init)
+      switch words.first {
+      case "GET", "POST": refusal = try send(words[0], words.dropFirst().first ?? "", words.dropFirst(2).joined())
+      case "image:": refusal = try runPersona(input)
+      default: refusal = try runScript(input, on: cluster)
+      }
+    } catch { return "\(error)" }
+    if refusal != nil { return refusal }
+    cluster.advance(by: .seconds(7))
+    _ = try? send("POST", "/containers/new/stop")
+    for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
+      _ = try? send("GET", path)
+    }
+    return nil
+  }
+
+  private func send(_ method: String, _ target: String, _ body: String = "") throws -> String? {
+    var target = target
+    if target.includes("VERSION") {
+      let object = try cluster.ask(
+        Simulation.request("GET", String(target.split(separator: "/update")[0])), of: "manager1")
+      target = target.replacing("VERSION", with: try JSON.parse(object.body)["Version"]["Index"].text)
+    }
+    var request = Simulation.request(method, target, [:])
+    request.body = Array(body.utf8)
+    let answer = try cluster.ask(DateRewriting.rewrite(request, with: .fixed), of: "manager1")
+    if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
+    return target.hasPrefix("/containers/create") ? try send("POST", "/containers/new/start") : nil
+  }
+
+  private func runScript(_ script: String, on host: SimulatedLab) throws -> String? {
+    let prompt = script.hasPrefix("swarmlab") ? "$" : "[root@manager1 ~]#"
+    let document = try LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n```console\n\(prompt) \(script)\n```\n")
+    var options = LabRunner.Options()
+    options.commandTimeout = .seconds(30)
+    let lines = LabRunner(document, file: "fuzz", on: host, options: options).run().steps.flatMap(\.actual)
+    return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
+  }
+
+  private func runPersona(_ text: String) throws -> String? {
+    let shelf = try PersonaShelf([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
+    let host = try SimulatedLab(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, shelf: shelf)
+    return try runScript("docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
+  }
+}

@@ -1,0 +1,58 @@
+import EngineTypes
+import SimBase
+import SimKernel
+import Simulation
+import SwarmNode
+import World
+
+/// What traffic costs.
+extension Rows {
+  static var traffic: [Table.Row] {
+    [
+      .init(
+        key: "mesh4", what: "simulated requests to nginx through the routing mesh, 4 nodes", reference: "none",
+        referenceValue: nil, hold: "20,000 a second", unit: .perSecond
+      ) { try requests(workers: 3) },
+      .init(
+        key: "mesh100", what: "the same, 100 nodes with a task each", reference: "none", referenceValue: nil,
+        hold: "20,000 a second", unit: .perSecond
+      ) { try requests(workers: 99) },
+      published("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`", hold: "half of the next row"),
+      published("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
+      published("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
+      published("real memory", "memory (PSS) of the real nginx and haproxy after that"),
+      start("lab", "`docker run -d` of a real container through a lab, its plug included"),
+      start("plain", "the same on that engine itself, on its bridge"),
+    ]
+  }
+
+  private static func start(_ way: String, _ what: String) -> Table.Row {
+    .init(key: "start-" + way, what: what, reference: "none", referenceValue: nil, hold: "none", unit: .seconds) {
+      try figure(of: "real.py", way)
+    }
+  }
+
+  private static func published(_ words: String, _ what: String, hold: String = "none") -> Table.Row {
+    .init(
+      key: words.replacing(" ", with: "-"), what: what, reference: "none", referenceValue: nil, hold: hold,
+      unit: words.hasSuffix("rate") ? .perSecond : .bytes
+    ) { try figure(of: "published.py", words) }
+  }
+
+  /// How many whole requests the world carries in a second of the laptop's: each opens a connection, and is answered on it.
+  private static func requests(workers: Int) throws -> Double {
+    var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
+    let service: JSON = [
+      "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],
+      "Mode": ["Replicated": ["Replicas": .int(Int64(workers + 1))]],
+      "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 8080]]],
+    ]
+    _ = try lab.call("POST", "/services/create", service, at: HostID(0))
+    lab.advance(by: .seconds(30))
+    let url = "http://\(lab.world[HostID(0)].ip):8080/"
+    let count = 20_000
+    let took = Clock.time { lab.run(["load", url, "--rate", "2000", "--for", "10s"], at: .outside) }
+    precondition(took.result.text().includes("\(count) requests, 0 lost"), took.result.text())
+    return Double(count) / took.wall
+  }
+}

@@ -1,0 +1,22 @@
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Runs the commands that measure from outside this process.
+enum ShellCommand {
+  /// The first line that a command prints; nil if it fails.
+  static func firstLine(of command: String) throws -> String? {
+    let (reading, writing) = try ChildProcess.makePipe()
+    defer { close(reading) }
+    let child = try ChildProcess.start("/bin/sh", ["sh", "-c", command], files: [nil, writing, 2])
+    close(writing)
+    var (output, byte, status): ([UInt8], UInt8, Int32) = ([], 0, 0)
+    while read(reading, &byte, 1) == 1 { output.append(byte) }
+    waitpid(child, &status, 0)
+    return status == 0 ? String(decoding: output.prefix { $0 != 0x0A }, as: UTF8.self) : nil
+  }
+}

@@ -1,0 +1,34 @@
+import Compose
+import EngineTransport
+import EngineTypes
+import LabStore
+import OSSupport
+
+/// The services of a compose file that are no nodes, a registry say: they run on the laptop's own Docker, where nodes reach
+/// them by their names.
+struct ComposeCompanions {
+  let file: String
+  let services: [String]
+
+  /// Starts them as `docker compose up` does, and joins them with the lab's nodes.
+  func start(beside folder: LabFolder) throws {
+    if services.isEmpty { return }
+    let host = try folder.laptopHost()
+    let words = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
+    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDocker.terminal(at: host))
+    if status != 0 {
+      throw LabError.refused("\(services.joined(separator: ", ")) could not be started, the nodes run.")
+    }
+    let laptop = try SocketClient(host: host)
+    let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
+    let path = "/v1.51/containers/json?all=1&filters=" + DateRewriting.percentEncoded(filters)
+    let containers = (try? laptop.send(EngineRequest("GET", path))).flatMap { try? JSON.parse($0.body) }?.array ?? []
+    for container in containers {
+      let service = container["Labels"]["com.docker.compose.service"]
+      let body: JSON = ["Container": container["Id"], "EndpointConfig": ["Aliases": .array([service])]]
+      let headers = [HTTPHeader("Content-Type", "application/json")]
+      _ = try? laptop.send(
+        EngineRequest("POST", "/v1.51/networks/lab/connect", headers: headers, body: Array(body.text.utf8)))
+    }
+  }
+}

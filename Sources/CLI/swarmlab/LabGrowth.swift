@@ -1,0 +1,133 @@
+import EngineTransport
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import SimBase
+
+/// Brings a lab that runs to more nodes: `up --workers 5` where there were three. Each is a machine on the laptop's own Docker,
+/// and joins the swarm as a person would have it join.
+struct LabGrowth {
+  private let folder: LabFolder
+  private let laptop: SocketClient
+  private let status: JSON
+  /// The words of `chaos ls` about frozen nodes, which would never answer.
+  private let frozen: [Substring]
+
+  init(_ folder: LabFolder) throws {
+    self.folder = folder
+    laptop = try SocketClient(host: folder.laptopHost())
+    let control = try ControlClient(folder)
+    status = try control.get("/status")
+    let faults = try control.get("/chaos")["rows"].array ?? []
+    frozen = faults.flatMap { $0.array ?? [] }.compactMap(\.string).filter { $0.hasPrefix("freeze ") }
+      .flatMap { $0.split(separator: " ") }
+  }
+
+  private var nodes: [JSON] { status["nodes"].array ?? [] }
+
+  /// The names of the nodes that answer.
+  private var responsive: [String] {
+    nodes.filter { $0["up"].bool == true }.compactMap { $0["name"].string }.filter { !frozen.contains($0[...]) }
+  }
+
+  /// Adds what is missing of so many managers and workers, and returns the names of those that have joined.
+  ///
+  /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
+  func grow(managers: Int, workers: Int) throws -> [String] {
+    let planned = Set(try folder.plan().nodes.map(\.name))
+    let (existing, responsive) = (Set(nodes.compactMap { $0["name"].string }), Set(responsive))
+    let missing = try LabPlan.names(managers: managers, workers: workers).filter { name in
+      if !existing.contains(name) { return true }
+      if planned.contains(name) { return false }
+      if responsive.contains(name) { return try swarmInfo(of: name)["LocalNodeState"].string == "inactive" }
+      Terminal.complain("\(name) exists but is stopped or frozen, and stays as it is.")
+      return false
+    }
+    if missing.isEmpty { return [] }
+    if status["paused"].bool == true {
+      throw LabError.refused("nodes cannot join while the clock is paused: `\(Terminal.program) clock resume` first.")
+    }
+    let (manager, tokens) = try workingManager()
+    var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
+    for name in missing {
+      if Interrupt.isRaised {
+        throw LabError.interrupted("interrupted before \(name); the same command goes on there.")
+      }
+      let isNew = !existing.contains(name)
+      if isNew {
+        lastAddress += 1
+        try create(name, at: IPv4Address(raw: lastAddress).description)
+      }
+      let address = nodes.first { $0["name"].string == name }?["address"] ?? .string("\(IPv4Address(raw: lastAddress))")
+      let request: JSON = [
+        "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": address, "RemoteAddrs": .array([manager]),
+        "JoinToken": tokens[name.hasPrefix("manager") ? "Manager" : "Worker"],
+      ]
+      do {
+        if isNew { try start(name) }
+        _ = try ask(client(of: name), "POST", "/v1.51/swarm/join", request)
+      } catch {
+        // Ctrl+C only ends the wait for the answer: the join itself goes on.
+        if Interrupt.isRaised { throw LabError.interrupted("interrupted at \(name); the same command goes on there.") }
+        if isNew { _ = try? ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") }
+        throw LabError.refused("\(name) could not join the swarm: \(error)")
+      }
+    }
+    return missing
+  }
+
+  /// The address and join tokens of a manager that has a quorum.
+  private func workingManager() throws -> (address: JSON, tokens: JSON) {
+    for name in responsive {
+      guard let swarm = try? ask(client(of: name), "GET", "/v1.51/swarm"), let info = try? swarmInfo(of: name),
+        let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
+      else { continue }
+      return (own["Addr"], swarm["JoinTokens"])
+    }
+    throw LabError.refused(
+      "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
+  }
+
+  private func client(of name: String) throws -> SocketClient { try SocketClient(host: folder.sockets.host(name)) }
+
+  private func swarmInfo(of name: String) throws -> JSON { try ask(client(of: name), "GET", "/v1.51/info")["Swarm"] }
+
+  private func create(_ name: String, at address: String) throws {
+    // An interrupted run may have created the container without starting it.
+    let left = try? ask(laptop, "GET", "/v1.51/containers/\(name)/json")
+    if left?["Config"]["Image"].string == "docker:dind", left?["State"]["Status"].string == "created" { return }
+    let endpoint: JSON = ["IPAMConfig": ["IPv4Address": .string(address)]]
+    _ = try ask(
+      laptop, "POST", "/v1.51/containers/create?name=\(name)",
+      [
+        "Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"],
+        "NetworkingConfig": ["EndpointsConfig": ["lab": endpoint]],
+      ])
+  }
+
+  private func start(_ name: String) throws {
+    _ = try ask(laptop, "POST", "/v1.51/containers/\(name)/start")
+    // Its socket listens a moment after its engine is up.
+    for _ in 0..<1_500 {
+      if (try? ask(client(of: name), "GET", "/_ping")) != nil { return }
+      laptop.sleep(.milliseconds(20))
+    }
+  }
+
+  private func ask(_ client: SocketClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
+    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let answer: EngineResponse
+    do {
+      answer = try client.send(
+        EngineRequest(method, path, headers: headers, body: body.map { Array($0.text.utf8) } ?? []))
+    } catch {
+      throw LabError.refused("lab \(folder.name) does not answer: \(error.reason).")
+    }
+    let document = (try? JSON.parse(answer.body)) ?? .null
+    if answer.status >= 300 {
+      throw LabError.refused(document["message"].string ?? "status \(answer.status)")
+    }
+    return document
+  }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Compose
+import DockerCLI
+import DockerMachineCLI
+import Dockerd
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+
+/// The programs that this one is as well, where it is called by their names.
+enum Program: String, CaseIterable {
+  case docker
+  case dockerd
+  case dockerCompose = "docker-compose"
+  case dockerMachine = "docker-machine"
+
+  /// The program that a command line calls by its first word; nil for `swarmlab` itself.
+  init?(calledAs path: String?) {
+    guard let name = path?.split(separator: "/").last else { return nil }
+    self.init(rawValue: String(name))
+  }
+
+  /// Runs it with these words, and gives its exit status to leave with.
+  func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+    switch self {
+    case .docker: BuiltInDocker.run(words, at: try Docker.host(of: nil, for: words))
+    case .dockerd: ExitCode(DaemonProcess.run(words))
+    case .dockerCompose:
+      ExitCode(
+        ComposeCommandLine.run(
+          words, as: .standalone, in: BuiltInDocker.terminal(at: try Docker.host(of: nil, for: words))))
+    case .dockerMachine: try BuiltInMachine.run(words, calledAs: name)
+    }
+  }
+}
+
+/// The built-in docker-machine, called by a person: its machines are those of the lab that the shell is in, or of the
+/// standard one.
+enum BuiltInMachine {
+  static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+    let lab = try LabOption.parse([])
+    let creates = words.contains("create") && !words.contains { ["help", "--help", "-h"].contains($0) }
+    let folder = try creates ? lab.runningOrNew() : lab.existing()
+    Interrupt.watch()
+    let control = try ControlClient(folder)
+    let status = MachineCommandLine.run(
+      words, calledAs: name, engine: try folder.laptopHost(),
+      door: { machine in
+        let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
+        return answer?["tls"].string.map { "tcp://" + $0 }
+      }, in: TerminalHost(variables: [:]))
+    return ExitCode(status)
+  }
+}

@@ -1,0 +1,91 @@
+import ArgumentParser
+import Crypto
+import Engine
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import RealContainers
+import SimBase
+
+/// Which containers a real engine runs, and which engine.
+struct RealOptions: ParsableArguments {
+  enum Containers: String, ExpressibleByArgument, CaseIterable {
+    case simulated, real, mixed
+  }
+
+  @Option(
+    help: ArgumentHelp(
+      "Whether a Docker of yours runs the containers: all, or with `mixed` those of --real-image and those with the label "
+        + "\(RealChoice.label)=true. docs/REAL-CONTAINERS.md has more.", valueName: "kind"))
+  var containers: Containers?
+  @Option(
+    help: ArgumentHelp(
+      "A repository whose containers are real: redis, \"me/*\". May be given many times.", valueName: "pattern"))
+  var realImage: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "That Docker: a socket, tcp://…, or a context. Else $DOCKER_HOST, the current context or /var/run/docker.sock.",
+      valueName: "host"))
+  var engine: String?
+  @Option(help: ArgumentHelp("A folder that real containers may bind. May be given many times.", valueName: "folder"))
+  var share: [String] = []
+
+  /// Whether the command line says anything about it.
+  var areGiven: Bool { containers != nil || !realImage.isEmpty }
+  /// Whether it asks for real containers.
+  var areWanted: Bool { areGiven && containers != .simulated }
+
+  func validate() throws {
+    if !realImage.isEmpty, let containers, containers != .mixed {
+      throw ValidationError(
+        "--real-image chooses some containers, and --containers \(containers) all: give one of them.")
+    }
+    if let tagged = realImage.first(where: { $0.split(separator: "/").last?.contains(":") ?? true }) {
+      throw ValidationError("--real-image '\(tagged)': name a repository, without a tag.")
+    }
+    if !areWanted, engine != nil || !share.isEmpty {
+      throw ValidationError("--engine and --share are for real containers: add --containers real.")
+    }
+    if let folder = share.first(where: { !$0.hasPrefix("/") }) {
+      throw ValidationError("--share \(folder): write the whole path, as \"$PWD\" gives it.")
+    }
+  }
+
+  /// What a lab in this folder is told; nil for one without real containers. One that is there keeps its engine.
+  func settings(for folder: LabFolder) throws -> RealSettings? {
+    guard areWanted else { return nil }
+    let kept = (try? folder.plan())?.real
+    let host = try host(engine ?? kept?.host ?? usualEngine)
+    if folder.folders.isOfLab(host) {
+      throw LabError.refused(
+        "\(host) is a node of a lab, and no real engine: unset DOCKER_HOST, or name one with --engine.")
+    }
+    return RealSettings(
+      host: host, choice: containers == .real ? .all : RealChoice(patterns: realImage), shared: share,
+      owner: kept?.owner ?? RealSettings.owner(of: folder.address))
+  }
+
+  private var usualEngine: String {
+    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environment($0) }
+    let choices = variables + [dockerFile("config.json")["currentContext"].string]
+    return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"
+  }
+
+  private func host(_ text: String) throws -> String {
+    if text == "default" { return "unix:///var/run/docker.sock" }
+    if text.hasPrefix("/") { return "unix://" + text }
+    let host = dockerFile("contexts/meta/\(SHA256.hex(text))/meta.json")["Endpoints"]["docker"]["Host"].string ?? text
+    guard host.hasPrefix("unix:///") || host.hasPrefix("tcp://") else {
+      throw LabError.malformed(
+        "'\(host)' is no engine that a lab can use: give a socket's whole path, tcp://HOST:PORT without TLS, or a context "
+          + "that has one of these.")
+    }
+    return host
+  }
+
+  private func dockerFile(_ name: String) -> JSON {
+    let folder = Terminal.environment("DOCKER_CONFIG") ?? (Terminal.environment("HOME") ?? "") + "/.docker"
+    return (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null
+  }
+}

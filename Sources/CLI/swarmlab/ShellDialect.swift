@@ -1,0 +1,24 @@
+import ArgumentParser
+import OSSupport
+
+/// The syntax in which a shell sets variables.
+enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
+  case sh, bash, zsh, fish
+
+  /// The calling shell's. `$SHELL` would be wrong for the sh scripts of someone who logs in with fish.
+  static var ofCaller: ShellDialect { ProcessFacts.parentName == "fish" ? .fish : .sh }
+
+  func set(_ name: String, to value: String) -> String {
+    let special = self == .fish ? #"\"$"# : #"\"$`"#
+    let text = value.unicodeScalars.map { special.unicodeScalars.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+    return self == .fish ? "set -gx \(name) \"\(text)\";" : "export \(name)=\"\(text)\""
+  }
+
+  func unset(_ names: [String]) -> String {
+    // In fish it is an error to erase what is not set.
+    self == .fish ? names.map { "set -eg \($0); " }.joined() + "true;" : "unset " + names.joined(separator: " ")
+  }
+
+  /// The line that evaluates what a command prints.
+  func evaluating(_ command: String) -> String { self == .fish ? "\(command) | source" : "eval \"$(\(command))\"" }
+}

@@ -1,0 +1,43 @@
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The programs that `swarmlab shell` adds to the PATH.
+enum ShellPrograms {
+  /// Ends the PATH, so that `swarmlab` is still found after `down` has removed the lab's links.
+  static let ownFolder: String = Files.folder(of: Terminal.executable)
+
+  /// Puts those of Docker's programs on the PATH that the user lacks; docker-machine always, as the real one makes other
+  /// machines.
+  static func link(in folder: LabFolder) throws {
+    let bin = folder.shellPath + "/bin"
+    try Files.makeFolder(bin)
+    for program in ["docker", "docker-compose", "docker-machine"] {
+      let link = bin + "/" + program
+      unlink(link)
+      if program != "docker-machine", Terminal.hasProgram(program) { continue }
+      symlink(Terminal.executable, link)
+    }
+    unlink(bin + "/swarmlab")
+    if Terminal.hasProgram("swarmlab") || !Terminal.executable.hasSuffix("/swarmlab") {
+      symlink(Terminal.executable, bin + "/swarmlab")
+    }
+    if Terminal.hasProgram("docker"), !Terminal.hasDockerPlugin("compose") {
+      // The user's docker has no `compose`: that word alone goes to the built-in one.
+      let real = Terminal.path(of: "docker") ?? "docker"
+      let script = """
+        #!/bin/sh
+        if [ "$1" = compose ]; then shift; exec \(Terminal.executable.shellQuoted) docker compose "$@"; fi
+        exec \(real.shellQuoted) "$@"
+
+        """
+      try Files.write(Array(script.utf8), to: bin + "/docker")
+      chmod(bin + "/docker", 0o755)
+    }
+  }
+}

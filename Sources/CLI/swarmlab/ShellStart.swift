@@ -1,0 +1,50 @@
+import OSSupport
+import SimBase
+
+/// How a shell is started so that its prompt says where one is, and all else is as the user has it.
+///
+/// The user's own start file may point docker somewhere, or change the `PATH`: the lab has the last word on both.
+struct ShellStart {
+  private(set) var arguments: [String] = []
+  private(set) var variables: [(String, String)] = []
+
+  /// What would lead docker past `DOCKER_HOST`, or make it speak TLS there.
+  static let strayVariables = [
+    "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_API_VERSION", "DOCKER_CONTEXT",
+  ]
+
+  init(of shell: String, label: String, host: String, in folder: String) throws {
+    let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStart.strayVariables.joined(separator: " "))
+    let last = ShellPrograms.ownFolder.shellQuoted
+    let lastWord = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
+    switch shell.split(separator: "/").last {
+    case "bash":
+      try ShellStart.write(
+        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + lastWord, "bashrc", in: folder)
+      arguments = ["--rcfile", folder + "/bashrc", "-i"]
+    case "zsh":
+      let own = Terminal.environment("ZDOTDIR") ?? Terminal.environment("HOME") ?? "/"
+      let text =
+        "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
+      try ShellStart.write(text + lastWord, ".zshrc", in: folder + "/zsh")
+      variables = [("ZDOTDIR", folder + "/zsh")]
+    case "fish":
+      arguments = [
+        "--init-command",
+        "functions -c fish_prompt lab_fish_prompt; function fish_prompt; echo -n '(\(label)) '; lab_fish_prompt; end; "
+          + "set -gx PATH \(bin) $PATH \(last); set -gx DOCKER_HOST \(host.shellQuoted); for name in \(stray); set -eg $name; end",
+      ]
+    default: variables = [("PS1", "(\(label)) $ ")]
+    }
+  }
+
+  private static func write(_ text: String, _ name: String, in folder: String) throws {
+    try Files.makeFolder(folder)
+    try Files.write(Array(text.utf8), to: "\(folder)/\(name)")
+  }
+}
+
+extension String {
+  /// The text as one word of a shell's, whatever is in it.
+  var shellQuoted: String { "'" + replacing("'", with: "'\\''") + "'" }
+}

@@ -1,0 +1,50 @@
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// A file that a person wrote and keeps: a lab, personas, a compose file.
+struct UserFile {
+  let path: String
+
+  /// Its lines, however they were saved.
+  func read() throws -> SavedText {
+    SavedText(try BuiltInLabs.substitute(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
+  }
+
+  /// Its text as YAML, which is Unicode: no other encoding is guessed at, and docker does not either.
+  func readYAML() throws -> String {
+    let saved = try read()
+    guard let line = saved.firstGuessedLine else { return saved.text }
+    let cause = saved.encoding.isUTF16 ? "broken UTF-16" : "not UTF-8, perhaps Latin-1"
+    throw LabError.refused("\(path):\(line): this line is \(cause); save the file as UTF-8.")
+  }
+
+  /// Gives it other bytes. They go into the file that is there, so its mode, its owner and all links to it stay.
+  func rewrite(_ bytes: [UInt8]) throws {
+    let file = open(path, O_WRONLY | O_CLOEXEC)
+    if file < 0 { throw LabError.system(doing: "write", path, errno) }
+    defer { close(file) }
+    func put(_ part: ArraySlice<UInt8>) -> Bool {
+      var rest = part
+      while !rest.isEmpty {
+        let count = rest.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, off_t(rest.startIndex)) }
+        if count < 0 && errno != EINTR { return false }
+        rest = rest.dropFirst(max(0, count))
+      }
+      return true
+    }
+    // What makes it longer goes first: a full disk shows while the old text is still whole.
+    let size = max(0, lseek(file, 0, SEEK_END))
+    if put(bytes.dropFirst(Int(size))), put(bytes.prefix(Int(size))), ftruncate(file, off_t(bytes.count)) == 0 {
+      return
+    }
+    let failure = errno
+    _ = ftruncate(file, size)
+    throw LabError.system(doing: "write", path, failure)
+  }
+}

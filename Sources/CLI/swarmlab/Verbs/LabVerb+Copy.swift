@@ -1,0 +1,29 @@
+import ArgumentParser
+import OSSupport
+
+extension LabVerb {
+  /// Writes built-in files to disk.
+  struct Copy: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "copy", abstract: "Write a copy of a built-in lab, or of docker-compose.lab.yml, to edit.")
+
+    @Argument(help: "A number or name from `lab ls`, docker-compose.lab.yml, or `all`.") var source: String
+    @Argument(help: "The new file, or a folder for it.") var destination: String = "."
+
+    func run() throws {
+      guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.name(of: source).map({ [$0] }) else {
+        throw LabError.refused("no built-in lab is called \(source). `\(Terminal.program) lab ls` lists them.")
+      }
+      let isFolder = names.count > 1 || destination.hasSuffix("/") || Files.isFolder(destination)
+      let paths = names.map { isFolder ? destination + (destination.hasSuffix("/") ? "" : "/") + $0 : destination }
+      if let taken = paths.first(where: Files.exists) {
+        throw LabError.refused("\(taken) exists already, so nothing was written. Name another file or folder.")
+      }
+      for (name, path) in zip(names, paths) {
+        try Files.makeFolder(Files.folder(of: path), mode: 0o777)
+        try Files.write(BuiltInLabs.bytes(of: name), to: path, mode: 0o666)
+        Terminal.say(path)
+      }
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import ArgumentParser
+import LiveBackend
+import OSSupport
+import Scenario
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+extension Desk: LiveLab {}
+
+extension LabVerb {
+  /// Presents labs.
+  struct Play: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "play", abstract: "Present a lab step by step: any key types its next command, Enter runs it.",
+      discussion: LabPresenter.legend.joined(separator: "\n")
+        + "\n\nWithout a terminal it reads lines: an empty one runs the next command, any other runs before it.")
+    @OptionGroup var options: LabRunOptions
+    @Option(help: ArgumentHelp("Begin at a section, by number or heading, or at an exercise.", valueName: "step"))
+    var from: String?
+    @Option(help: ArgumentHelp("Add the presenter's notes to a file, or to another terminal.", valueName: "path"))
+    var notes: String?
+    @Option(help: ArgumentHelp("Play on this running lab, so that its dashboard shows it.", valueName: "lab"))
+    var name: String?
+
+    func validate() throws {
+      if from != nil || name != nil, options.files.count > 1 {
+        throw ValidationError("--from and --name are about one lab: give one file.")
+      }
+      if name != nil, options.seed != nil { throw ValidationError("A running lab has its seed: give --seed to `up`.") }
+    }
+
+    func run() throws {
+      let prompter = try notes.map(Self.prompter)
+      // A file that is no lab must not come to light in the middle of a talk.
+      let documents = try options.files.map(LabSources.read)
+      for (file, document) in zip(options.files, documents) {
+        let performance = try performance(of: document, in: file)
+        if let prompter { performance.prompter = prompter }
+        guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
+          Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
+          var player = LabPlayer(performance, show: Terminal.say) { readLine() }
+          try player.play()
+          continue
+        }
+        var presenter = LabPresenter(performance, on: Self.stage)
+        switch try Keyboard.take(for: { try presenter.play() }) {
+        case .finished: continue
+        case .quit: return
+        case .interrupted: throw ExitCode(128 + SIGINT)
+        }
+      }
+    }
+
+    /// A performance that stands where it is to begin. Its files are read once: they may be edited while it plays.
+    private func performance(of document: LabDocument, in file: String) throws -> LabPerformance {
+      var start: LabSection?
+      do throws(UnknownStep) { if let from { start = try document.section(from) } } catch {
+        throw LabError.malformed("\(file): \(error.message)")
+      }
+      let (shelf, settings) = (try options.images.shelf(of: document, in: file), try options.settings)
+      let seed = options.seed ?? LabSources.seed(of: document)
+      let desk = try name.map { try DeskOption.desk(in: DeskOption.folder($0), for: LabSources.book(file)) }
+      if let start { try desk?.go(to: start) { _ in } }
+      if let hindrance = desk?.hindrance { Terminal.complain(hindrance.printable) }
+      let performance = try LabPerformance(live: desk) {
+        LabRunner(document, file: file, on: try LabSources.host(document, seed: seed, shelf: shelf), options: settings)
+      }
+      if let start { performance.skip(to: start) }
+      return performance
+    }
+
+    private static var stage: LabStage {
+      LabStage(
+        hasStyles: (Terminal.environment("NO_COLOR") ?? "").isEmpty,
+        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.byte,
+        write: Terminal.write)
+    }
+
+    /// Writes notes to a second screen, which must neither hold up the first nor take it along when it goes.
+    private static func prompter(at path: String) throws -> ([String]) -> Void {
+      if path.hasSuffix(".lab.md") {
+        throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
+      }
+      // Open for reading too, a named pipe never lacks a reader.
+      let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o644)
+      if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
+      return { lines in Terminal.put(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
+    }
+  }
+}

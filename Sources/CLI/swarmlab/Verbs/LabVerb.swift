@@ -1,0 +1,195 @@
+import ArgumentParser
+import LiveBackend
+import OSSupport
+import Personas
+import Scenario
+import SimBase
+import Simulation
+
+/// Labs as files: Markdown that reads as a tutorial and runs as a test.
+struct LabVerb: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
+    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
+
+  /// Its verbs.
+  static var innerVerbs: [String] { configuration.subcommands.map { $0._commandName } }
+
+  /// Runs labs and shows what differs.
+  struct Run: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "run", abstract: "Run labs in process, and hold what they print against what they show.")
+    @OptionGroup var options: LabRunOptions
+    @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
+
+    func run() throws {
+      var failed = false
+      for file in options.files {
+        let report = try options.runner(of: file).run { step in
+          if verbose { Terminal.say(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
+        }
+        if options.files.count > 1 { Terminal.say("\(file): \(report.title)") }
+        Terminal.write(report.text)
+        failed = failed || !report.isPassed
+      }
+      if failed { throw ExitCode(1) }
+    }
+  }
+
+  /// Proves labs: outputs, checks, and how they fare on other seeds.
+  struct Test: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "test",
+      abstract: "Prove labs: outputs agree, checks fail before their solution and pass after it, on many seeds.")
+    @OptionGroup var options: LabRunOptions
+    @Option(parsing: .unconditional, help: "How many seeds to try.") var seeds = 5
+
+    func validate() throws {
+      if !(1...10_000).contains(seeds) { throw ValidationError("--seeds \(seeds): write a number from 1 to 10000.") }
+    }
+
+    func run() throws {
+      if seeds > 1 { QuickBuild.suggestOptimising() }
+      var failed = false
+      for file in options.files {
+        let document = try LabSources.read(file)
+        let own = options.seed ?? LabSources.seed(of: document)
+        let shelf = try options.images.shelf(of: document, in: file)
+        let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
+        let trial = try LabTrial.run(
+          document, file: file, seeds: [own] + others, options: try options.settings
+        ) { seed in try LabSources.host(document, seed: seed, shelf: shelf) }
+        if options.files.count > 1 { Terminal.say("\(file): \(document.title)") }
+        Terminal.write(trial.text)
+        failed = failed || !trial.isPassed
+      }
+      if failed { throw ExitCode(1) }
+    }
+  }
+
+  /// Writes what labs print into their files.
+  struct Bless: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "bless",
+      abstract: "Rewrite the outputs that a lab shows by those that it prints; read the difference before you keep it.")
+    @OptionGroup var options: LabRunOptions
+
+    func run() throws {
+      for file in options.files {
+        if BuiltInLabs.substitute(for: file) != nil {
+          throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
+        }
+        let runner = try options.runner(of: file)
+        let report = runner.run()
+        let blessed: SavedText
+        do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
+          throw error.refusal(of: file)
+        }
+        if report.failed > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
+        Terminal.say("\(file): \(report.failed) of \(report.steps.count) outputs rewritten")
+      }
+    }
+  }
+
+  /// Lists labs by their titles.
+  struct Listing: ParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "ls", abstract: "List labs with their titles.")
+    @Argument(help: "The files; those of labs/ and the built-in ones if none are named.") var files: [String] = []
+
+    func run() throws {
+      let local = Files.names(in: "labs")
+      let all = local.map { "labs/\($0)" } + BuiltInLabs.names.filter { !local.contains($0) }
+      let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
+      var rows = [["FILE", "TITLE"]]
+      for file in named { rows.append([file, try LabSources.read(file).title]) }
+      Terminal.table(rows)
+      if files.isEmpty, Terminal.isInteractive {
+        Terminal.say(
+          "\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
+      }
+    }
+  }
+}
+
+/// What running a lab takes.
+struct LabRunOptions: ParsableArguments {
+  @Argument(help: ArgumentHelp("The labs.", valueName: "file")) var files: [String]
+  @Option(parsing: .unconditional, help: "The seed; the lab's own if left out.") var seed: UInt64?
+  @Option(help: ArgumentHelp("When a command that has not ended is hung up on, in virtual time.", valueName: "span"))
+  var commandTimeout = "90s"
+  @OptionGroup var images: ImageOptions
+
+  /// A lab on a simulated cluster of its own, before its first command.
+  func runner(of file: String) throws -> LabRunner {
+    let document = try LabSources.read(file)
+    let host = try LabSources.host(
+      document, seed: seed ?? LabSources.seed(of: document), shelf: images.shelf(of: document, in: file))
+    return LabRunner(document, file: file, on: host, options: try settings)
+  }
+
+  var settings: LabRunner.Options {
+    get throws {
+      guard let timeout = Duration(span: commandTimeout), timeout > .zero else {
+        throw ValidationError("--command-timeout \(commandTimeout): write a span such as 90s.")
+      }
+      var settings = LabRunner.Options()
+      settings.commandTimeout = timeout
+      return settings
+    }
+  }
+}
+
+/// Labs from files, and the clusters that they run on.
+enum LabSources {
+  /// Reads a lab; an error names the file and the line.
+  static func read(_ file: String) throws -> LabDocument {
+    if !Files.exists(file), BuiltInLabs.name(of: file) == nil {
+      throw LabError.refused(
+        "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
+    }
+    let text = try UserFile(path: file).read()
+    let document: LabDocument
+    do throws(LabFileError) {
+      document = try LabDocument(text)
+    } catch {
+      throw error.refusal(of: file)
+    }
+    // No commands, nothing to be wrong: whoever named the wrong file must not read that all passed.
+    if document.commands.isEmpty {
+      throw LabError.undecided(
+        "\(file) has no commands, so there is nothing to run: they stand in blocks that begin with ```console, as "
+          + "`[root@node1 ~]# docker swarm init`.")
+    }
+    return document
+  }
+
+  /// Reads a lab for a running lab to remember.
+  static func book(_ file: String) throws -> Book {
+    Book(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
+  }
+
+  /// The seed that a lab's transcript holds on.
+  static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
+
+  /// A simulated cluster for a lab.
+  static func host(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any LabHost {
+    do throws(FormingFailure) {
+      return try SimulatedLab(document, seed: seed, shelf: shelf)
+    } catch {
+      throw LabError.refused("the lab's swarm could not be formed: \(error.reason)")
+    }
+  }
+}
+
+extension ImageOptions {
+  /// The images of a lab; files that it names are looked for beside it.
+  func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
+    let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
+    return try shelf(strict: document.hasStrictImages, besides: own)
+  }
+}
+
+extension LabFileError {
+  fileprivate func refusal(of file: String) -> LabError { .refused("\(file):\(line): \(message)") }
+}

@@ -1,0 +1,45 @@
+import ArgumentParser
+import OSSupport
+
+/// Generates the man page and `docs/COMMANDS.md` from the parser.
+struct Manual: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "manual", abstract: "Print the man page.", shouldDisplay: false)
+
+  @Flag(help: "Print Markdown instead.") var markdown: Bool = false
+
+  private static let exitStatus: String = """
+    0 done, 1 failed, 2 undecided (a fault that was there already, a lab file without commands), 64 wrong usage,
+    130 interrupted. `exec` and `docker` pass on the status of their command.
+    """
+
+  func run() throws { Terminal.say((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
+
+  private var markdownLines: [String] {
+    ["# Commands", "", "Generated from the parser by `make docs`.", "", "Exit status: " + Self.exitStatus]
+      + sections().flatMap { ["", "## \($0.title)", "", "```text", $0.help + "```"] }
+  }
+
+  private var roffLines: [String] {
+    let head = [
+      ".TH SWARMLAB 1 \"\" \"swarmlab \(Build.version)\"", ".SH NAME", #"swarmlab \- a Docker Swarm cluster simulator"#,
+      ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
+    ]
+    let body = sections().flatMap { [".SS \($0.title)", ".nf", roff($0.help), ".fi"] }
+    return head + body + [".SH EXIT STATUS", roff(Self.exitStatus)]
+  }
+
+  private func sections(
+    of command: any ParsableCommand.Type = Swarmlab.self, title: String = "swarmlab"
+  ) -> [(title: String, help: String)] {
+    let help = Swarmlab.helpMessage(for: command, columns: markdown ? 110 : 72)
+    return [(title, help.hasSuffix("\n") ? help : help + "\n")]
+      + command.configuration.subcommands.filter { $0.configuration.shouldDisplay }
+      .flatMap { sections(of: $0, title: "\(title) \($0._commandName)") }
+  }
+
+  private func roff(_ text: String) -> String {
+    let escapes: [Unicode.Scalar: String] = ["\\": #"\e"#, "-": #"\-"#, "'": #"\(aq"#, "`": #"\(ga"#, "\n": "\n\\&"]
+    return text.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
+  }
+}

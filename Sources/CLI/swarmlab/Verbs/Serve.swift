@@ -1,0 +1,53 @@
+import ArgumentParser
+import LabClient
+import LabServer
+import LabStore
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// What `up` starts in the background.
+struct Serve: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "serve", abstract: "Serve a lab; `up` starts this.", shouldDisplay: false)
+
+  @OptionGroup var lab: LabOption
+  @Flag var allowOtherUsers: Bool = false
+
+  func run() throws {
+    ServerLauncher.detach()
+    var isReady = false
+    do {
+      let folder = try lab.existing()
+      guard let hold = try LabLock.inherited(folder) ?? folder.take(under: folder.folders.lock()) else {
+        throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+      }
+      let process = ServerProcess(
+        try folder.entered(), report: { Serve.tell("progress \($0)") },
+        remark: {
+          ProcessFacts.log($0)
+          Serve.tell("remark \($0)")
+        })
+      try process.run(hold, allowingOtherUsers: allowOtherUsers) {
+        Serve.tell("ready")
+        close(ServerLauncher.reportDescriptor)
+        isReady = true
+      }
+    } catch {
+      // Later the descriptor's number may be that of another file.
+      if !isReady { Serve.tell("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
+      Terminal.complain("swarmlab: \(error)")
+      throw ExitCode(1)
+    }
+  }
+
+  private static func tell(_ line: String) {
+    let text = line + "\n"
+    write(ServerLauncher.reportDescriptor, text, text.utf8.count)
+  }
+}

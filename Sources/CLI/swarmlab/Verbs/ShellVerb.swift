@@ -1,0 +1,74 @@
+import ArgumentParser
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Opens the user's own shell, in which Docker's programs reach the lab.
+struct ShellVerb: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "shell",
+    abstract: "Open your shell with docker, docker compose, docker-machine and curl pointed into the lab.",
+    discussion: """
+      Without a node, docker is the laptop's own Docker in the lab: its containers of image docker:dind are the nodes. \
+      Programs that you have are used, the built-in ones take the place of those that you lack, and curl reaches the \
+      nodes by their addresses. Every verb of swarmlab means this lab there. Without a lab, an empty one is made. \
+      `exit` leaves all as it was.
+      """)
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The node that docker is to speak to.") var node: String?
+
+  func run() throws {
+    let folder = try node == nil ? lab.runningOrNew() : lab.existing()
+    if let node { try folder.checkMachine(node) }
+    try folder.checkRuns()
+    let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
+    let proxy = try ControlClient(folder).get("/ports")["proxy"].string
+    let place = ShellPlace(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    try place.enter()
+  }
+}
+
+/// What such a shell finds around it.
+private struct ShellPlace {
+  let folder: LabFolder
+  let lab: String
+  let node: String
+  let host: String
+  let proxy: String?
+
+  /// Becomes the shell.
+  func enter() throws {
+    let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
+    let start = try ShellStart(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
+    try ShellPrograms.link(in: folder)
+    for (name, value) in variables + start.variables { setenv(name, value, 1) }
+    for name in ShellStart.strayVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
+    Terminal.complain("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
+    var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
+    words.append(nil)
+    execvp(shell, words)
+    throw LabError.refused("the shell \(shell) cannot be started: \(String(cString: strerror(errno)))")
+  }
+
+  private var variables: [(String, String)] {
+    let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
+    var variables = [
+      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
+      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
+      ("SWARMLAB_HOME", folder.folders.state),
+      ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
+    ]
+    if let proxy {
+      variables += [("http_proxy", "http://\(proxy)"), ("no_proxy", "localhost,127.0.0.1")]
+    }
+    return variables
+  }
+}

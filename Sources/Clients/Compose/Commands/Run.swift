@@ -1,0 +1,179 @@
+import Crypto
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// `docker compose run`: one container more of a service, for one command.
+///
+/// Source: docker/compose `cmd/compose/run.go`, `pkg/compose/run.go`.
+enum Run {
+  static let command = ComposeCommand(
+    use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service", minimum: 1,
+    options: [
+      Option("build", nil, .bool, "Build image before starting container"),
+      Option("cap-add", nil, .list, "Add Linux capabilities"),
+      Option("cap-drop", nil, .list, "Drop Linux capabilities"),
+      Option("detach", "d", .bool, "Run container in background and print container ID"),
+      Option("entrypoint", nil, "Override the entrypoint of the image"),
+      Option("env", "e", .texts, "Set environment variables"),
+      Option("env-from-file", nil, .texts, "Set environment variables from file"),
+      Option("interactive", "i", .bool, default: "true", "Keep STDIN open even if not attached")
+        .stating("(default true)"),
+      Option("label", "l", .texts, "Add or override a label"), Option("name", nil, "Assign a name to the container"),
+      Option("no-TTY", "T", .bool, "Disable pseudo-TTY allocation (default: auto-detected)")
+        .stating("(default true)"),
+      Option("no-deps", nil, .bool, "Don't start linked services"),
+      Option("publish", "p", .texts, "Publish a container's port(s) to the host"),
+      Option("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
+      Option("quiet", "q", .bool, "Don't print anything to STDOUT"),
+      Option("quiet-build", nil, .bool, "Suppress progress output from the build process"),
+      Option("quiet-pull", nil, .bool, "Pull without printing progress information"),
+      Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
+      Option("rm", nil, .bool, "Automatically remove the container when it exits"),
+      Option("service-ports", "P", .bool, "Run command with all service's ports enabled and mapped to the host"),
+      Option(
+        "use-aliases", nil, .bool,
+        "Use the service's network useAliases in the network(s) the container connects to"),
+      Option("user", "u", "Run as specified username or uid"), Option("volume", "v", .texts, "Bind mount a volume"),
+      Option("workdir", "w", "Working directory inside the container"),
+      Option("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
+    ], endsFlagsAtArgument: true, run: run)
+
+  private static func run(_ call: ComposeCall) throws(Failure) {
+    let flags = call.flags
+    let name = call.arguments[0]
+    var project = try call.project([name])
+    if flags.isOn("no-deps") { project = try project.selecting([name], reaching: .none) }
+    _ = try project.service(name)
+    let others = project.disabling([name])
+    if !others.services.isEmpty { try startOthers(others.withoutUnused, call) }
+    let id = try make(try changed(try project.service(name), call), in: project, call)
+    let engine = call.engine
+    if flags.isOn("detach") {
+      try engine.post("/containers/\(id)/start")
+      return call.session.print(id)
+    }
+    let attachment = Attachment(
+      id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: hasTerminal(call))
+    let condition = flags.isOn("rm") ? "removed" : "next-exit"
+    let status = try attachment.run(waitingFor: condition, in: call.session) { () throws(Failure) in
+      try engine.post("/containers/\(id)/start")
+    }
+    if status != 0 {
+      // The plugin has an empty text to say about it, and says it.
+      call.session.warn("")
+      throw Failure("", status: status)
+    }
+  }
+
+  private static func hasTerminal(_ call: ComposeCall) -> Bool {
+    if call.flags.isSet("no-TTY") { return !call.flags.isOn("no-TTY") }
+    return call.session.host.isTerminal(.output) && call.session.host.isTerminal(.input)
+  }
+
+  /// What the service depends on is made and started first.
+  private static func startOthers(_ project: Project, _ call: ComposeCall) throws(Failure) {
+    try call.showing { (progress) throws(Failure) in
+      var options = CreateOptions()
+      options.removesOrphans = call.flags.isOn("remove-orphans")
+      options.ignoresOrphans = call.isOn("COMPOSE_IGNORE_ORPHANS")
+      options.isQuiet = call.flags.isOn("quiet-pull")
+      try Convergence(call, project, options, progress).create()
+      try ServiceStarting(call: call, project: project, progress: progress).start()
+    }
+  }
+
+  /// The service as the flags want it for this once.
+  private static func changed(_ original: Service, _ call: ComposeCall) throws(Failure) -> Service {
+    let flags = call.flags
+    var service = original
+    func list(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
+    service.set("tty", .bool(hasTerminal(call)))
+    service.set("stdin_open", .bool(flags.isOn("interactive")))
+    if !flags.isOn("service-ports") {
+      var ports: [JSON] = []
+      for text in flags.list("publish") { ports += try ModelForms.port(text) }
+      service.set("ports", ports.isEmpty ? nil : .array(ports))
+    }
+    var volumes = service["volumes"].array ?? []
+    for text in flags.list("volume") {
+      let mount = try ModelForms.mount(.string(text))
+      volumes.append(
+        try ModelPaths(folder: call.session.host.workingDirectory, home: call.session.host.environment("HOME") ?? "")
+          .resolved(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
+    }
+    if !volumes.isEmpty { service.set("volumes", .array(volumes)) }
+    let command = Array(call.arguments.dropFirst())
+    if !command.isEmpty { service.set("command", list(command)) }
+    if flags.isSet("entrypoint") {
+      do throws(FlagTrouble) {
+        service.set("entrypoint", list(try shellWords(flags.text("entrypoint"), hasComments: false)))
+      } catch {
+        throw error.failure
+      }
+      if command.isEmpty { service.set("command", .array([])) }
+    }
+    for (flag, key) in [("user", "user"), ("workdir", "working_dir")] where flags.isSet(flag) {
+      service.set(key, .string(flags.text(flag)))
+    }
+    let variables = try Environment.variables(
+      files: flags.list("env-from-file"), flags: flags.list("env"), in: call.session.host)
+    var environment = service["environment"].fields == nil ? JSON.object([]) : service["environment"]
+    for text in variables { if let (key, value) = text.cut("=") { environment[field: key] = .string(value) } }
+    service.set("environment", environment)
+    for (flag, key, other) in [("cap-add", "cap_add", "cap_drop"), ("cap-drop", "cap_drop", "cap_add")] {
+      let given = flags.list(flag)
+      if given.isEmpty { continue }
+      service.set(key, list(service[key].texts + given))
+      service.set(other, list(service[other].texts.filter { !given.contains($0) }))
+    }
+    var labels = service["labels"].textTable
+    for (key, value) in flags.map("label") { labels[key] = value }
+    if !labels.isEmpty { service.set("labels", .object(labels.map { .init($0.key, .string($0.value)) })) }
+    service.set("restart", nil)
+    if var deploy = service.json[field: "deploy"] {
+      deploy[field: "restart_policy"] = nil
+      service.set("deploy", deploy)
+    }
+    return service
+  }
+
+  /// Makes the container and returns its ID.
+  private static func make(_ service: Service, in project: Project, _ call: ComposeCall) throws(Failure) -> String {
+    let flags = call.flags
+    var alone = try project.selecting([service.name], reaching: .none).withoutUnused
+    alone.services[service.name] = service
+    if flags.isOn("build") { alone.services[service.name]?.set("pull_policy", "build") }
+    if flags.isSet("pull") { alone.services[service.name]?.set("pull_policy", .string(flags.text("pull"))) }
+    let images = try call.showing { (progress) throws(Failure) in
+      var supply = ImageSupply(call: call, project: alone)
+      supply.isQuiet = flags.isOn("quiet-pull")
+      let images = try supply.ensure(progress)
+      let resources = ProjectResources(call: call, project: alone, progress: progress)
+      _ = (try resources.networks(), try resources.volumes())
+      return images
+    }
+    if !flags.isOn("no-deps") {
+      let quiet = Progress(session: call.session, mode: .quiet, title: "")
+      let replicas = try call.engine.replicas(ReplicaQuery(project: project.name, oneOffs: .with))
+      try DependencyWaiting(call: call, project: project, progress: quiet)
+        .wait(for: service.dependencies, by: service.name, among: replicas)
+    }
+    // Nobody may have the same: the hash of what is unique to this call stands for chance.
+    let slug = SHA256.hex("\(project.name) \(service.name) \(call.session.now.rfc3339Nano) \(call.arguments)")
+    let given = flags.text("name")
+    let separator = project.separator
+    let name =
+      given.isEmpty
+      ? [project.name, service.name, "run", String(slug.prefix(12))].joined(separator: separator) : given
+    var request = ContainerRequest(project: project, service: service, number: nil, name: name)
+    request.imageID = images[project.image(of: service)] ?? ""
+    request.labels = [(Label.oneOff, "True"), (Label.slug, slug)]
+    request.hasAliases = flags.isOn("use-aliases")
+    request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
+    request.removesItself = flags.isOn("rm")
+    let replica = try call.engine.create(request, named: name) { call.notices.warn($0) }
+    try ContainerFiles(call: call, project: project, service: service).write(into: replica.id)
+    return replica.id
+  }
+}

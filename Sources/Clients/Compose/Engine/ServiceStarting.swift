@@ -1,0 +1,112 @@
+import Archives
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// Starts the containers of a project, each service once what it waits for is there.
+///
+/// Source: docker/compose `pkg/compose/start.go`, `pkg/compose/convergence.go` (`startService`), `pkg/compose/secrets.go`.
+struct ServiceStarting {
+  let call: ComposeCall
+  let project: Project
+  let progress: Progress
+  /// Whether the command only ends when everything runs, or is healthy.
+  var waitsForAll = false
+  /// How long that may take.
+  var patience: Duration?
+  /// Called when time may have passed: who is attached prints what there is.
+  var meanwhile: () throws(Failure) -> Void = {}
+
+  init(call: ComposeCall, project: Project, progress: Progress) {
+    (self.call, self.project, self.progress) = (call, project, progress)
+  }
+
+  private var engine: DaemonClient { call.engine }
+
+  func start() throws(Failure) {
+    let replicas = try engine.replicas(ReplicaQuery(project: project.name, hasHash: false))
+    for wave in project.waves {
+      // Services that need nothing of each other: the trouble of one is told once the others have started.
+      var trouble: Failure?
+      for name in wave {
+        guard let service = project.services[name], trouble?.status != 130 else { continue }
+        do throws(Failure) { try start(service, among: replicas) } catch { trouble = trouble ?? error }
+      }
+      if let trouble { throw trouble }
+    }
+    if !waitsForAll { return }
+    var all = Table<String, Dependency>()
+    for name in project.services.keys {
+      let isJob = project.services.contains {
+        $0.value.dependencies[name]?.condition == "service_completed_successfully"
+      }
+      all[name] = Dependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
+    }
+    var waiting = DependencyWaiting(call: call, project: project, progress: progress, meanwhile: meanwhile)
+    (waiting.patience, waiting.isForAll) = (patience, true)
+    try waiting.wait(for: all, by: project.name, among: replicas)
+  }
+
+  private func start(_ service: Service, among replicas: [Replica]) throws(Failure) {
+    if service["deploy"]["replicas"].int == 0 { return }
+    try DependencyWaiting(call: call, project: project, progress: progress, meanwhile: meanwhile)
+      .wait(for: service.dependencies, by: service.name, among: replicas)
+    let own = replicas.filter { $0.service == service.name }
+    if replicas.isEmpty, service.scale > 0 {
+      throw Failure("service \(service.name.goQuoted) has no container to start")
+    }
+    for replica in own.sorted(by: { $0.number < $1.number }) where replica.state != "running" {
+      try ContainerFiles(call: call, project: project, service: service).write(into: replica.id)
+      progress.container(replica.name, "Starting")
+      try engine.post("/containers/\(replica.id)/start")
+      progress.container(replica.name, "Started", .done)
+      try meanwhile()
+    }
+  }
+}
+
+/// Secrets and configs whose content is no file: they are written into a container before it starts.
+struct ContainerFiles {
+  let call: ComposeCall
+  let project: Project
+  let service: Service
+
+  func write(into id: String) throws(Failure) {
+    try write("secrets", "secret", project.secrets, "/run/secrets/", id)
+    try write("configs", "config", project.configs, "/", id)
+  }
+
+  private func write(
+    _ key: String, _ kind: String, _ known: Table<String, JSON>, _ folder: String, _ id: String
+  ) throws(Failure) {
+    for reference in service[key].array ?? [] {
+      let source = reference["source"].string ?? ""
+      let object = known[source] ?? .null
+      guard let content = try content(of: object, kind, source), !content.isEmpty else { continue }
+      if service["read_only"].bool == true {
+        throw Failure(
+          "cannot create \(kind) \((object["name"].string ?? source).goQuoted) in read-only service \(service.name):"
+            + " `file` is the sole supported option")
+      }
+      let target = reference["target"].string ?? source
+      let mode = reference["mode"].string.flatMap { UInt16($0, radix: 8) } ?? 0o444
+      var item = TarArchive.Item(
+        path: target.hasPrefix("/") ? target : folder + target, kind: .file(Array(content.utf8)), mode: mode)
+      item.user = reference["uid"].string.flatMap { UInt32($0) } ?? 0
+      item.group = reference["gid"].string.flatMap { UInt32($0) } ?? 0
+      var archive = TarArchive()
+      archive.add(item)
+      try call.engine.send(
+        "PUT", "/containers/\(id)/archive", ["noOverwriteDirNonDir": "true", "path": "/"], bytes: archive.bytes,
+        headers: [HTTPHeader("Content-Type", "application/x-tar")])
+    }
+  }
+
+  private func content(of object: JSON, _ kind: String, _ source: String) throws(Failure) -> String? {
+    if let text = object["content"].string { return text }
+    guard let name = object["environment"].string else { return nil }
+    if let value = project.contents["\(kind)s.\(source)"] { return value }
+    throw Failure(
+      "environment variable \(name.goQuoted) required by \(kind) \((object["name"].string ?? "").goQuoted) is not set")
+  }
+}

@@ -1,0 +1,90 @@
+import Archives
+import Crypto
+import EngineTypes
+import SimBase
+
+/// What a build sends to the engine: files as an archive, and which of them is the Dockerfile.
+///
+/// Source: docker/cli `cli/command/image/build/context.go`.
+struct PackedContext {
+  let bytes: [UInt8]
+  let dockerfile: String
+
+  /// What stands on the input: a context, or a Dockerfile alone.
+  init(inputOf session: Session, dockerfile named: String) throws(Failure) {
+    if named == "-" { throw Failure("invalid argument: can't use stdin for both build context and dockerfile") }
+    let input = session.readAllInput()
+    dockerfile = named.isEmpty ? "Dockerfile" : named
+    if CompressionFormat(of: input) != nil || input.count >= 512 && TarArchive(input) != nil {
+      bytes = input
+      return
+    }
+    guard named.isEmpty else {
+      throw Failure(
+        "unable to prepare context from STDIN: ambiguous Dockerfile source: both stdin and flag correspond to Dockerfiles"
+      )
+    }
+    var archive = TarArchive()
+    archive.add(TarArchive.Item(path: dockerfile, kind: .file(input), mode: 0o600))
+    bytes = archive.bytes
+  }
+
+  /// A folder but for what it ignores, with a Dockerfile that is in it, elsewhere, or on the input (`-`).
+  init(folder: String, dockerfile named: String, in session: Session) throws(Failure) {
+    let host = session.host
+    let root = cleanPath(host.absolute(folder))
+    guard host.isFolder(root) else { throw Failure("unable to prepare context: path \(folder.goQuoted) not found") }
+    let file = try Self.path(ofDockerfile: named, root, host)
+    let rules = (try? host.readFile(root + "/.dockerignore")).map { SavedText($0).text }
+    var names = host.list(root)
+    var archive = TarArchive()
+    if file.hasPrefix(root + "/") {
+      dockerfile = String(file.dropFirst(root.count + 1))
+    } else {
+      // One from outside travels under a name that nobody has, and is ignored so that no `COPY` finds it.
+      let text = file == "-" ? session.readAllInput() : try host.contents(of: file)
+      dockerfile = ".dockerfile." + SHA256.hex(root).prefix(20)
+      let extended = Array("\(rules ?? ".dockerignore")\n\(dockerfile)\n".utf8)
+      archive.add(TarArchive.Item(path: dockerfile, kind: .file(text), mode: 0o600))
+      archive.add(TarArchive.Item(path: ".dockerignore", kind: .file(extended), mode: 0o600))
+      names.removeAll { $0 == ".dockerignore" }
+    }
+    // The engine needs both files, and leaves them out itself where they are ignored.
+    let (ignored, kept) = (rules.map { IgnoreFile($0) }, [dockerfile, ".dockerignore"])
+    for name in names { try archive.add(name, under: root, without: ignored, keeping: kept, from: host) }
+    bytes = archive.bytes
+  }
+
+  private static func path(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(Failure) -> String {
+    if named == "-" { return named }
+    let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolute(named))]
+    if let path = paths.first(where: host.fileExists) { return path }
+    throw Failure(
+      "unable to prepare context: unable to evaluate symlinks in Dockerfile path: lstat \(paths[0]): no such file or directory"
+    )
+  }
+}
+
+extension TarArchive {
+  /// Packs a path of a context with what is below it, but for what is ignored.
+  fileprivate mutating func add(
+    _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
+  ) throws(Failure) {
+    let full = root + "/" + path
+    let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)
+    if let target = host.linkTarget(full), !kept.contains(where: { ($0 + "/").hasPrefix(path + "/") }) {
+      if !isOut { add(Item(path: path, kind: .link(target), mode: 0o777)) }
+      return
+    }
+    guard host.isFolder(full) else {
+      if !isOut { try add(full, as: path, from: host) }
+      return
+    }
+    // Below an ignored folder there may be exceptions.
+    if isOut, !(ignored?.hasExceptions ?? false), !kept.contains(where: { $0.hasPrefix(path + "/") }) { return }
+    if !isOut { add(Item(path: path, kind: .directory, mode: host.mode(full) ?? 0o755)) }
+    for name in host.list(full) {
+      try add(path + "/" + name, under: root, without: ignored, keeping: kept, from: host)
+    }
+  }
+}

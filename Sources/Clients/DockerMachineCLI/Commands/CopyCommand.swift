@@ -1,0 +1,68 @@
+import Archives
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// `docker-machine scp`: files to a machine, from one, or between two.
+///
+/// **Differs from Docker:** archives carry the files, so `-d` has nothing to save; there is no meter.
+/// Source: docker/machine v0.16.2 `commands/scp.go`; openssh-portable `scp.c`.
+enum CopyCommand {
+  static let command = MachineCommand(
+    name: "scp", usage: "Copy files between machines",
+    description: "Arguments are [[user@]machine:][path] [[user@]machine:][path].",
+    flags: [
+      MachineFlag(.bool, "recursive", "r", usage: "Copy files recursively (required to copy directories)"),
+      MachineFlag(
+        .bool, "delta", "d",
+        usage: "Reduce amount of data sent over network by sending only the differences (uses rsync)"),
+      MachineFlag(
+        .bool, "quiet", "q",
+        usage: "Disables the progress meter as well as warning and diagnostic messages from ssh"),
+    ], run: run)
+
+  private static func run(_ call: MachineCall) throws(Failure) {
+    if call.arguments.count != 2 { throw call.misused("Improper number of arguments") }
+    let source = try place(call.arguments[0], call)
+    let target = try place(call.arguments[1], call)
+    do throws(Failure) {
+      var archive = try source.pack()
+      guard let first = archive.items.first else { throw Failure("\(source.path): No such file or directory") }
+      if first.isDirectory, !call.flags.isOn("recursive") { throw Failure("\(source.path): not a regular file") }
+      let (folder, name) = try target.landing(of: source.name, isFolder: first.isDirectory)
+      archive = archive.renamed(to: name)
+      try target.unpack(archive, in: folder)
+    } catch {
+      // What scp has to say comes from scp itself, and docker-machine only adds how it ended.
+      call.session.complain("scp: \(error.message)")
+      throw Failure("exit status 1")
+    }
+  }
+
+  private static func place(_ text: String, _ call: MachineCall) throws(Failure) -> CopyPlace {
+    guard let (owner, path) = text.cut(":") else { return .here(call.session.host, path: text) }
+    let name = owner.cut("@")?.after ?? owner
+    if name == "localhost" { return .here(call.session.host, path: path) }
+    let machine: Machine
+    do throws(Failure) { machine = try call.inventory.machine(name) } catch {
+      throw Failure("Error loading host: Error loading host: \(error.message)")
+    }
+    if !machine.isRunning { throw Failure("Host is not running") }
+    let home = MachineHome(machine: machine, inventory: call.inventory)
+    try home.make()
+    return .there(home, path: MachineHome.absolute(path))
+  }
+}
+
+extension TarArchive {
+  /// The same things, with another name for the first one, in which all others are.
+  fileprivate func renamed(to name: String) -> TarArchive {
+    let first = items.first.map { $0.path == "/" ? "" : $0.path } ?? ""
+    var result = TarArchive()
+    for var item in items {
+      item.path = name + item.path.dropFirst(first.count)
+      result.add(item)
+    }
+    return result
+  }
+}

@@ -1,0 +1,86 @@
+import Archives
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// One end of `docker-machine scp`: a path of the user's, or one in a machine.
+enum CopyPlace {
+  case here(any CLIHost, path: String)
+  case there(MachineHome, path: String)
+
+  /// The path as it is spoken of.
+  var path: String {
+    switch self {
+    case .here(_, let path), .there(_, let path): path
+    }
+  }
+
+  /// What a copy is called: the path's last part, or `.` where the path means what is in a folder.
+  var name: String {
+    let last = path.split(separator: "/").last ?? "."
+    return last == ".." ? "." : String(last)
+  }
+
+  /// What there is at the path now; nil where there is nothing.
+  private func isFolder() throws(Failure) -> Bool? {
+    switch self {
+    case .here(let host, let path):
+      let path = cleanPath(host.absolute(path))
+      return host.fileExists(path) ? host.isFolder(path) : nil
+    case .there(let home, let path):
+      let archive = "\(try home.inventory.path(of: home.machine))/archive"
+      guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
+      let facts = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
+      // The highest bit of Go's file mode says that it is a folder.
+      return ((try? JSON.parse(facts))?["mode"].int ?? 0) & 1 << 31 != 0
+    }
+  }
+
+  /// Everything at the path, what is at the path itself first.
+  func pack() throws(Failure) -> TarArchive {
+    if try isFolder() == nil { throw Failure("\(path): No such file or directory") }
+    switch self {
+    case .here(let host, let path):
+      var archive = TarArchive()
+      try archive.add(cleanPath(host.absolute(path)), as: "source", from: host)
+      return archive
+    case .there(let home, let path):
+      let bytes = try home.inventory.engine.download(
+        "\(try home.inventory.path(of: home.machine))/archive", ["path": cleanPath(path)])
+      guard let archive = TarArchive(bytes) else { throw Failure("\(path): lost connection") }
+      return archive
+    }
+  }
+
+  /// The folder and the name that something copied to this path gets.
+  func landing(of name: String, isFolder isCopyFolder: Bool) throws(Failure) -> (folder: String, name: String) {
+    var whole = path
+    if case .here(let host, _) = self { whole = host.absolute(path) }
+    let bare = cleanPath(whole)
+    let there = try isFolder()
+    if there == true { return (bare, name) }
+    if there == false, isCopyFolder { throw Failure("\(path): Not a directory") }
+    if there == nil, !isCopyFolder, path.hasSuffix("/") { throw Failure("\(path): Is a directory") }
+    return (parentFolder(bare), bare.split(separator: "/").last.map(String.init) ?? name)
+  }
+
+  /// Puts what was packed into a folder.
+  func unpack(_ archive: TarArchive, in folder: String) throws(Failure) {
+    switch self {
+    case .here(let host, let path):
+      if !host.isFolder(folder) { throw Failure("\(path): No such file or directory") }
+      for item in archive.items {
+        try ContainerCopy.put(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
+      }
+    case .there(let home, let path):
+      do throws(Failure) {
+        try home.inventory.engine.put(
+          "\(try home.inventory.path(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
+          bytes: archive.bytes)
+      } catch {
+        if error.isNotFound { throw Failure("\(path): No such file or directory") }
+        throw error
+      }
+    }
+  }
+}

@@ -1,0 +1,17 @@
+import SimBase
+
+extension TarArchive {
+  /// Reads a tar archive that may be compressed. `plain` is the archive decompressed.
+  public static func unpack(
+    _ bytes: [UInt8], limit: Int = InputLimits.archiveBytes
+  ) throws(ReadError) -> (archive: TarArchive, plain: [UInt8]) {
+    let plain: [UInt8]
+    do { plain = try CompressionFormat.decompress(bytes, limit: limit) } catch { throw ReadError(error.message) }
+    return (try TarArchive(reading: plain), plain)
+  }
+
+  /// Whether bytes begin as a tar archive, compressed or not.
+  public static func isArchive(_ bytes: [UInt8]) throws(ReadError) -> Bool {
+    do { return isHeader(try CompressionFormat.head(of: bytes, count: 512)) } catch { throw ReadError(error.message) }
+  }
+}

@@ -1,0 +1,125 @@
+import SimBase
+
+/// The few forms of ASN.1's distinguished encoding that certificates and keys need. Source: ITU-T X.690; RFC 5280.
+public enum DER {
+  /// The part of a name that says who it is.
+  public static let commonName = oid(0x55, 4, 3)
+  /// The extension that says what a key may do.
+  public static let keyUsage = oid(0x55, 0x1D, 15)
+  /// The extension that lists a server's names and addresses.
+  public static let subjectAlternativeName = oid(0x55, 0x1D, 17)
+  /// The extension that says whether a certificate may sign others.
+  public static let basicConstraints = oid(0x55, 0x1D, 19)
+  /// The extension that names a certificate's own key.
+  public static let subjectKeyIdentifier = oid(0x55, 0x1D, 14)
+  /// The extension that names the key which signed a certificate.
+  public static let authorityKeyIdentifier = oid(0x55, 0x1D, 35)
+  /// The extension that says what a certificate is shown for.
+  public static let extendedKeyUsage = oid(0x55, 0x1D, 37)
+  /// To be shown by a client of TLS.
+  public static let clientAuthentication = oid(0x2B, 6, 1, 5, 5, 7, 3, 2)
+  /// A key on an elliptic curve.
+  public static let ecPublicKey = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1)
+  /// The curve P-256.
+  public static let prime256v1 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7)
+  /// A signature by an elliptic curve's key.
+  public static let ecdsaWithSHA256 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 4, 3, 2)
+
+  /// The name of a thing, from its bytes.
+  public static func oid(_ bytes: UInt8...) -> [UInt8] { [0x06, UInt8(bytes.count)] + bytes }
+  /// Values in order.
+  public static func sequence(_ parts: [UInt8]...) -> [UInt8] { tagged(0x30, parts.flatMap { $0 }) }
+  /// Values that the caller has sorted.
+  public static func set(_ parts: [UInt8]...) -> [UInt8] { tagged(0x31, parts.flatMap { $0 }) }
+  /// A text of letters, digits and a few marks.
+  public static func printable(_ text: String) -> [UInt8] { tagged(0x13, Array(text.utf8)) }
+  /// Bytes.
+  public static func octets(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
+  /// True.
+  public static let yes: [UInt8] = [0x01, 1, 0xFF]
+  /// Bits, of which the last few may be none.
+  public static func bitString(_ bytes: [UInt8], unusedBits: UInt8 = 0) -> [UInt8] {
+    tagged(0x03, [unusedBits] + bytes)
+  }
+
+  /// A number that is not negative, from its big-endian bytes.
+  public static func integer(_ bytes: [UInt8]) -> [UInt8] {
+    let digits = Array(bytes.drop { $0 == 0 })
+    let needsSign = digits.first.map { $0 > 0x7F } ?? true
+    return tagged(0x02, (needsSign ? [0] : []) + digits)
+  }
+
+  /// A date as certificates hold it: with two digits of the year before 2050, with four after.
+  public static func time(_ date: Timestamp) -> [UInt8] {
+    let text = date.dateAndTime("").filter { $0 != "-" && $0 != ":" } + "Z"
+    return date.calendar.year < 2050
+      ? tagged(0x17, Array(text.utf8.dropFirst(2))) : tagged(0x18, Array(text.utf8))
+  }
+
+  /// Content under a tag.
+  public static func tagged(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
+    let length: [UInt8]
+    switch content.count {
+    case ..<128: length = [UInt8(content.count)]
+    case ..<256: length = [0x81, UInt8(content.count)]
+    default: length = [0x82, UInt8(content.count >> 8), UInt8(content.count & 255)]
+    }
+    return [tag] + length + content
+  }
+}
+
+/// One value of a distinguished encoding.
+public struct DERValue {
+  /// What kind of value it is.
+  public let tag: UInt8
+  /// The value without tag and length.
+  public let content: ArraySlice<UInt8>
+  /// The value with its tag and length.
+  public let encoding: ArraySlice<UInt8>
+
+  /// The values that a sequence, a set or a tagged value holds; those before the first that is broken.
+  public var parts: [DERValue] {
+    var rest = content
+    var parts: [DERValue] = []
+    while let value = DERValue(takingFrom: &rest) { parts.append(value) }
+    return parts
+  }
+
+  /// The first value of some bytes; nil if they hold none.
+  public init?(_ bytes: [UInt8]) {
+    var rest = bytes[...]
+    self.init(takingFrom: &rest)
+  }
+
+  private init?(takingFrom rest: inout ArraySlice<UInt8>) {
+    let start = rest.startIndex
+    guard rest.count >= 2 else { return nil }
+    tag = rest[start]
+    var length = Int(rest[start + 1])
+    var place = start + 2
+    if length > 0x80 {
+      let digits = length - 0x80
+      guard digits <= 3, rest.endIndex - place >= digits else { return nil }
+      length = rest[place..<place + digits].reduce(0) { $0 << 8 | Int($1) }
+      place += digits
+    }
+    guard rest.endIndex - place >= length else { return nil }
+    content = rest[place..<place + length]
+    encoding = rest[start..<place + length]
+    rest = rest[(place + length)...]
+  }
+
+  /// A date as certificates hold it; nil if it is none.
+  public var time: Timestamp? {
+    var text = String(decoding: content, as: UTF8.self)
+    if tag == 0x17, let year = Int(text.prefix(2)) { text = (year < 50 ? "20" : "19") + text }
+    let digits = Array(text.utf8)
+    guard digits.count == 15, digits[14] == UInt8(ascii: "Z") else { return nil }
+    func number(_ from: Int, _ count: Int) -> Int {
+      Int(String(decoding: digits[from..<from + count], as: UTF8.self)) ?? 0
+    }
+    return Timestamp(
+      year: number(0, 4), month: number(4, 2), day: number(6, 2), hour: number(8, 2), minute: number(10, 2),
+      second: number(12, 2))
+  }
+}

@@ -1,0 +1,49 @@
+import SimBase
+
+/// Bytes as text between dashes. Source: RFC 7468.
+public enum PEM {
+  /// One block, with the line break behind it.
+  public static func text(_ label: String, _ bytes: [UInt8]) -> String {
+    var lines = ["-----BEGIN \(label)-----"]
+    var rest = Base64.text(bytes)[...]
+    while !rest.isEmpty {
+      lines.append(String(rest.prefix(64)))
+      rest = rest.dropFirst(64)
+    }
+    lines.append("-----END \(label)-----")
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// The blocks in a text, in order; what is between them is passed over.
+  public static func blocks(in text: String) -> [(label: String, bytes: [UInt8])] {
+    var found: [(label: String, bytes: [UInt8])] = []
+    var open: (label: String, body: String)?
+    for line in text.split(whereSeparator: \.isNewline) {
+      let line = String(line).trimmed()
+      if let label = line.enclosed("-----BEGIN ", "-----") {
+        open = (label, "")
+      } else if let (label, body) = open, line.enclosed("-----END ", "-----") == label {
+        if let bytes = Base64.bytes(body) { found.append((label, bytes)) }
+        open = nil
+      } else if !line.includes(":") {
+        open?.body += line
+      }
+    }
+    return found
+  }
+
+  /// The certificates of a text, written as the swarm keeps them: nothing before, between or behind.
+  ///
+  /// Source: moby/swarmkit `ca/certificates.go` (`NormalizePEMs`).
+  public static func normalized(_ text: String) -> String {
+    blocks(in: text).map { PEM.text($0.label, $0.bytes) }.joined()
+  }
+}
+
+extension String {
+  /// What stands between two given ends; nil if the text does not have them.
+  fileprivate func enclosed(_ prefix: String, _ suffix: String) -> String? {
+    guard hasPrefix(prefix), hasSuffix(suffix), count >= prefix.count + suffix.count else { return nil }
+    return String(dropFirst(prefix.count).dropLast(suffix.count))
+  }
+}

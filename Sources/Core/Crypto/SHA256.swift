@@ -1,0 +1,145 @@
+import SimBase
+
+/// SHA-256, for digests that users see: image digests, join tokens, certificates.
+///
+/// An image's layers, a build's context and a large request's body are digested whole, so a block is compressed where it
+/// lies, and each round names its eight words instead of moving them.
+///
+/// Source: FIPS 180-4; held to NIST's vectors in the tests.
+public struct SHA256: Sendable {
+  /// The bytes of a digest.
+  public static let size = 32
+
+  private var state: [UInt32] = [
+    0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a, 0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19,
+  ]
+  /// What has come since the last whole block.
+  private var rest: [UInt8] = []
+  private var length: UInt64 = 0
+
+  /// A digest of nothing yet.
+  public init() {}
+
+  /// Takes more bytes in.
+  public mutating func update(_ bytes: some Sequence<UInt8>) {
+    if bytes.withContiguousStorageIfAvailable({ take($0) }) == nil { Array(bytes).withUnsafeBufferPointer { take($0) } }
+  }
+
+  /// The 32 bytes of the digest.
+  public consuming func finalize() -> [UInt8] {
+    let bits = length * 8
+    var padding: [UInt8] = [0x80]
+    padding += [UInt8](repeating: 0, count: (119 - rest.count) % 64)
+    for shift in stride(from: 56, through: 0, by: -8) {
+      padding.append(UInt8(truncatingIfNeeded: bits >> UInt64(shift)))
+    }
+    update(padding)
+    var digest: [UInt8] = []
+    digest.reserveCapacity(32)
+    for word in state {
+      for shift in stride(from: 24, through: 0, by: -8) {
+        digest.append(UInt8(truncatingIfNeeded: word >> UInt32(shift)))
+      }
+    }
+    return digest
+  }
+
+  /// The digest of the bytes, all at once.
+  public static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] {
+    var sha = SHA256()
+    sha.update(bytes)
+    return sha.finalize()
+  }
+
+  /// The digest of the text's UTF-8 bytes as 64 hexadecimal digits.
+  public static func hex(_ text: String) -> String { hexText(digest(text.utf8)) }
+
+  /// Compresses all whole blocks, and keeps what is left of the last.
+  private mutating func take(_ bytes: UnsafeBufferPointer<UInt8>) {
+    length += UInt64(bytes.count)
+    var bytes = bytes[...]
+    if !rest.isEmpty {
+      let missing = bytes.prefix(64 - rest.count)
+      rest += missing
+      bytes = bytes[missing.endIndex...]
+      if rest.count < 64 { return }
+      rest.withUnsafeBufferPointer { SHA256.compress($0, into: &state) }
+      rest.removeAll(keepingCapacity: true)
+    }
+    let whole = bytes.prefix(bytes.count / 64 * 64)
+    if !whole.isEmpty { SHA256.compress(UnsafeBufferPointer(rebasing: whole), into: &state) }
+    rest += bytes[whole.endIndex...]
+  }
+
+  private static func compress(_ blocks: UnsafeBufferPointer<UInt8>, into state: inout [UInt32]) {
+    var (s0, s1, s2, s3) = (state[0], state[1], state[2], state[3])
+    var (s4, s5, s6, s7) = (state[4], state[5], state[6], state[7])
+    constants.withUnsafeBufferPointer { constants in
+      withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { words in
+        for start in stride(from: 0, to: blocks.count, by: 64) {
+          schedule(blocks, start, constants, words)
+          var (a, b, c, d, e, f, g, h) = (s0, s1, s2, s3, s4, s5, s6, s7)
+          for i in stride(from: 0, to: 64, by: 8) {
+            round(a, b, c, &d, e, f, g, &h, words[i])
+            round(h, a, b, &c, d, e, f, &g, words[i &+ 1])
+            round(g, h, a, &b, c, d, e, &f, words[i &+ 2])
+            round(f, g, h, &a, b, c, d, &e, words[i &+ 3])
+            round(e, f, g, &h, a, b, c, &d, words[i &+ 4])
+            round(d, e, f, &g, h, a, b, &c, words[i &+ 5])
+            round(c, d, e, &f, g, h, a, &b, words[i &+ 6])
+            round(b, c, d, &e, f, g, h, &a, words[i &+ 7])
+          }
+          (s0, s1, s2, s3) = (s0 &+ a, s1 &+ b, s2 &+ c, s3 &+ d)
+          (s4, s5, s6, s7) = (s4 &+ e, s5 &+ f, s6 &+ g, s7 &+ h)
+        }
+      }
+    }
+    state = [s0, s1, s2, s3, s4, s5, s6, s7]
+  }
+
+  /// The 64 words of a block, each with its round's constant.
+  @inline(__always)
+  private static func schedule(
+    _ blocks: UnsafeBufferPointer<UInt8>, _ start: Int, _ constants: UnsafeBufferPointer<UInt32>,
+    _ words: UnsafeMutableBufferPointer<UInt32>
+  ) {
+    let block = UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(blocks)[start..<start &+ 64])
+    for i in 0..<16 { words[i] = UInt32(bigEndian: block.loadUnaligned(fromByteOffset: i &* 4, as: UInt32.self)) }
+    for i in 16..<64 {
+      let (early, late) = (words[i &- 15], words[i &- 2])
+      let s0 = rotate(early, 7) ^ rotate(early, 18) ^ (early &>> 3)
+      let s1 = rotate(late, 17) ^ rotate(late, 19) ^ (late &>> 10)
+      words[i] = words[i &- 16] &+ s0 &+ words[i &- 7] &+ s1
+    }
+    for i in 0..<64 { words[i] &+= constants[i] }
+  }
+
+  @inline(__always)
+  private static func round(
+    _ a: UInt32, _ b: UInt32, _ c: UInt32, _ d: inout UInt32, _ e: UInt32, _ f: UInt32, _ g: UInt32,
+    _ h: inout UInt32, _ word: UInt32
+  ) {
+    let t1 = h &+ (rotate(e, 6) ^ rotate(e, 11) ^ rotate(e, 25)) &+ (g ^ (e & (f ^ g))) &+ word
+    d = d &+ t1
+    h = t1 &+ (rotate(a, 2) ^ rotate(a, 13) ^ rotate(a, 22)) &+ ((a & b) | (c & (a | b)))
+  }
+
+  @inline(__always)
+  private static func rotate(_ word: UInt32, _ n: UInt32) -> UInt32 { (word &>> n) | (word &<< (32 &- n)) }
+
+  private static let constants: [UInt32] = [
+    0x428a_2f98, 0x7137_4491, 0xb5c0_fbcf, 0xe9b5_dba5, 0x3956_c25b, 0x59f1_11f1, 0x923f_82a4, 0xab1c_5ed5,
+    0xd807_aa98, 0x1283_5b01, 0x2431_85be, 0x550c_7dc3, 0x72be_5d74, 0x80de_b1fe, 0x9bdc_06a7, 0xc19b_f174,
+    0xe49b_69c1, 0xefbe_4786, 0x0fc1_9dc6, 0x240c_a1cc, 0x2de9_2c6f, 0x4a74_84aa, 0x5cb0_a9dc, 0x76f9_88da,
+    0x983e_5152, 0xa831_c66d, 0xb003_27c8, 0xbf59_7fc7, 0xc6e0_0bf3, 0xd5a7_9147, 0x06ca_6351, 0x1429_2967,
+    0x27b7_0a85, 0x2e1b_2138, 0x4d2c_6dfc, 0x5338_0d13, 0x650a_7354, 0x766a_0abb, 0x81c2_c92e, 0x9272_2c85,
+    0xa2bf_e8a1, 0xa81a_664b, 0xc24b_8b70, 0xc76c_51a3, 0xd192_e819, 0xd699_0624, 0xf40e_3585, 0x106a_a070,
+    0x19a4_c116, 0x1e37_6c08, 0x2748_774c, 0x34b0_bcb5, 0x391c_0cb3, 0x4ed8_aa4a, 0x5b9c_ca4f, 0x682e_6ff3,
+    0x748f_82ee, 0x78a5_636f, 0x84c8_7814, 0x8cc7_0208, 0x90be_fffa, 0xa450_6ceb, 0xbef9_a3f7, 0xc671_78f2,
+  ]
+}
+
+extension HexID {
+  /// The SHA-256 of a text: an ID that is the same wherever the text is.
+  public init(hashOf text: String) { self.init(bytes: SHA256.digest(text.utf8)) }
+}

@@ -1,0 +1,51 @@
+import Crypto
+import SimBase
+
+extension DockerAuthority {
+  /// One of the files that a `docker:dind` keeps its certificates in.
+  public struct File: Sendable, Equatable {
+    /// The path below `DOCKER_TLS_CERTDIR`: `client/ca.pem`.
+    public let path: String
+    /// Its permission bits.
+    public let mode: UInt16
+    /// What is in it.
+    public let text: String
+  }
+
+  /// All that a `docker:dind` which starts with this authority has below `DOCKER_TLS_CERTDIR`, in the order in which it is made.
+  /// Names and addresses are those of `server(names:addresses:)`.
+  ///
+  /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
+  public func files(names: [String], addresses: [IPv4Address]) -> [File] {
+    let all = DockerAuthority.alternatives(names, addresses)
+    let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
+    let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
+    return authority
+      + files("server", server(names: names, addresses: addresses), "subjectAltName = " + called.joined(separator: ","))
+      + files("client", client, "extendedKeyUsage = clientAuth")
+  }
+
+  private func files(_ role: String, _ credentials: DockerCredentials, _ purpose: String) -> [File] {
+    [
+      // A client's key is for others to copy.
+      File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
+      File("\(role)/csr.pem", request(role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
+      File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
+    ]
+  }
+
+  /// What the certificate was asked for with. Source: RFC 2986.
+  private func request(_ role: String) -> String {
+    let key = key(of: role)
+    let body = DER.sequence(
+      DER.integer([]), CertificateDraft.name("docker:dind \(role)"), CertificateDraft.keyInfo(key.publicKey),
+      DER.tagged(0xA0, []))
+    return CertificateDraft.signed("CERTIFICATE REQUEST", body, by: key)
+  }
+}
+
+extension DockerAuthority.File {
+  fileprivate init(_ path: String, _ text: String, mode: UInt16 = 0o644) {
+    (self.path, self.text, self.mode) = (path, text, mode)
+  }
+}

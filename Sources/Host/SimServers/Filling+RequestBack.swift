@@ -1,0 +1,69 @@
+import SimBase
+import SimSockets
+
+// What traefik/whoami tells. Source: traefik/whoami `app.go`; Go `net/http/request.go` (`Request.Write`).
+
+extension Filling {
+  /// The host name, the addresses, and the request as Go writes one: the headers sorted, with line ends of the wire.
+  func writeRequestBack(to bytes: inout [UInt8]) {
+    if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
+      bytes.append(contentsOf: "Name: \(name)\n".utf8)
+    }
+    bytes.append(contentsOf: "Hostname: \(place.hostname)\nIP: 127.0.0.1\nIP: ::1\n".utf8)
+    for address in place.addresses { bytes.append(contentsOf: "IP: \(address)\n".utf8) }
+    guard let request else { return }
+    bytes.append(contentsOf: "RemoteAddr: \(remote?.description ?? "")\n".utf8)
+    bytes.append(contentsOf: "\(request.method) \(request.target) HTTP/1.1\r\n".utf8)
+    bytes.append(header: "Host", (request.header("Host") ?? "").utf8)
+    bytes.append(header: "User-Agent", (request.header("User-Agent") ?? "Go-http-client/1.1").utf8)
+    if !request.body.isEmpty { bytes.append(header: "Content-Length", String(request.body.count).utf8) }
+    for header in goHeaders where !["Host", "User-Agent", "Content-Length", "Transfer-Encoding"].contains(header.name) {
+      bytes.append(contentsOf: "\(header.name): \(header.value)\r\n".utf8)
+    }
+    bytes.append(static: "\r\n")
+    bytes.append(contentsOf: request.body)
+  }
+
+  /// The same as JSON.
+  func writeRequestBackJSON(to bytes: inout [UInt8]) {
+    func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
+    var fields = ["\"hostname\":\(quoted(place.hostname))"]
+    fields.append(
+      "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(quoted).joined(separator: ",") + "]")
+    let headers = Table(goHeaders.filter { $0.name != "Host" }.map { ($0.name, $0.value) })
+    fields.append(
+      "\"headers\":{" + headers.map { "\(quoted($0.key)):[\(quoted($0.value))]" }.joined(separator: ",") + "}")
+    fields.append("\"url\":\(quoted(request?.target ?? ""))")
+    fields.append("\"host\":\(quoted(request?.header("Host") ?? ""))")
+    fields.append("\"method\":\(quoted(request?.method ?? ""))")
+    if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
+      fields.append("\"name\":\(quoted(name))")
+    }
+    fields.append("\"remoteAddr\":\(quoted(remote?.description ?? ""))")
+    bytes.append(contentsOf: ("{" + fields.joined(separator: ",") + "}\n").utf8)
+  }
+
+  /// As many bytes as the query's `size` and `unit` say, 100 MiB at most: `|`, letters over and over, `|`.
+  func writeFiller(to bytes: inout [UInt8]) {
+    let query = FormText.query(of: request?.target ?? "")
+    func word(_ name: String) -> String { String(decoding: FormText.value(of: name, in: query) ?? [], as: UTF8.self) }
+    let units = ["KB": 1 << 10, "MB": 1 << 20, "GB": 1 << 30]
+    let wanted = max(1, Int(word("size")) ?? 1).multipliedReportingOverflow(by: units[word("unit").uppercased()] ?? 1)
+    let size = wanted.overflow ? 100 << 20 : min(wanted.partialValue, 100 << 20)
+    let letters = Array("-ABCDEFGHIJKLMNOPQRSTUVWXYZ".utf8)
+    bytes.reserveCapacity(bytes.count + size)
+    for place in 0..<size { bytes.append(place == 0 || place == size - 1 ? UInt8(ascii: "|") : letters[place % 27]) }
+  }
+
+  /// The request's headers as Go keeps them: `X-Real-Ip`, sorted by name.
+  private var goHeaders: [WebMessage.Header] {
+    let named = (request?.headers ?? []).map { WebMessage.Header(Filling.goName($0.name), $0.value) }
+    return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)
+  }
+
+  /// Source: Go `net/textproto` (`CanonicalMIMEHeaderKey`).
+  private static func goName(_ name: String) -> String {
+    name.split(separator: "-", omittingEmptySubsequences: false)
+      .map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
+  }
+}

@@ -1,0 +1,118 @@
+import SimBase
+import SimSockets
+
+/// What a template's places are filled from: the container, the request, and what calls have brought.
+struct Filling {
+  var place: NetPlace
+  var now: Instant
+  var request: WebMessage?
+  var remote: SocketAddress?
+  /// How many requests, or jobs, there have been with this one.
+  var number = 0
+  /// Path parts and what calls have brought; of one name, the last counts.
+  var results: [NamedBytes] = []
+  /// What was answered: for lines of the log.
+  var status = 0
+  var size = 0
+
+  /// The text, filled.
+  func bytes(_ template: Template) -> [UInt8] {
+    if template.pieces.count == 1, case .text(let bytes) = template.pieces[0] { return bytes }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(128)
+    write(template, to: &bytes)
+    return bytes
+  }
+
+  /// The text, filled, as a string.
+  func text(_ template: Template) -> String { String(decoding: bytes(template), as: UTF8.self) }
+
+  /// Adds the text, filled.
+  func write(_ template: Template, to bytes: inout [UInt8]) {
+    for piece in template.pieces {
+      switch piece {
+      case .text(let text): bytes.append(contentsOf: text)
+      case .value(let values, let otherwise, .plain):
+        if !values.contains(where: { write($0, to: &bytes) }) { bytes.append(contentsOf: otherwise) }
+      case .value(let values, let otherwise, let manner):
+        var value: [UInt8] = []
+        if !values.contains(where: { write($0, to: &value) }) { value = otherwise }
+        bytes.append(contentsOf: manner == .json ? JSONText.quoted(value) : FormText.html(value))
+      }
+    }
+  }
+
+  /// Adds a value; false if it is not there.
+  private func write(_ value: Template.Value, to bytes: inout [UInt8]) -> Bool {
+    // `/users/{id}` means its own part by `{id}`, and a call's result may be called `body`.
+    if !results.isEmpty, let own = value.word.flatMap(result) {
+      bytes.append(contentsOf: own)
+      return true
+    }
+    switch value {
+    case .hostname: bytes.append(contentsOf: place.hostname.utf8)
+    case .address: bytes.append(contentsOf: (place.addresses.first ?? .loopback).description.utf8)
+    case .method: bytes.append(contentsOf: (request?.method ?? "").utf8)
+    case .path: bytes.append(contentsOf: (request?.target ?? "").utf8.prefix { $0 != UInt8(ascii: "?") })
+    case .target: bytes.append(contentsOf: (request?.target ?? "").utf8)
+    case .remote: bytes.append(contentsOf: (remote?.description ?? "").utf8)
+    case .remoteIP: if let remote { bytes.append(address: remote.ip) }
+    case .number: bytes.append(decimal: number)
+    case .identity: bytes.append(contentsOf: identity.utf8)
+    case .body: bytes.append(contentsOf: request?.body ?? [])
+    case .requestLine: bytes.append(contentsOf: (request?.start ?? "").utf8)
+    case .status: bytes.append(decimal: status)
+    case .size: bytes.append(decimal: size)
+    case .time: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: ":"), zone: " +0000")
+    case .plainTime: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: " "), zone: "")
+    case .isoTime: bytes.append(contentsOf: Epoch.fixed.date(now).rfc3339.utf8)
+    case .goTime: bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(" ").replacing("-", with: "/").utf8)
+    case .requestBack: writeRequestBack(to: &bytes)
+    case .requestBackJSON: writeRequestBackJSON(to: &bytes)
+    case .filler: writeFiller(to: &bytes)
+    case .header(let name): return bytes.append(optional: request?.header(name)?.utf8)
+    case .query(let name):
+      return bytes.append(optional: request.flatMap { FormText.value(of: name, in: FormText.query(of: $0.target)) })
+    case .form(let name): return bytes.append(optional: request.flatMap { FormText.value(of: name, in: $0.body[...]) })
+    case .cookie(let name): return bytes.append(optional: request.flatMap { FormText.cookie(name, in: $0) })
+    case .environment(let name): return bytes.append(optional: place.variable(name)?.utf8)
+    case .argument(let name): return bytes.append(optional: place.option(name)?.utf8)
+    case .named(let name): return bytes.append(optional: result(name))
+    case .field(let name, let field):
+      return bytes.append(optional: result(name).flatMap { JSONText.field(field, of: $0) })
+    }
+    return true
+  }
+
+  private func result(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
+
+  /// Sixteen hexadecimal digits that no other request has: they stand for what a real program draws at random.
+  private var identity: String {
+    var hash = FNV.hash(place.hostname)
+    for word in [UInt64(number), UInt64(bitPattern: now.nanoseconds)] {
+      hash = (hash ^ word) &* 0x9E37_79B9_7F4A_7C15
+      hash ^= hash >> 29
+    }
+    return hexText((0..<8).map { UInt8(truncatingIfNeeded: hash >> (56 - 8 * $0)) })
+  }
+}
+
+/// Bytes that go by a name.
+struct NamedBytes: Hashable, Sendable {
+  var name: String
+  var bytes: [UInt8]
+}
+
+extension NetPlace {
+  /// The value of `-name=value` or `-name value` among the first process's words, with one dash or two.
+  func option(_ name: String) -> String? { NetPlace.option(name, in: arguments) }
+
+  static func option(_ name: String, in words: [String]) -> String? {
+    for (index, word) in words.enumerated() where word.utf8.first == UInt8(ascii: "-") {
+      let bare = word.drop { $0 == "-" }
+      if bare.hasPrefix(name + "=") { return String(bare.dropFirst(name.count + 1)) }
+      if bare == name, index + 1 < words.count { return words[index + 1] }
+    }
+    return nil
+  }
+}

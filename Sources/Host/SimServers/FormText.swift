@@ -1,0 +1,152 @@
+import SimBase
+import SimSockets
+
+/// Reads what forms, queries and cookies say: `vote=a&next=%2Fhome`.
+enum FormText {
+  /// What stands after the question mark.
+  static func query(of target: String) -> ArraySlice<UInt8> {
+    let bytes = Array(target.utf8)
+    return bytes.firstIndex(of: UInt8(ascii: "?")).map { bytes[($0 + 1)...] } ?? []
+  }
+
+  /// The first value of a name; nil where there is none.
+  static func value(of name: String, in form: ArraySlice<UInt8>) -> [UInt8]? {
+    for pair in form.split(separator: UInt8(ascii: "&")) {
+      let halves = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
+      if decoded(halves[0], plusIsBlank: true).elementsEqual(name.utf8) {
+        return halves.count > 1 ? decoded(halves[1], plusIsBlank: true) : []
+      }
+    }
+    return nil
+  }
+
+  /// The value of a cookie; nil where it is not sent.
+  static func cookie(_ name: String, in request: WebMessage) -> [UInt8]? {
+    for pair in (request.header("Cookie") ?? "").utf8.split(separator: UInt8(ascii: ";")) {
+      let bare = pair.drop { $0 == 32 }
+      if bare.starts(with: name.utf8), bare.dropFirst(name.utf8.count).first == UInt8(ascii: "=") {
+        return Array(bare.dropFirst(name.utf8.count + 1))
+      }
+    }
+    return nil
+  }
+
+  /// The bytes as text on a page.
+  static func html(_ bytes: [UInt8]) -> [UInt8] {
+    bytes.flatMap { byte -> [UInt8] in
+      switch byte {
+      case UInt8(ascii: "<"): Array("&lt;".utf8)
+      case UInt8(ascii: ">"): Array("&gt;".utf8)
+      case UInt8(ascii: "&"): Array("&amp;".utf8)
+      case UInt8(ascii: "\""): Array("&#34;".utf8)
+      default: [byte]
+      }
+    }
+  }
+
+  /// The bytes with every `%2F` put right. What is no such code stays.
+  static func decoded(_ bytes: some Collection<UInt8>, plusIsBlank: Bool = false) -> [UInt8] {
+    var result: [UInt8] = []
+    result.reserveCapacity(bytes.count)
+    var rest = bytes[...]
+    while let byte = rest.popFirst() {
+      if byte == UInt8(ascii: "%"), rest.count >= 2 {
+        let digits = rest.prefix(2).compactMap { Character(UnicodeScalar($0)).hexDigitValue }
+        if digits.count == 2 {
+          result.append(UInt8(digits[0] * 16 + digits[1]))
+          rest = rest.dropFirst(2)
+          continue
+        }
+      }
+      result.append(plusIsBlank && byte == UInt8(ascii: "+") ? 32 : byte)
+    }
+    return result
+  }
+}
+
+/// Finds one field of a JSON object, and writes text as JSON.
+enum JSONText {
+  /// The value of a field of the outermost object: a text without its quotes, anything else as it stands; nil if it has none.
+  static func field(_ name: String, of json: [UInt8]) -> [UInt8]? {
+    var depth = 0
+    var key: [UInt8]?
+    var index = 0
+    while index < json.count {
+      switch json[index] {
+      case UInt8(ascii: "{"), UInt8(ascii: "["): depth += 1
+      case UInt8(ascii: "}"), UInt8(ascii: "]"): depth -= 1
+      case UInt8(ascii: ","): key = nil
+      case UInt8(ascii: "\""):
+        let (text, end) = string(json, from: index)
+        if depth == 1, key == nil { key = text }
+        index = end
+        continue
+      case UInt8(ascii: ":") where depth == 1 && key.map { $0.elementsEqual(name.utf8) } == true:
+        return value(json, from: index + 1)
+      default: break
+      }
+      index += 1
+    }
+    return nil
+  }
+
+  private static func value(_ json: [UInt8], from start: Int) -> [UInt8] {
+    let start = json[start...].firstIndex { $0 > 32 } ?? json.count
+    if start < json.count, json[start] == UInt8(ascii: "\"") { return string(json, from: start).text }
+    var depth = 0
+    var index = start
+    while index < json.count {
+      let byte = json[index]
+      if byte == UInt8(ascii: "\"") {
+        index = string(json, from: index).end
+        continue
+      }
+      if depth == 0, byte == UInt8(ascii: ",") || byte == UInt8(ascii: "}") || byte <= 32 { break }
+      if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") { depth += 1 }
+      if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") { depth -= 1 }
+      index += 1
+    }
+    return Array(json[start..<index])
+  }
+
+  /// The text that begins with the quote at `start`, and where it is over.
+  private static func string(_ json: [UInt8], from start: Int) -> (text: [UInt8], end: Int) {
+    var text: [UInt8] = []
+    var index = start + 1
+    while index < json.count, json[index] != UInt8(ascii: "\"") {
+      if json[index] == UInt8(ascii: "\\"), index + 1 < json.count {
+        index += 1
+        switch json[index] {
+        case UInt8(ascii: "n"): text.append(10)
+        case UInt8(ascii: "t"): text.append(9)
+        case UInt8(ascii: "r"): text.append(13)
+        case UInt8(ascii: "u"):
+          let digits = json[(index + 1)...].prefix(4)
+          if let code = UInt32(String(decoding: digits, as: UTF8.self), radix: 16), let scalar = UnicodeScalar(code) {
+            text.append(contentsOf: String(scalar).utf8)
+          }
+          index += digits.count
+        default: text.append(json[index])
+        }
+      } else {
+        text.append(json[index])
+      }
+      index += 1
+    }
+    return (text, index + 1)
+  }
+
+  /// The text in quotes.
+  static func quoted(_ text: some Sequence<UInt8>) -> [UInt8] {
+    var result: [UInt8] = [34]
+    for byte in text {
+      switch byte {
+      case 34, 92: result += [92, byte]
+      case 10: result += Array("\\n".utf8)
+      case ..<32: result += Array("\\u00".utf8) + hexText([byte]).utf8
+      default: result.append(byte)
+      }
+    }
+    return result + [34]
+  }
+}

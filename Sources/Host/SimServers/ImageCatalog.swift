@@ -1,0 +1,51 @@
+import SimBase
+import SimSockets
+
+/// What a registry of images answers, of the images that its machine says it has.
+///
+/// They stand in the file `/var/lib/registry/catalog`, one line `repository tag` each, in any order. Manifests and layers
+/// are not handed out here: a simulated engine carries images itself.
+///
+/// Source: https://distribution.github.io/distribution/spec/api/
+enum ImageCatalog {
+  static func answer(method: some StringProtocol, _ path: [UInt8], in place: NetPlace) -> WebReply {
+    let text = String(decoding: path, as: UTF8.self)
+    guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
+    guard method == "GET" || method == "HEAD" else {
+      return error(405, "UNSUPPORTED", "The operation is unsupported.", detail: nil)
+    }
+    if text.utf8.count <= 4 { return json(200, "{}") }
+    var images: Table<String, Table<String, Bool>> = [:]
+    for line in String(decoding: place.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n") {
+      let words = line.split(separator: " ")
+      if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
+    }
+    if text == "/v2/_catalog" {
+      return json(200, "{\"repositories\":[\(list(images.keys))]}\n")
+    }
+    let name = text.dropFirst(4)
+    guard name.hasSuffix("/tags/list") else { return WebReply(404, "404 page not found\n") }
+    let repository = String(name.dropLast(10))
+    guard let tags = images[repository] else {
+      return error(
+        404, "NAME_UNKNOWN", "repository name not known to registry", detail: "{\"name\":\(quoted(repository))}")
+    }
+    return json(200, "{\"name\":\(quoted(repository)),\"tags\":[\(list(tags.keys))]}\n")
+  }
+
+  private static func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
+
+  private static func list(_ names: [String]) -> String { names.map(quoted).joined(separator: ",") }
+
+  private static func error(_ status: Int, _ code: String, _ message: String, detail: String?) -> WebReply {
+    let more = detail.map { ",\"detail\":\($0)" } ?? ""
+    return json(status, "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
+  }
+
+  private static func json(_ status: Int, _ body: String) -> WebReply {
+    WebReply(
+      status, type: "application/json; charset=utf-8",
+      headers: [.init("Docker-Distribution-Api-Version", "registry/2.0"), .init("X-Content-Type-Options", "nosniff")],
+      Template(verbatim: Array(body.utf8)))
+  }
+}

@@ -1,0 +1,81 @@
+import SimBase
+import SimSockets
+
+// Services that well-known tutorials build.
+
+extension KnownServers {
+  static let tutorials: [([String], [Known])] = [
+    (["stackdemo"], [Known(8_000, .visits(in: "redis"))]),
+    (["get-started", "friendlyhello"], [Known(80, .site(friendlyHello))]),
+    (["accountservice"], [Known(6_767, .site(accounts))]),
+    (["quotes-service"], [Known(8_080, .site(quotes))]),
+    (["vipservice"], [Known(6_868, .site(vips))]),
+    (["eureka_server"], [Known(8_761, .site(eureka))]),
+    (["api-gateway"], [Known(4_000, .site(spring()))]),
+    (["alarm-service"], [Known(8_763, .site(spring()))]),
+    (["board-service"], [Known(3_000, .site(titled("Boards", .express)))]),
+    (["board-service-sidecar"], [Known(5_678, .site(spring())), Known(8_766, .site(spring()))]),
+  ]
+
+  /// The page of Docker's first tutorial. Without a redis it says so and goes on.
+  static let friendlyHello: WebSite = {
+    let count = ServiceCall.redis(
+      "visits", "INCR counter", otherwise: "<i>cannot connect to Redis, counter disabled</i>")
+    let page: Template = "<h3>Hello {env:NAME|World}!</h3><b>Hostname:</b> {hostname}<br/><b>Visits:</b> {visits}"
+    return WebSite(.flask, routes: [WebRoute("GET", "/", .html(page), calls: [count])], log: .python)
+  }()
+
+  /// The accounts 10000 to 10099. Beside a `quotes-service`, each comes with a quote, and one account tells `vipservice`.
+  ///
+  /// **Differs from Docker**: the real one tells `vipservice` through RabbitMQ.
+  ///
+  /// Source: callistaenterprise/goblog.
+  static let accounts: WebSite = {
+    var quote = ServiceCall.web("quote", "GET", "http://quotes-service:8080/api/quote?strength=4", otherwise: "")
+    quote.shape = ",\"servedBy\":\"{address}\",\"quote\":{quote}"
+    let health = WebRoute("GET", "/health", WebReply(type: "application/json", "{\"result\":\"OK\"}"))
+    let routes = (0..<100).map { number in
+      let account = "\"id\":\"\(10_000 + number)\",\"name\":\"Person_\(number)\""
+      let tell = ServiceCall.web(
+        "vip", "POST", "http://vipservice:6868/messages", body: Template("{\(account)}"), otherwise: "")
+      return WebRoute(
+        "GET", WebPath("/accounts/\(10_000 + number)"), .json(Template("{\(account){quote}}")),
+        calls: number == 0 ? [quote, tell] : [quote])
+    }
+    return WebSite(.go, routes: [health] + routes + [WebRoute("GET", "/accounts/{id}", WebReply(404, type: ""))])
+  }()
+
+  static let quotes: WebSite = {
+    let quote: Template = """
+      {"hardwareArchitecture":"x86_64","operatingSystem":"Linux","ipAddress":"{hostname}/{address}","quote":"To be or not to be","language":"en"}
+      """
+    var site = spring()
+    site.routes.insert(WebRoute("GET", "/api/quote", WebReply(type: "application/json;charset=UTF-8", quote)), at: 0)
+    return site
+  }()
+
+  static let vips: WebSite = {
+    var heard = WebReply(202, type: "")
+    heard.line = "Received a message: {body}"
+    let health = WebReply(type: "application/json", "{\"result\":\"OK\"}")
+    return WebSite(.go, routes: [WebRoute("GET", "/health", health), WebRoute("POST", "/messages", heard)])
+  }()
+
+  /// A Spring Boot service of which only its health is known.
+  static func spring() -> WebSite {
+    let health = WebReply(type: "application/vnd.spring-boot.actuator.v1+json;charset=UTF-8", "{\"status\":\"UP\"}")
+    return WebSite(.spring, routes: ["/health", "/actuator/health"].map { WebRoute("GET", WebPath($0), health) })
+  }
+
+  /// A registry of services where nobody has registered: the services of the tutorial's images do not.
+  static let eureka: WebSite = {
+    var site = spring()
+    let apps: Template =
+      "<applications>\n  <versions__delta>1</versions__delta>\n  <apps__hashcode></apps__hashcode>\n</applications>"
+    site.routes += titled("Eureka", .spring).routes
+    site.routes += ["/eureka/apps", "/eureka/apps/"].map {
+      WebRoute("GET", WebPath($0), WebReply(type: "application/xml", apps))
+    }
+    return site
+  }()
+}

@@ -1,0 +1,75 @@
+import SimBase
+import SimSockets
+
+// Docker's example voting app: votes go from the page to a list in redis, from there to the database, and from there to the
+// page with the result. Source: dockersamples/example-voting-app.
+
+extension KnownServers {
+  static let votes: [([String], [Known])] = [
+    (["vote", "examplevotingapp_vote"], [Known(80, .site(vote))]),
+    (["result", "examplevotingapp_result"], [Known(80, .site(result))]),
+    (["worker", "examplevotingapp_worker"], [Known(nil, .worker(voteWorker))]),
+  ]
+
+  static let vote: WebSite = {
+    let page: Template = """
+      <!DOCTYPE html>
+      <html>
+      <head><title>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs}!</title></head>
+      <body>
+      <h3>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs}!</h3>
+      <form method="POST" action="/">
+      <button name="vote" value="a">{env:OPTION_A|Cats}</button>
+      <button name="vote" value="b">{env:OPTION_B|Dogs}</button>
+      </form>
+      <p>{vote|}(Tip: you can change your vote)</p>
+      <p>Processed by container ID {hostname}</p>
+      </body>
+      </html>
+
+      """
+    let cookie = WebReply.Header("Set-Cookie", "voter_id={cookie:voter_id?id}; Path=/")
+    let reply = WebReply(type: "text/html; charset=utf-8", headers: [cookie], page)
+    var push = ServiceCall.redis(
+      "vote", "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
+    push.shape = "You have voted for {html:form:vote}. "
+    var line = reply
+    line.line = "Received vote for {form:vote}"
+    var site = WebSite(.flask, routes: [WebRoute("GET", "/", reply), WebRoute("POST", "/", line, calls: [push])])
+    site.server = "gunicorn"
+    return site
+  }()
+
+  static let voteWorker = QueueWorker(
+    checks: [
+      .init(.rows("db", "COUNT votes"), success: "Connected to db", failure: "Waiting for db"),
+      .init(.redis("redis", "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
+    ],
+    job: {
+      // It asks again after a while, so that it notices a redis that went away without a word.
+      var take = ServiceCall.redis("job", "BLPOP votes 30")
+      take.patience = .seconds(35)
+      return take
+    }(),
+    work: [.rows("saved", "PUT votes {job.voter_id} {job.vote}")],
+    line: "Processing vote for '{job.vote}' by '{job.voter_id}'")
+
+  static let result: WebSite = {
+    let page: Template = """
+      <!DOCTYPE html>
+      <html>
+      <head><title>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs} -- Result</title><meta http-equiv="refresh" content="2"></head>
+      <body>
+      <p>{env:OPTION_A|Cats}: {a}</p>
+      <p>{env:OPTION_B|Dogs}: {b}</p>
+      <p>{all} votes</p>
+      </body>
+      </html>
+
+      """
+    let calls = [
+      ServiceCall.rows("a", "COUNT votes a"), .rows("b", "COUNT votes b"), .rows("all", "COUNT votes"),
+    ]
+    return WebSite(.express, routes: [WebRoute("GET", "/", .html(page), calls: calls)])
+  }()
+}

@@ -1,0 +1,146 @@
+import SimBase
+import SimSockets
+
+/// What is known of a redis command before it runs: how many words it takes, and whether it brings data.
+///
+/// Source: redis `src/commands/*.json` (`arity`, `command_flags`).
+struct RedisCommand: Sendable {
+  /// The number of words with its name; negative for "at least".
+  var arity: Int
+  /// Whether it is refused while the memory is full.
+  var brings = false
+
+  func takes(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
+
+  static let all: [String: RedisCommand] = {
+    var all: [String: RedisCommand] = [:]
+    for (arity, names) in plain {
+      for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity) }
+    }
+    for (arity, names) in bringing {
+      for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity, brings: true) }
+    }
+    return all
+  }()
+
+  private static let plain: [(Int, String)] = [
+    (1, "dbsize multi exec discard unwatch time quit randomkey reset lastsave"),
+    (
+      2,
+      "get strlen ttl pttl persist type keys llen hgetall hkeys hvals hlen smembers scard zcard select echo getdel expiretime"
+    ),
+    (3, "hget hexists sismember zscore lindex publish rename renamenx zrank zrevrank"),
+    (4, "lrange ltrim lrem"),
+    (-1, "ping flushdb flushall info command save bgsave shutdown unsubscribe punsubscribe hello"),
+    (
+      -2,
+      "del unlink exists mget lpop rpop spop config client scan subscribe psubscribe auth watch object debug memory sinter sunion sdiff touch"
+    ),
+    (-3, "expire pexpire expireat pexpireat hdel hmget srem zrem blpop brpop smismember sscan hscan zscan getex"),
+    (-4, "zrange zrevrange zrangebyscore zcount"),
+  ]
+
+  private static let bringing: [(Int, String)] = [
+    (2, "incr decr"), (3, "incrby decrby append getset setnx incrbyfloat rpoplpush"),
+    (4, "setex psetex hincrby hsetnx zincrby lset"),
+    (-3, "set mset msetnx lpush rpush lpushx rpushx sadd"), (-4, "hset hmset zadd"),
+  ]
+}
+
+/// A command that is being run: its words, who asked, and when.
+struct RedisRequest {
+  /// In lower case.
+  var name: String
+  var words: [[UInt8]]
+  var database: UInt8
+  var now: Instant
+
+  /// The key at a place.
+  func key(_ place: Int = 1) -> RedisKey { RedisKey(words[place], in: database) }
+
+  /// A word in upper case, for options.
+  func option(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
+
+  func integer(_ place: Int) throws(RedisFault) -> Int {
+    guard place < words.count else { throw .syntax }
+    guard let number = RedisReader.number(words[place]) else { throw .notInteger }
+    return number
+  }
+
+  /// A span or a date in milliseconds as the moment that it means.
+  func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisFault) -> Instant {
+    let number = try integer(place)
+    let (span, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
+    if overflow { throw RedisFault("ERR invalid expire time in '\(name)' command") }
+    return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: span)) : now + .nanoseconds(span)
+  }
+
+  static func float(_ bytes: [UInt8]) throws(RedisFault) -> Double {
+    let text = String(decoding: bytes, as: UTF8.self)
+    guard let number = Double(text), !number.isNaN else { throw .notFloat }
+    return number
+  }
+
+  /// A number as redis writes it: `3`, `2.5`.
+  static func text(_ number: Double) -> [UInt8] {
+    // Rounding would take the C library's mathematics along.
+    if abs(number) < 1e17, Double(Int64(number)) == number { return Array(String(Int64(number)).utf8) }
+    return Array((number.isInfinite ? number < 0 ? "-inf" : "inf" : "\(number)").utf8)
+  }
+
+  /// The range that two indexes mean in a list of so many entries; the second one is included, negative ones count from the end.
+  static func range(_ first: Int, _ last: Int, of count: Int) -> Range<Int> {
+    let start = max(0, first < 0 ? max(first, -count) + count : first)
+    let end = min(count, (last < 0 ? max(last, -count - 1) + count : min(last, count)) + 1)
+    return start < end ? start..<end : 0..<0
+  }
+
+  /// Whether a text fits a pattern of `*`, `?`, `[a-c]`, `[^a]` and `\`.
+  ///
+  /// It goes back to the last `*` alone, so that no pattern takes more than the product of the lengths.
+  static func fits(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
+    var (at, place) = (0, 0)
+    var star: (pattern: Int, text: Int)?
+    while at < text.count {
+      if place < pattern.count, pattern[place] == UInt8(ascii: "*") {
+        star = (place + 1, at)
+        place += 1
+      } else if let next = step(text[at], pattern, place) {
+        at += 1
+        place = next
+      } else if let back = star {
+        star = (back.pattern, back.text + 1)
+        (place, at) = (back.pattern, back.text + 1)
+      } else {
+        return false
+      }
+    }
+    return pattern[place...].allSatisfy { $0 == UInt8(ascii: "*") }
+  }
+
+  /// Where the pattern goes on if its piece at `place` takes this byte.
+  private static func step(_ byte: UInt8, _ pattern: [UInt8], _ place: Int) -> Int? {
+    guard place < pattern.count else { return nil }
+    switch pattern[place] {
+    case UInt8(ascii: "?"): return place + 1
+    case UInt8(ascii: "\\") where place + 1 < pattern.count: return pattern[place + 1] == byte ? place + 2 : nil
+    case UInt8(ascii: "["):
+      var index = place + 1
+      let isNegated = index < pattern.count && pattern[index] == UInt8(ascii: "^")
+      if isNegated { index += 1 }
+      var isIn = false
+      while index < pattern.count, pattern[index] != UInt8(ascii: "]") {
+        if index + 2 < pattern.count, pattern[index + 1] == UInt8(ascii: "-"), pattern[index + 2] != UInt8(ascii: "]") {
+          isIn =
+            isIn || (min(pattern[index], pattern[index + 2])...max(pattern[index], pattern[index + 2])).contains(byte)
+          index += 3
+        } else {
+          isIn = isIn || pattern[index] == byte
+          index += 1
+        }
+      }
+      return isIn != isNegated ? min(index + 1, pattern.count) : nil
+    default: return pattern[place] == byte ? place + 1 : nil
+    }
+  }
+}

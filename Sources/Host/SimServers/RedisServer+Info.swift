@@ -1,0 +1,87 @@
+import SimBase
+import SimSockets
+
+extension RedisServer {
+  /// What INFO tells: the sections that people look at.
+  func info(_ section: String, at now: Instant) -> String {
+    let seconds = now.nanoseconds / 1_000_000_000
+    var sections = [
+      (
+        "Server",
+        [
+          "redis_version:\(RedisServer.version)", "redis_mode:standalone", "os:Linux", "arch_bits:64", "process_id:1",
+          "tcp_port:6379", "server_time_usec:\(Epoch.fixed.date(now).unixNanoseconds / 1_000)",
+          "uptime_in_seconds:\(seconds)", "uptime_in_days:\(seconds / 86_400)",
+        ]
+      ),
+      ("Clients", ["connected_clients:\(clients.count)", "blocked_clients:\(waiters.count)"]),
+      ("Memory", ["used_memory:\(store.usedMemory)", "maxmemory:\(RedisStore.limit)", "maxmemory_policy:noeviction"]),
+      (
+        "Persistence",
+        ["loading:0", "rdb_changes_since_last_save:\(store.changes)", "rdb_last_bgsave_status:ok", "aof_enabled:0"]
+      ),
+      ("Stats", ["total_commands_processed:\(commands)"]),
+      ("Replication", ["role:master", "connected_slaves:0"]),
+    ]
+    var keyspace: [String] = []
+    for database in UInt8(0)..<16 {
+      let keys = store.keys(in: database, at: now)
+      if keys.isEmpty { continue }
+      let expiring = keys.count { store.entries[$0]?.expiry != nil }
+      keyspace.append("db\(database):keys=\(keys.count),expires=\(expiring),avg_ttl=0")
+    }
+    sections.append(("Keyspace", keyspace))
+    let wanted = sections.filter { ["", "ALL", "DEFAULT", "EVERYTHING", $0.0.uppercased()].contains(section) }
+    return wanted.map { "# \($0.0)\r\n" + $0.1.map { $0 + "\r\n" }.joined() }.joined(separator: "\r\n")
+  }
+
+  /// CONFIG, COMMAND, CLIENT, and what else tools ask of a server.
+  mutating func administer(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
+    -> RedisReply
+  {
+    let word = request.words.count > 1 ? request.option(1) : ""
+    switch (request.name, word) {
+    case ("config", "GET"):
+      let settings = [
+        ("appendonly", "no"), ("databases", "16"), ("dbfilename", "dump.rdb"), ("dir", "/data"),
+        ("maxmemory", String(RedisStore.limit)), ("maxmemory-policy", "noeviction"), ("port", "6379"),
+        ("requirepass", place.redisSetting("requirepass") ?? ""), ("save", "3600 1 300 100 60 10000"), ("timeout", "0"),
+      ]
+      let found = settings.filter { setting in
+        request.words.dropFirst(2).contains { RedisRequest.fits(Array(setting.0.utf8), $0) }
+      }
+      return .list(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
+    case ("config", "SET"), ("config", "RESETSTAT"): return .ok
+    case ("command", "COUNT"): return .integer(RedisCommand.all.count)
+    // redis-cli asks for help texts as it starts, and does without.
+    case ("command", _): return .array([])
+    case ("client", "SETNAME"):
+      clients[existing: socket].name = request.words.last ?? []
+      return .ok
+    case ("client", "GETNAME"):
+      let name = clients[existing: socket].name
+      return name.isEmpty ? .null : .bulk(name)
+    case ("client", "SETINFO"), ("client", "NO-EVICT"), ("client", "NO-TOUCH"), ("client", "REPLY"): return .ok
+    case ("client", "ID"): return .integer(RedisServer.number(socket))
+    case ("client", "LIST"), ("client", "INFO"):
+      let shown = clients.filter { word == "LIST" || $0.key == socket }
+      let lines = shown.map { socket, client in
+        "id=\(RedisServer.number(socket)) addr=\(client.remote) name=\(String(decoding: client.name, as: UTF8.self)) db=\(client.database)\n"
+      }
+      return .bulk(Array(lines.joined().utf8))
+    case ("object", "ENCODING"):
+      if request.words.count < 3 || store.entries[request.key(2)] == nil { return .null }
+      return .bulk(Array((store.entries[request.key(2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
+    case ("memory", "USAGE"):
+      guard request.words.count > 2, let entry = store.entries[request.key(2)] else { return .null }
+      return .integer(entry.value.size + 64)
+    default: throw unknownSubcommand(request.name, request.words)
+    }
+  }
+
+  private static func number(_ socket: SocketNumber) -> Int {
+    switch socket {
+    case .own(let number), .accepted(let number): number
+    }
+  }
+}

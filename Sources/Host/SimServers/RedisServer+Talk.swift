@@ -1,0 +1,157 @@
+import SimBase
+import SimSockets
+
+extension RedisServer {
+  /// Runs a command about the connection or the server; nil if it is none of them.
+  mutating func talk(
+    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    into out: inout Outbox<NetOrder>
+  ) throws(RedisFault) -> [RedisReply]? {
+    let client = clients[existing: socket]
+    if !client.channels.isEmpty || !client.patterns.isEmpty {
+      let allowed = ["subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "reset"]
+      if !allowed.contains(name) {
+        throw RedisFault(
+          "ERR Can't execute '\(name)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+        )
+      }
+    }
+    let request = RedisRequest(name: name, words: words, database: client.database, now: now)
+    switch name {
+    case "ping": return [words.count > 1 ? .bulk(words[1]) : .status("PONG")]
+    case "echo": return [.bulk(words[1])]
+    case "select":
+      guard let number = RedisReader.number(words[1]) else { throw .notInteger }
+      guard (0..<16).contains(number) else { throw RedisFault("ERR DB index is out of range") }
+      clients[existing: socket].database = UInt8(number)
+    case "auth": try authenticate(words, socket, in: place)
+    case "reset":
+      clients[socket] = Client(remote: client.remote)
+      return [.status("RESET")]
+    case "blpop", "brpop": return try popOrWait(request, socket, mayWait: true).map { [$0] } ?? []
+    case "subscribe", "psubscribe": return subscribe(words, socket, isPattern: name == "psubscribe")
+    case "unsubscribe", "punsubscribe": return unsubscribe(words, socket, isPattern: name == "punsubscribe")
+    case "publish": return [.integer(publish(words[1], words[2], into: &out))]
+    case "multi":
+      if client.bundle != nil { throw RedisFault("ERR MULTI calls can not be nested") }
+      clients[existing: socket].bundle = []
+    case "discard":
+      if client.bundle == nil { throw RedisFault("ERR DISCARD without MULTI") }
+      clients[existing: socket].bundle = nil
+    case "exec": return [try runBundle(socket, in: place, at: now, into: &out)]
+    case "watch", "unwatch": break
+    case "save": save(at: now, into: &out)
+    case "bgsave":
+      save(at: now, into: &out)
+      return [.status("Background saving started")]
+    case "lastsave": return [.integer(Int(Epoch.fixed.date(lastSave).unixNanoseconds / 1_000_000_000))]
+    case "shutdown":
+      let saves = words.count < 2 || request.option(1) != "NOSAVE"
+      stop(saying: false, saves: saves, at: now, into: &out)
+      return []
+    case "hello":
+      if words.count > 1, words[1] != [UInt8(ascii: "2")] { throw RedisFault("NOPROTO unsupported protocol version") }
+      let facts = [
+        "server", "redis", "version", RedisServer.version, "proto", "2", "mode", "standalone", "role", "master",
+      ]
+      return [.list(facts.map { Array($0.utf8) })]
+    case "time":
+      let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
+      return [.list([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
+    case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
+    case "config", "command", "client", "object", "debug", "memory": return [try administer(request, socket, in: place)]
+    default: return nil
+    }
+    return [.ok]
+  }
+
+  static let version = "8.2.1"
+
+  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
+  {
+    guard let password = place.redisSetting("requirepass") else {
+      throw RedisFault(
+        "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
+      )
+    }
+    guard words.last == Array(password.utf8) else {
+      throw RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
+    }
+    clients[existing: socket].isKnown = true
+  }
+
+  /// EXEC: runs what MULTI has gathered.
+  private mutating func runBundle(
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) throws(RedisFault) -> RedisReply {
+    guard let bundle = clients[existing: socket].bundle else { throw RedisFault("ERR EXEC without MULTI") }
+    clients[existing: socket].bundle = nil
+    if clients[existing: socket].isBundleBroken {
+      clients[existing: socket].isBundleBroken = false
+      throw RedisFault("EXECABORT Transaction discarded because of previous errors.")
+    }
+    return .array(
+      bundle.map { words in
+        let name = String(decoding: words[0], as: UTF8.self).lowercased()
+        do throws(RedisFault) {
+          if name == "blpop" || name == "brpop" {
+            let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
+            return try popOrWait(request, socket, mayWait: false) ?? .nullArray
+          }
+          if let replies = try talk(name, words, socket, in: place, at: now, into: &out) { return replies.first ?? .ok }
+          return try run(name, words, socket, at: now)
+        } catch {
+          return .error(error.sentence)
+        }
+      })
+  }
+
+  // MARK: Channels
+
+  private mutating func subscribe(_ words: [[UInt8]], _ socket: SocketNumber, isPattern: Bool) -> [RedisReply] {
+    words.dropFirst().map { channel in
+      if isPattern {
+        clients[existing: socket].patterns[RedisKey(channel)] = true
+      } else {
+        clients[existing: socket].channels[RedisKey(channel)] = true
+      }
+      return notice(isPattern ? "psubscribe" : "subscribe", channel, socket)
+    }
+  }
+
+  private mutating func unsubscribe(_ words: [[UInt8]], _ socket: SocketNumber, isPattern: Bool) -> [RedisReply] {
+    let client = clients[existing: socket]
+    let all = (isPattern ? client.patterns : client.channels).keys.map(\.bytes)
+    let name = isPattern ? "punsubscribe" : "unsubscribe"
+    let left = words.count > 1 ? Array(words.dropFirst()) : all
+    if left.isEmpty { return [.array([.bulk(Array(name.utf8)), .null, .integer(0)])] }
+    return left.map { channel in
+      if isPattern {
+        clients[existing: socket].patterns[RedisKey(channel)] = nil
+      } else {
+        clients[existing: socket].channels[RedisKey(channel)] = nil
+      }
+      return notice(name, channel, socket)
+    }
+  }
+
+  private func notice(_ name: String, _ channel: [UInt8], _ socket: SocketNumber) -> RedisReply {
+    let client = clients[existing: socket]
+    return .array([.bulk(Array(name.utf8)), .bulk(channel), .integer(client.channels.count + client.patterns.count)])
+  }
+
+  private func publish(_ channel: [UInt8], _ message: [UInt8], into out: inout Outbox<NetOrder>) -> Int {
+    var heard = 0
+    for (socket, client) in clients {
+      if client.channels.contains(RedisKey(channel)) {
+        out.post(.send(socket, RedisReply.list([Array("message".utf8), channel, message]).bytes))
+        heard += 1
+      }
+      for pattern in client.patterns.keys where RedisRequest.fits(channel, pattern.bytes) {
+        out.post(.send(socket, RedisReply.list([Array("pmessage".utf8), pattern.bytes, channel, message]).bytes))
+        heard += 1
+      }
+    }
+    return heard
+  }
+}

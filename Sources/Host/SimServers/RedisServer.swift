@@ -1,0 +1,175 @@
+import SimBase
+import SimSockets
+
+/// A redis: takes commands on its connections, and keeps what they write.
+///
+/// A client sends commands, or waits in `BLPOP`, or listens to channels. One that waits is served when somebody pushes, in the
+/// order in which clients came; its later commands stand in line meanwhile. The data is saved as redis 8 does without a
+/// configuration: an hour after a change, five minutes after a hundred, one after ten thousand; and on SAVE and when it is stopped.
+///
+/// **Differs from Docker**: `/data/dump.rdb` holds commands that make the data anew, in redis's protocol, and not RDB. There is
+/// no replication, no scripts, and no RESP 3. Keys come in order where redis gives them in none.
+struct RedisServer: Sendable {
+  struct Client: Sendable {
+    var remote: SocketAddress
+    var reader = RedisReader(takesInline: true)
+    var database: UInt8 = 0
+    var name: [UInt8] = []
+    var isKnown = false
+    var channels: Table<RedisKey, Bool> = [:]
+    var patterns: Table<RedisKey, Bool> = [:]
+    /// Commands between MULTI and EXEC.
+    var bundle: [[[UInt8]]]?
+    var isBundleBroken = false
+    /// Commands behind one that waits.
+    var line: [RedisReply] = []
+  }
+
+  /// A client that waits for an entry of one of these lists.
+  struct Waiter: Sendable {
+    var socket: SocketNumber
+    var keys: [RedisKey]
+    var isLeft: Bool
+    var deadline: Instant?
+  }
+
+  static let file = "/data/dump.rdb"
+
+  var store = RedisStore()
+  var clients: Table<SocketNumber, Client> = [:]
+  var waiters: [Waiter] = []
+  private var hasLoaded = false
+  var lastSave = Instant.zero
+  var commands = 0
+
+  /// When it saves by itself, or when the first waiting client gives up.
+  var nextDeadline: Instant? {
+    waiters.reduce(nextSave) { earliest($0, $1.deadline) }
+  }
+
+  private var nextSave: Instant? {
+    switch store.changes {
+    case 0: nil
+    case ..<100: lastSave + .seconds(3_600)
+    case ..<10_000: lastSave + .seconds(300)
+    default: lastSave + .seconds(60)
+    }
+  }
+
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    load(from: place, at: now)
+    switch event {
+    case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
+    case .received(let socket, let bytes): hear(bytes, socket, in: place, at: now, into: &out)
+    case .finished(let socket):
+      if forget(socket) { out.post(.close(socket)) }
+    case .reset(let socket): _ = forget(socket)
+    case .due:
+      for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
+        waiters.removeAll { $0.socket == waiter.socket }
+        out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
+        proceed(waiter.socket, in: place, at: now, into: &out)
+      }
+      if let nextSave, nextSave <= now { save(at: now, into: &out) }
+    case .signal(15), .signal(2): stop(saying: true, at: now, into: &out)
+    case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
+    }
+  }
+
+  private mutating func forget(_ socket: SocketNumber) -> Bool {
+    waiters.removeAll { $0.socket == socket }
+    return clients.removeValue(socket) != nil
+  }
+
+  // MARK: The file
+
+  private mutating func load(from place: NetPlace, at now: Instant) {
+    if hasLoaded { return }
+    hasLoaded = true
+    lastSave = now
+    guard let bytes = place.read(RedisServer.file), !bytes.isEmpty else { return }
+    var reader = RedisReader()
+    var database: UInt8 = 0
+    for case .array(let parts) in (try? reader.take(bytes)) ?? [] {
+      let words = parts.compactMap(\.text)
+      guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
+      if name == "select", words.count == 2 {
+        database = UInt8(RedisReader.number(words[1]) ?? 0)
+      } else if RedisCommand.all[name]?.takes(words.count) == true {
+        _ = try? store.run(RedisRequest(name: name, words: words, database: database, now: now))
+      }
+    }
+    store.changes = 0
+  }
+
+  mutating func save(at now: Instant, into out: inout Outbox<NetOrder>) {
+    out.post(.save(path: RedisServer.file, store.dump(at: now)))
+    store.changes = 0
+    lastSave = now
+  }
+
+  /// Saves and ends, with the lines that redis logs.
+  mutating func stop(saying isSignal: Bool, saves: Bool = true, at now: Instant, into out: inout Outbox<NetOrder>) {
+    let date = Epoch.fixed.date(now)
+    let c = date.calendar
+    let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
+    let milliseconds = String(1_000 + c.nanosecond / 1_000_000).dropFirst()
+    let day = c.day < 10 ? "0\(c.day)" : "\(c.day)"
+    let stamp = "1:M \(day) \(months[c.month - 1]) \(c.year) \(date.dateAndTime(" ").suffix(8)).\(milliseconds)"
+    var lines = "\(stamp) * User requested shutdown...\n"
+    if isSignal {
+      let seconds = date.unixNanoseconds / 1_000_000_000
+      lines = "1:signal-handler (\(seconds)) Received SIGTERM scheduling shutdown...\n" + lines
+    }
+    if saves {
+      save(at: now, into: &out)
+      lines += "\(stamp) * Saving the final RDB snapshot before exiting.\n\(stamp) * DB saved on disk\n"
+    }
+    out.post(.write(.output, Array((lines + "\(stamp) # Redis is now ready to exit, bye bye...\n").utf8)))
+    out.post(.exit(0))
+  }
+}
+
+extension RedisStore {
+  /// Runs a command about data; nil if there is no such command.
+  mutating func run(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    if let reply = try runTexts(request) { return reply }
+    if let reply = try runLists(request) { return reply }
+    if let reply = try runKeys(request) { return reply }
+    if let reply = try runHashes(request) { return reply }
+    if let reply = try runSets(request) { return reply }
+    return try runScores(request)
+  }
+
+  /// All data as commands that make it anew.
+  func dump(at now: Instant) -> [UInt8] {
+    var bytes: [UInt8] = []
+    var database: UInt8 = 0
+    func add(_ name: String, _ words: [[UInt8]]) { RedisReply.list([Array(name.utf8)] + words).write(to: &bytes) }
+    for (key, entry) in entries where entry.expiry.map({ $0 > now }) ?? true {
+      if key.database != database {
+        database = key.database
+        add("select", [Array(String(database).utf8)])
+      }
+      let (name, words) = RedisStore.making(entry.value)
+      // A command has a limit of words, and all of these take more of them in another.
+      for start in stride(from: 0, to: words.count, by: 1_000) {
+        add(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
+      }
+      if let expiry = entry.expiry {
+        add("pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
+      }
+    }
+    return bytes
+  }
+
+  private static func making(_ value: RedisValue) -> (String, [[UInt8]]) {
+    switch value {
+    case .text(let text): ("set", [text])
+    case .list(let list): ("rpush", list.slice(0..<list.count))
+    case .hash(let fields): ("hset", fields.flatMap { [$0.key.bytes, $0.value] })
+    case .set(let members): ("sadd", members.keys.map(\.bytes))
+    case .scores(let members): ("zadd", members.flatMap { [RedisRequest.text($0.value), $0.key.bytes] })
+    }
+  }
+}

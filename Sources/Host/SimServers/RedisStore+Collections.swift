@@ -1,0 +1,178 @@
+import SimBase
+import SimSockets
+
+extension RedisStore {
+  /// Runs a command about lists; nil if it is none of them. Who waits for an entry is the server's business.
+  mutating func runLists(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "lpush", "rpush", "lpushx", "rpushx":
+      if request.name.hasSuffix("x"), entry(request.key(), at: now) == nil { return .integer(0) }
+      return .integer(
+        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+          for word in words.dropFirst(2) { list.push(word, left: request.name.hasPrefix("l")) }
+          return list.count
+        })
+    case "lpop", "rpop":
+      let isLeft = request.name == "lpop"
+      if words.count == 2 { return .optional(try pop(request.key(), left: isLeft, at: now)) }
+      let wanted = try request.integer(2)
+      if wanted < 0 { throw RedisFault("ERR value is out of range, must be positive") }
+      if entry(request.key(), at: now) == nil { return .nullArray }
+      return .list(
+        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+          (0..<min(wanted, list.count)).compactMap { _ in list.pop(left: isLeft) }
+        })
+    case "rpoplpush":
+      guard let moved = try pop(request.key(), left: false, at: now) else { return .null }
+      try change(.list, request.key(2), at: now) { list throws(RedisFault) in list.push(moved, left: true) }
+      return .bulk(moved)
+    case "llen": return .integer(try read(.list, request.key(), at: now).count)
+    case "lindex":
+      let list = try read(.list, request.key(), at: now)
+      let index = try request.integer(2)
+      let place = index < 0 ? index + list.count : index
+      return .optional((0..<list.count).contains(place) ? list[place] : nil)
+    case "lset":
+      let index = try request.integer(2)
+      if entry(request.key(), at: now) == nil { throw RedisFault("ERR no such key") }
+      try change(.list, request.key(), at: now) { list throws(RedisFault) in
+        let place = index < 0 ? index + list.count : index
+        guard (0..<list.count).contains(place) else { throw RedisFault("ERR index out of range") }
+        list[place] = words[3]
+      }
+      return .ok
+    case "lrange":
+      let list = try read(.list, request.key(), at: now)
+      return .list(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
+    case "ltrim":
+      let (first, last) = (try request.integer(2), try request.integer(3))
+      try change(.list, request.key(), at: now) { list throws(RedisFault) in
+        let kept = list.slice(RedisRequest.range(first, last, of: list.count))
+        list = RedisList()
+        for value in kept { list.push(value, left: false) }
+      }
+      return .ok
+    case "lrem":
+      let count = try request.integer(2)
+      return .integer(
+        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+          var hits = (0..<list.count).filter { list[$0] == words[3] }
+          if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
+          var (next, place) = (hits[...], -1)
+          list.filter { _ in
+            place += 1
+            if next.first != place { return true }
+            next.removeFirst()
+            return false
+          }
+          return hits.count
+        })
+    default: return nil
+    }
+  }
+
+  /// Takes an entry off a list; nil if there is none.
+  mutating func pop(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisFault) -> [UInt8]? {
+    if entry(key, at: now) == nil { return nil }
+    return try change(.list, key, at: now) { list throws(RedisFault) in list.pop(left: left) }
+  }
+
+  /// Runs a command about hashes; nil if it is none of them.
+  mutating func runHashes(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "hset", "hmset":
+      if words.count % 2 == 1 { throw RedisFault("ERR wrong number of arguments for '\(request.name)' command") }
+      let added = try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        let old = fields.count
+        for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
+        return fields.count - old
+      }
+      return request.name == "hset" ? .integer(added) : .ok
+    case "hsetnx":
+      return .integer(
+        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+          if fields.contains(RedisKey(words[2])) { return 0 }
+          fields[RedisKey(words[2])] = words[3]
+          return 1
+        })
+    case "hincrby":
+      let number = try request.integer(3)
+      return .integer(
+        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+          let old = fields[RedisKey(words[2])].map { RedisReader.number($0) } ?? 0
+          guard let old else { throw RedisFault("ERR hash value is not an integer") }
+          let (sum, overflow) = old.addingReportingOverflow(number)
+          if overflow { throw RedisFault("ERR increment or decrement would overflow") }
+          fields[RedisKey(words[2])] = Array(String(sum).utf8)
+          return sum
+        })
+    case "hdel":
+      if entry(request.key(), at: now) == nil { return .integer(0) }
+      return .integer(
+        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+          words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
+        })
+    case "hget": return .optional(try read(.hash, request.key(), at: now)[RedisKey(words[2])])
+    case "hmget":
+      let fields = try read(.hash, request.key(), at: now)
+      return .array(words.dropFirst(2).map { .optional(fields[RedisKey($0)]) })
+    case "hexists": return .integer(try read(.hash, request.key(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+    case "hlen": return .integer(try read(.hash, request.key(), at: now).count)
+    case "hkeys": return .list(try read(.hash, request.key(), at: now).keys.map(\.bytes))
+    case "hvals": return .list(try read(.hash, request.key(), at: now).values)
+    case "hgetall": return .list(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })
+    case "hscan":
+      return .array([.bulk([48]), .list(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })])
+    default: return nil
+    }
+  }
+
+  /// Runs a command about sets; nil if it is none of them.
+  mutating func runSets(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "sadd":
+      return .integer(
+        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+          let old = members.count
+          for word in words.dropFirst(2) { members[RedisKey(word)] = true }
+          return members.count - old
+        })
+    case "srem":
+      if entry(request.key(), at: now) == nil { return .integer(0) }
+      return .integer(
+        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+          words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
+        })
+    case "spop":
+      if entry(request.key(), at: now) == nil { return .null }
+      return .optional(
+        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+          let first = members.first?.key
+          if let first { members[first] = nil }
+          return first?.bytes
+        })
+    case "smembers": return .list(try read(.set, request.key(), at: now).keys.map(\.bytes))
+    case "sscan": return .array([.bulk([48]), .list(try read(.set, request.key(), at: now).keys.map(\.bytes))])
+    case "scard": return .integer(try read(.set, request.key(), at: now).count)
+    case "sismember": return .integer(try read(.set, request.key(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+    case "smismember":
+      let members = try read(.set, request.key(), at: now)
+      return .array(words.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })
+    case "sinter", "sunion", "sdiff":
+      var result = try read(.set, request.key(), at: now)
+      for place in words.indices.dropFirst(2) {
+        let other = try read(.set, request.key(place), at: now)
+        switch request.name {
+        case "sunion": for (member, _) in other { result[member] = true }
+        case "sinter": result = Table(result.filter { other.contains($0.key) }.map { ($0.key, true) })
+        default: for (member, _) in other { result[member] = nil }
+        }
+      }
+      return .list(result.keys.map(\.bytes))
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import SimBase
+import SimSockets
+
+extension RedisStore {
+  /// Runs a command about sorted sets; nil if it is none of them.
+  mutating func runScores(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "zadd": return try addScores(request)
+    case "zincrby":
+      let number = try RedisRequest.float(words[2])
+      return .bulk(
+        RedisRequest.text(
+          try change(.scores, request.key(), at: now) { members throws(RedisFault) in
+            let sum = (members[RedisKey(words[3])] ?? 0) + number
+            members[RedisKey(words[3])] = sum
+            return sum
+          }))
+    case "zrem":
+      if entry(request.key(), at: now) == nil { return .integer(0) }
+      return .integer(
+        try change(.scores, request.key(), at: now) { members throws(RedisFault) in
+          words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
+        })
+    case "zcard": return .integer(try read(.scores, request.key(), at: now).count)
+    case "zscore":
+      return .optional(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.text))
+    case "zrank", "zrevrank":
+      let order = try ranking(request.key(), at: now, backwards: request.name == "zrevrank")
+      return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
+    case "zrange", "zrevrange": return try range(request)
+    case "zrangebyscore", "zcount":
+      let (low, high) = (try RedisStore.bound(words[2]), try RedisStore.bound(words[3]))
+      let found = try ranking(request.key(), at: now, backwards: false).filter {
+        (low.isOpen ? $0.score > low.score : $0.score >= low.score)
+          && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
+      }
+      if request.name == "zcount" { return .integer(found.count) }
+      let withScores = words.count > 4 && request.option(4) == "WITHSCORES"
+      return RedisStore.reply(found[...], withScores: withScores)
+    default: return nil
+    }
+  }
+
+  private typealias Ranked = (member: [UInt8], score: Double)
+
+  /// The members by score, ties by name. They are sorted when asked for: boards in a lab are small.
+  private mutating func ranking(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisFault) -> [Ranked] {
+    let members = try read(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
+    let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
+    let ranked = sorted.map { (member: $0.key.bytes, score: $0.score) }
+    return backwards ? ranked.reversed() : ranked
+  }
+
+  private mutating func range(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+    var (withScores, backwards) = (false, request.name == "zrevrange")
+    for place in request.words.indices.dropFirst(4) {
+      switch request.option(place) {
+      case "WITHSCORES": withScores = true
+      case "REV": backwards = true
+      default: throw .syntax
+      }
+    }
+    let order = try ranking(request.key(), at: request.now, backwards: backwards)
+    let range = RedisRequest.range(try request.integer(2), try request.integer(3), of: order.count)
+    return RedisStore.reply(order[range], withScores: withScores)
+  }
+
+  private static func reply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
+    .list(ranked.flatMap { withScores ? [$0.member, RedisRequest.text($0.score)] : [$0.member] })
+  }
+
+  /// `5`, `(5`, `-inf`.
+  private static func bound(_ word: [UInt8]) throws(RedisFault) -> (score: Double, isOpen: Bool) {
+    let isOpen = word.first == UInt8(ascii: "(")
+    guard let score = try? RedisRequest.float(isOpen ? Array(word.dropFirst()) : word) else {
+      throw RedisFault("ERR min or max is not a float")
+    }
+    return (score, isOpen)
+  }
+
+  private mutating func addScores(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+    var place = 2
+    var options: [String] = []
+    while place < request.words.count, ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.option(place)) {
+      options.append(request.option(place))
+      place += 1
+    }
+    let pairs = request.words[place...]
+    if pairs.isEmpty || pairs.count % 2 == 1 || options.contains("INCR") { throw .syntax }
+    var scores: [(RedisKey, Double)] = []
+    for index in stride(from: place, to: request.words.count, by: 2) {
+      scores.append((RedisKey(request.words[index + 1]), try RedisRequest.float(request.words[index])))
+    }
+    return .integer(
+      try change(.scores, request.key(), at: request.now) { members throws(RedisFault) in
+        var (added, changed) = (0, 0)
+        for (member, score) in scores {
+          let old = members[member]
+          if old == nil ? options.contains("XX") : options.contains("NX") { continue }
+          if let old, options.contains("GT") && score <= old || options.contains("LT") && score >= old { continue }
+          members[member] = score
+          if old == nil { added += 1 } else if old != score { changed += 1 }
+        }
+        return options.contains("CH") ? added + changed : added
+      })
+  }
+}

@@ -1,0 +1,154 @@
+import SimBase
+import SimSockets
+
+extension RedisStore {
+  /// Runs a command about single values or keys as such; nil if it is none of them.
+  mutating func runTexts(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "get": return .optional(try text(request.key(), at: now))
+    case "set": return try runSet(request)
+    case "setnx":
+      if entry(request.key(), at: now) != nil { return .integer(0) }
+      set(request.key(), .text(words[2]))
+      return .integer(1)
+    case "setex", "psetex":
+      let unit = request.name == "setex" ? Duration.seconds(1) : .milliseconds(1)
+      if try request.integer(2) <= 0 { throw RedisFault("ERR invalid expire time in '\(request.name)' command") }
+      set(request.key(), .text(words[3]), expiry: try request.expiry(2, unit: unit))
+      return .ok
+    case "getset", "getdel":
+      let old = try text(request.key(), at: now)
+      if request.name == "getset" { set(request.key(), .text(words[2])) } else { _ = remove(request.key(), at: now) }
+      return .optional(old)
+    case "incr": return try add(1, request)
+    case "decr": return try add(-1, request)
+    case "incrby": return try add(try request.integer(2), request)
+    case "decrby": return try add(-(try request.integer(2)), request)
+    case "incrbyfloat":
+      let old = try text(request.key(), at: now)
+      let sum = RedisRequest.text((try old.map(RedisRequest.float) ?? 0) + (try RedisRequest.float(words[2])))
+      set(request.key(), .text(sum), expiry: entries[request.key()]?.expiry)
+      return .bulk(sum)
+    case "append":
+      let longer = (try text(request.key(), at: now) ?? []) + words[2]
+      set(request.key(), .text(longer), expiry: entries[request.key()]?.expiry)
+      return .integer(longer.count)
+    case "strlen": return .integer(try text(request.key(), at: now)?.count ?? 0)
+    case "mget":
+      return .array(
+        words.indices.dropFirst().map { place in .optional((try? text(request.key(place), at: now)) ?? nil) })
+    case "mset", "msetnx":
+      if words.count % 2 == 0 { throw RedisFault("ERR wrong number of arguments for '\(request.name)' command") }
+      let places = Array(stride(from: 1, to: words.count, by: 2))
+      if request.name == "msetnx", places.contains(where: { entry(request.key($0), at: now) != nil }) {
+        return .integer(0)
+      }
+      for place in places { set(request.key(place), .text(words[place + 1])) }
+      return request.name == "mset" ? .ok : .integer(1)
+    default: return nil
+    }
+  }
+
+  private mutating func add(_ number: Int, _ request: RedisRequest) throws(RedisFault) -> RedisReply {
+    let old = try text(request.key(), at: request.now)
+    guard let value = old.map({ RedisReader.number($0) }) ?? 0 else { throw .notInteger }
+    let (sum, overflow) = value.addingReportingOverflow(number)
+    if overflow { throw RedisFault("ERR increment or decrement would overflow") }
+    set(request.key(), .text(Array(String(sum).utf8)), expiry: entries[request.key()]?.expiry)
+    return .integer(sum)
+  }
+
+  private mutating func runSet(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+    var place = 3
+    var expiry: Instant?
+    var (mustBe, mustNotBe, givesOld, keepsTime) = (false, false, false, false)
+    while place < request.words.count {
+      let option = request.option(place)
+      switch option {
+      case "NX": mustNotBe = true
+      case "XX": mustBe = true
+      case "GET": givesOld = true
+      case "KEEPTTL": keepsTime = true
+      case "EX", "PX", "EXAT", "PXAT":
+        if expiry != nil { throw .syntax }
+        if try request.integer(place + 1) <= 0 { throw RedisFault("ERR invalid expire time in 'set' command") }
+        let unit = option.hasPrefix("EX") ? Duration.seconds(1) : .milliseconds(1)
+        expiry = try request.expiry(place + 1, unit: unit, isDate: option.hasSuffix("AT"))
+        place += 1
+      default: throw .syntax
+      }
+      place += 1
+    }
+    if mustBe && mustNotBe || keepsTime && expiry != nil { throw .syntax }
+    let old = entry(request.key(), at: request.now)
+    let answer: RedisReply = givesOld ? .optional(try text(request.key(), at: request.now)) : .ok
+    if old == nil ? mustBe : mustNotBe { return givesOld ? answer : .null }
+    set(request.key(), .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
+    return answer
+  }
+
+  /// Runs a command about keys whatever they hold; nil if it is none of them.
+  mutating func runKeys(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+    let (words, now) = (request.words, request.now)
+    switch request.name {
+    case "del", "unlink":
+      return .integer(words.indices.dropFirst().count { remove(request.key($0), at: now) })
+    case "exists", "touch":
+      return .integer(words.indices.dropFirst().count { entry(request.key($0), at: now) != nil })
+    case "type": return .status(entry(request.key(), at: now)?.value.kind ?? "none")
+    case "expire", "pexpire", "expireat", "pexpireat":
+      let unit = request.name.hasPrefix("p") ? Duration.milliseconds(1) : .seconds(1)
+      let instant = try request.expiry(2, unit: unit, isDate: request.name.hasSuffix("at"))
+      if entry(request.key(), at: now) == nil { return .integer(0) }
+      if instant <= now { _ = remove(request.key(), at: now) } else { expire(request.key(), at: instant) }
+      return .integer(1)
+    case "ttl", "pttl":
+      guard let entry = entry(request.key(), at: now) else { return .integer(-2) }
+      guard let expiry = entry.expiry else { return .integer(-1) }
+      let left = (expiry - now).nanoseconds
+      return .integer(Int(request.name == "ttl" ? (left + 500_000_000) / 1_000_000_000 : left / 1_000_000))
+    case "persist":
+      if entry(request.key(), at: now)?.expiry == nil { return .integer(0) }
+      expire(request.key(), at: nil)
+      return .integer(1)
+    case "rename", "renamenx":
+      guard let old = entry(request.key(), at: now) else { throw RedisFault("ERR no such key") }
+      if request.name == "renamenx", entry(request.key(2), at: now) != nil { return .integer(0) }
+      _ = remove(request.key(), at: now)
+      set(request.key(2), old.value, expiry: old.expiry)
+      return request.name == "rename" ? .ok : .integer(1)
+    case "keys":
+      return .list(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.fits($0, words[1]) })
+    case "scan": return try scan(request)
+    case "randomkey": return .optional(keys(in: request.database, at: now).first?.bytes)
+    case "dbsize": return .integer(keys(in: request.database, at: now).count)
+    case "flushdb": flush(request.database)
+    case "flushall": flush(nil)
+    default: return nil
+    }
+    return .ok
+  }
+
+  /// The cursor is the number of keys that were passed.
+  private func scan(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+    guard let cursor = RedisReader.number(request.words[1]), cursor >= 0 else { throw RedisFault("ERR invalid cursor") }
+    var pattern: [UInt8] = [UInt8(ascii: "*")]
+    var kind: String?
+    var count = 10
+    for place in stride(from: 2, to: request.words.count, by: 2) {
+      if place + 1 >= request.words.count { throw .syntax }
+      switch request.option(place) {
+      case "MATCH": pattern = request.words[place + 1]
+      case "COUNT": count = max(1, try request.integer(place + 1))
+      case "TYPE": kind = String(decoding: request.words[place + 1], as: UTF8.self).lowercased()
+      default: throw .syntax
+      }
+    }
+    let all = keys(in: request.database, at: request.now)
+    let some = all.dropFirst(cursor).prefix(count)
+    let next = some.endIndex < all.endIndex && !some.isEmpty ? some.endIndex : 0
+    let found = some.filter { RedisRequest.fits($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind) }
+    return .array([.bulk(Array(String(next).utf8)), .list(found.map(\.bytes))])
+  }
+}

@@ -1,0 +1,94 @@
+import SimBase
+import SimSockets
+
+/// A database: keeps rows of a key and a value in named tables.
+///
+/// **Differs from Docker**: a real PostgreSQL speaks a protocol of its own, and SQL. This one takes lines, and answers each with
+/// one line: `PUT votes 7f3a a` → `OK`, `GET votes 7f3a` → `a` or nothing, `COUNT votes` → `12`, `COUNT votes a` → `7`,
+/// `CLEAR votes` → `OK`; and `ERROR …` to all else. So the services of a lab can keep what they write, and a `psql` hears nothing.
+///
+/// Rows are saved a second after a change, and when it is stopped.
+struct RowServer: Sendable {
+  static let limit = 64 << 20
+
+  /// Where the rows are saved.
+  let file: String
+  private var tables: Table<RedisKey, Table<RedisKey, [UInt8]>> = [:]
+  private var clients: Table<SocketNumber, [UInt8]> = [:]
+  private var hasLoaded = false
+  private var size = 0
+  private(set) var nextDeadline: Instant?
+
+  init(file: String) { self.file = file }
+
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    if !hasLoaded {
+      hasLoaded = true
+      for line in (place.read(file) ?? []).split(separator: 10) { _ = answer(line) }
+    }
+    switch event {
+    case .accepted(let socket, _, _): clients[socket] = []
+    case .received(let socket, let bytes):
+      guard clients.contains(socket) else { break }
+      var buffer = (clients[socket] ?? []) + bytes
+      var answers: [UInt8] = []
+      while let end = buffer.firstIndex(of: 10) {
+        let (answer, isChange) = answer(buffer[..<end])
+        answers += answer + [10]
+        if isChange, nextDeadline == nil { nextDeadline = now + .seconds(1) }
+        buffer.removeFirst(end + 1)
+      }
+      if !answers.isEmpty { out.post(.send(socket, answers)) }
+      clients[socket] = buffer
+      // A client of the real protocol never ends a line.
+      if buffer.count > 64 << 10 {
+        clients[socket] = nil
+        out.post(.close(socket))
+      }
+    case .finished(let socket):
+      clients[socket] = nil
+      out.post(.close(socket))
+    case .reset(let socket): clients[socket] = nil
+    case .due: if let due = nextDeadline, due <= now { save(into: &out) }
+    case .signal(15), .signal(2):
+      save(into: &out)
+      out.post(.exit(0))
+    case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
+    }
+  }
+
+  private mutating func answer(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
+    let words = line.filter { $0 != 13 }.split(separator: 32, maxSplits: 3).map(Array.init)
+    let ok = Array("OK".utf8)
+    guard words.count > 1 else { return (Array("ERROR a line is COMMAND TABLE …".utf8), false) }
+    let table = RedisKey(words[1])
+    switch (String(decoding: words[0], as: UTF8.self), words.count) {
+    case ("PUT", 4):
+      if size + line.count > RowServer.limit { return (Array("ERROR no space left".utf8), false) }
+      let old = tables[table, default: [:]][RedisKey(words[2])]
+      tables[table, default: [:]][RedisKey(words[2])] = words[3]
+      size += words[3].count - (old?.count ?? -words[2].count)
+      return (ok, true)
+    case ("GET", 3): return (tables[table]?[RedisKey(words[2])] ?? [], false)
+    case ("COUNT", 2): return (Array(String(tables[table]?.count ?? 0).utf8), false)
+    case ("COUNT", 3): return (Array(String((tables[table] ?? [:]).count { $0.value == words[2] }).utf8), false)
+    case ("CLEAR", 2):
+      size -= (tables.removeValue(table) ?? [:]).reduce(0) { $0 + $1.key.bytes.count + $1.value.count }
+      return (ok, true)
+    default: return (Array("ERROR unknown command".utf8), false)
+    }
+  }
+
+  /// The file holds the lines that make the rows anew.
+  private mutating func save(into out: inout Outbox<NetOrder>) {
+    nextDeadline = nil
+    var bytes: [UInt8] = []
+    for (table, rows) in tables {
+      for (key, value) in rows {
+        bytes.append(contentsOf: ["PUT".utf8.map { $0 }, table.bytes, key.bytes, value].joined(separator: [32]))
+        bytes.append(10)
+      }
+    }
+    out.post(.save(path: file, bytes))
+  }
+}

@@ -1,0 +1,66 @@
+import SimBase
+import SimSockets
+
+/// What answers on a container's port, or, for a worker, what runs without one.
+public enum ServerDescription: Hashable, Sendable {
+  /// A web server.
+  case site(WebSite)
+  /// A redis.
+  case redis
+  /// A database that keeps rows in this file: see `RowServer` for what it understands.
+  case rows(file: String = "/var/lib/postgresql/data/rows")
+  /// A program without a port, which takes jobs from a queue.
+  case worker(QueueWorker)
+  /// Something that accepts connections and says nothing that we know.
+  case opaque
+
+  /// One page at `/`, whatever the path for anything but HTML.
+  public static func page(_ text: Template, type: String = "text/html; charset=utf-8") -> ServerDescription {
+    let reply = WebReply(type: type, text)
+    let paths: [WebPath] = type.hasPrefix("text/html") ? ["/", "/index.html"] : ["/*"]
+    return .site(WebSite(.go, routes: paths.map { WebRoute(nil, $0, reply) }))
+  }
+
+  /// The number of visits, counted in the redis of this name.
+  public static func visits(in host: String) -> ServerDescription {
+    let call = ServiceCall.redis("visits", "INCR hits", at: Template(host))
+    let route = WebRoute(
+      "GET", "/", .html("Hello World! I have been seen {visits} times.\n"), calls: [call])
+    return .site(WebSite(.flask, routes: [route], log: .python))
+  }
+
+  /// hashicorp/http-echo: the text of its `-text` option, on every path.
+  public static let echoedText: ServerDescription = {
+    let reply = WebReply(
+      headers: [.init("X-App-Name", "http-echo"), .init("X-App-Version", "1.0.0")],
+      "{argument:text?env:ECHO_TEXT|hello-world}\n")
+    let log = WebLog("{log-time} {header:Host} {remote} \"{request-line}\" {status} {size} \"{header:User-Agent}\" 0s")
+    var site = WebSite(.go, routes: [WebRoute(nil, "/*", reply)], log: log)
+    site.portOption = "listen"
+    return .site(site)
+  }()
+
+  /// traefik/whoami: who answers, and the request that it was asked.
+  public static let requestBack: ServerDescription = {
+    var any = WebRoute(nil, "/*", WebReply("{request-back}"))
+    any.delayedBy = "wait"
+    var echo = WebRoute(nil, "/echo", WebReply(400, "Bad Request\n"))
+    echo.echoesSocket = true
+    var site = WebSite(
+      .go,
+      routes: [
+        WebRoute(nil, "/api", .json("{request-back-json}")), WebRoute("GET", "/health", WebReply(type: "", "")),
+        WebRoute(nil, "/bench", WebReply(type: "text/plain", "1")), WebRoute(nil, "/data", WebReply("{filler}")), echo,
+        any,
+      ])
+    site.portOption = "port"
+    return .site(site)
+  }()
+
+  /// A registry of the images that its machine has: see `ImageCatalog`.
+  public static let registry: ServerDescription = {
+    var site = WebSite(.go)
+    site.isRegistry = true
+    return .site(site)
+  }()
+}

@@ -1,0 +1,177 @@
+import SimBase
+import SimSockets
+
+/// Asks other services: finds the name, connects to one address after the other, sends, and reads the one answer.
+///
+/// A call has a connection of its own, which is closed after it, so a load balancer deals calls out one by one. Its number is
+/// that of its connection. It ends in a result, in nil, or by `cancel`; whoever began it remembers the number.
+struct ServiceCaller: Sendable {
+  /// Reads an answer in the protocol of the question.
+  private enum Reader: Sendable {
+    case web(WebMessageReader)
+    /// What `BLPOP` brings is the entry; the list's name before it is left out.
+    case redis(RedisReader, takesLast: Bool)
+    case line([UInt8])
+  }
+
+  private struct Call: Sendable {
+    var host: NameQuestion?
+    var port: UInt16
+    var addresses: ArraySlice<IPv4Address>
+    var question: [UInt8]
+    var reader: Reader
+    var deadline: Instant
+  }
+
+  /// A call that is over; its result is nil where it failed.
+  struct Outcome {
+    var call: Int
+    var result: [UInt8]?
+  }
+
+  private var calls: Table<Int, Call> = [:]
+  private var last = 0
+
+  /// When the first of them has waited long enough. There are few calls at a time.
+  var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
+
+  /// Begins a call; nil if what it asks makes no sense.
+  mutating func begin(_ call: ServiceCall, _ filling: Filling, into out: inout Outbox<NetOrder>) -> Int? {
+    let host: String
+    let question: [UInt8]
+    let reader: Reader
+    var usualPort: UInt16 = 80
+    switch call.question {
+    case .web(let method, let url, let body):
+      let text = filling.text(url)
+      guard text.hasPrefix("http://") else { return nil }
+      let rest = text.dropFirst(7)
+      host = String(rest.prefix { $0 != "/" && $0 != "?" })
+      let path = String(rest.dropFirst(host.count))
+      question = ServiceCaller.request(method, path, host, body.map { filling.bytes($0) })
+      reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
+    case .redis(let address, let words):
+      host = filling.text(address)
+      usualPort = 6379
+      question = RedisReply.array(words.map { .bulk(filling.bytes($0)) }).bytes
+      let name = words.first.map { filling.text($0).uppercased() }
+      reader = .redis(RedisReader(), takesLast: name == "BLPOP" || name == "BRPOP")
+    case .rows(let address, let line):
+      host = filling.text(address)
+      usualPort = 5432
+      // A value that somebody has sent must not become another line.
+      question = filling.bytes(line).filter { $0 >= 32 } + [10]
+      reader = .line([])
+    }
+    let parts = host.split(separator: ":")
+    guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
+    last += 1
+    var began = Call(
+      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: filling.now + call.patience)
+    if let address = IPv4Address(String(name)) {
+      out.post(.dial(.own(last), to: SocketAddress(address, port)))
+    } else {
+      let question = NameQuestion(String(name))
+      // One question serves all calls that wait for it.
+      if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
+      began.host = question
+    }
+    calls[last] = began
+    return last
+  }
+
+  /// Forgets a call and closes its connection.
+  mutating func cancel(_ call: Int, into out: inout Outbox<NetOrder>) {
+    if let left = calls.removeValue(call), left.host == nil { out.post(.close(.own(call))) }
+  }
+
+  /// Takes an event, and gives the calls that ended with it, in their order.
+  mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetOrder>) -> [Outcome] {
+    switch event {
+    case .resolved(let question, let answer):
+      var failed: [Outcome] = []
+      for (number, call) in calls where call.host == question {
+        if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
+        calls[existing: number].host = nil
+        if !dial(number, into: &out) { failed.append(end(number, nil)) }
+      }
+      return failed
+    case .connected(.own(let number)):
+      if let call = calls[number] { out.post(.send(.own(number), call.question)) }
+    case .failed(.own(let number), _):
+      if calls.contains(number), !dial(number, into: &out) { return [end(number, nil)] }
+    case .received(.own(let number), let bytes):
+      guard calls.contains(number) else { break }
+      if let answer = ServiceCaller.read(bytes, with: &calls[existing: number].reader) {
+        out.post(.close(.own(number)))
+        return [end(number, answer.result)]
+      }
+    case .finished(.own(let number)):
+      guard let call = calls[number] else { break }
+      out.post(.close(.own(number)))
+      if case .web(var reader) = call.reader, let answer = reader.end() {
+        return [end(number, ServiceCaller.result(answer))]
+      }
+      return [end(number, nil)]
+    case .reset(.own(let number)):
+      if calls.contains(number) { return [end(number, nil)] }
+    case .due:
+      let late = calls.filter { $0.value.deadline <= now }.map(\.key)
+      for number in late { cancel(number, into: &out) }
+      return late.map { Outcome(call: $0, result: nil) }
+    default: break
+    }
+    return []
+  }
+
+  private mutating func end(_ number: Int, _ result: [UInt8]?) -> Outcome {
+    calls[number] = nil
+    return Outcome(call: number, result: result)
+  }
+
+  /// Tries the next address; false if none is left.
+  private mutating func dial(_ number: Int, into out: inout Outbox<NetOrder>) -> Bool {
+    guard let address = calls[existing: number].addresses.popFirst() else { return false }
+    out.post(.dial(.own(number), to: SocketAddress(address, calls[existing: number].port)))
+    return true
+  }
+
+  /// Reads on; nil while the answer is not all there.
+  private static func read(_ bytes: [UInt8], with reader: inout Reader) -> (result: [UInt8]?, Void)? {
+    switch reader {
+    case .web(var web):
+      guard let answers = try? web.take(bytes) else { return (nil, ()) }
+      reader = .web(web)
+      return answers.first { ($0.status ?? 0) >= 200 }.map { (result($0), ()) }
+    case .redis(var redis, let takesLast):
+      guard let replies = try? redis.take(bytes) else { return (nil, ()) }
+      reader = .redis(redis, takesLast: takesLast)
+      if takesLast, case .array(let parts)? = replies.first { return (parts.last?.text, ()) }
+      return replies.first.map { ($0.text, ()) }
+    case .line(var line):
+      line += bytes
+      reader = .line(line)
+      guard let end = line.firstIndex(of: 10) else { return nil }
+      return (line.starts(with: "ERROR".utf8) ? nil : Array(line[..<end]), ())
+    }
+  }
+
+  private static func result(_ answer: WebMessage) -> [UInt8]? {
+    // What a page is made of needs no line end of another page's.
+    (answer.status ?? 500) >= 400 ? nil : answer.body.last == 10 ? answer.body.dropLast() : answer.body
+  }
+
+  private static func request(_ method: String, _ path: String, _ host: String, _ body: [UInt8]?) -> [UInt8] {
+    let target = path.hasPrefix("/") ? path : "/" + path
+    var request = WebMessage(
+      start: "\(method) \(target) HTTP/1.1",
+      headers: [.init("Host", host), .init("User-Agent", "Go-http-client/1.1"), .init("Connection", "close")])
+    if let body {
+      let isJSON = body.first == UInt8(ascii: "{") || body.first == UInt8(ascii: "[")
+      request.headers.append(.init("Content-Type", isJSON ? "application/json" : "application/x-www-form-urlencoded"))
+      request.headers.append(.init("Content-Length", String(body.count)))
+      request.body = body
+    }
+    return request.bytes
+  }
+}

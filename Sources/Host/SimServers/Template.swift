@@ -1,0 +1,128 @@
+import SimBase
+import SimSockets
+
+/// Text with places to fill: `{hostname} has seen {visits} visits`.
+///
+/// Between braces stands a value, several with `?` between them, of which the first that is there counts, and after `|` what
+/// to write where none is: `{cookie:voter_id?id}`, `{env:TITLE|Welcome}`. `json:` before them writes a JSON text with its
+/// quotes, `html:` a text in which no tag is one. Braces around anything else stay as they are, so
+/// JSON and CSS need no escapes.
+public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
+  /// What may stand between braces.
+  enum Value: Hashable, Sendable {
+    case hostname, address, method, path, target, remote, remoteIP, number, identity, body
+    case requestLine, status, size, time, plainTime, isoTime, goTime
+    case requestBack, requestBackJSON, filler
+    case header(String)
+    case query(String)
+    case form(String)
+    case cookie(String)
+    case environment(String)
+    case argument(String)
+    /// A part of the path, or what a call brought.
+    case named(String)
+    /// A field of a JSON object that a call brought.
+    case field(of: String, String)
+
+    /// The word for it between braces, where it needs no name besides.
+    var word: String? { Template.plainWords[self] }
+  }
+
+  /// How a value is written where the text around it has rules of its own.
+  enum Manner: Hashable, Sendable {
+    case plain, json, html
+  }
+
+  enum Piece: Hashable, Sendable {
+    case text([UInt8])
+    case value([Value], otherwise: [UInt8], Manner)
+  }
+
+  let pieces: [Piece]
+
+  /// Reads a text.
+  public init(_ text: String) {
+    var pieces: [Piece] = []
+    var plain: [UInt8] = []
+    var rest = Array(text.utf8)[...]
+    while let open = rest.firstIndex(of: UInt8(ascii: "{")) {
+      plain += rest[..<open]
+      rest = rest[open...]
+      guard let close = rest.firstIndex(where: { $0 == UInt8(ascii: "}") || $0 == 10 }),
+        let piece = Template.piece(rest[(open + 1)..<close])
+      else {
+        plain.append(UInt8(ascii: "{"))
+        rest = rest.dropFirst()
+        continue
+      }
+      if !plain.isEmpty { pieces.append(.text(plain)) }
+      plain = []
+      pieces.append(piece)
+      rest = rest[(close + 1)...]
+    }
+    plain += rest
+    if !plain.isEmpty { pieces.append(.text(plain)) }
+    self.pieces = pieces
+  }
+
+  /// A text in which nothing is to be filled.
+  init(verbatim bytes: [UInt8]) { pieces = bytes.isEmpty ? [] : [.text(bytes)] }
+
+  /// Reads a literal.
+  public init(stringLiteral text: String) { self.init(text) }
+
+  /// What stands between two braces; nil if it names nothing.
+  private static func piece(_ bytes: ArraySlice<UInt8>) -> Piece? {
+    var (rest, manner) = (bytes, Manner.plain)
+    for (prefix, other) in [("json:", Manner.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
+      (rest, manner) = (bytes.dropFirst(5), other)
+    }
+    let halves = rest.split(separator: UInt8(ascii: "|"), maxSplits: 1, omittingEmptySubsequences: false)
+    var values: [Value] = []
+    for word in halves[0].split(separator: UInt8(ascii: "?"), omittingEmptySubsequences: false) {
+      guard let value = value(String(decoding: word, as: UTF8.self)) else { return nil }
+      values.append(value)
+    }
+    if halves.count > 1 { return .value(values, otherwise: Array(halves[1]), manner) }
+    // A bare name that nobody brings stays as it was written.
+    if case .named? = values.last {
+      return .value(values, otherwise: [UInt8(ascii: "{")] + bytes + [UInt8(ascii: "}")], .plain)
+    }
+    return .value(values, otherwise: [], manner)
+  }
+
+  private static func value(_ word: String) -> Value? {
+    if let plain = plainValues[word] { return plain }
+    if let colon = word.firstIndex(of: ":") {
+      let name = String(word[word.index(after: colon)...])
+      if name.isEmpty { return nil }
+      switch word[..<colon] {
+      case "header": return .header(name)
+      case "query": return .query(name)
+      case "form": return .form(name)
+      case "cookie": return .cookie(name)
+      case "env": return .environment(name)
+      case "argument": return .argument(name)
+      default: return nil
+      }
+    }
+    let isName = word.utf8.allSatisfy {
+      (97...122).contains($0 | 32) || (48...57).contains($0) || $0 == 45 || $0 == 95 || $0 == 46
+    }
+    guard isName, let first = word.utf8.first, (97...122).contains(first | 32) else { return nil }
+    guard let dot = word.firstIndex(of: ".") else { return .named(word) }
+    return .field(of: String(word[..<dot]), String(word[word.index(after: dot)...]))
+  }
+
+  /// The words for what a text can always use.
+  static var words: [String] { plain.map(\.word) }
+  private static let plainValues = Dictionary(uniqueKeysWithValues: plain.map { ($0.word, $0.value) })
+  private static let plainWords = Dictionary(uniqueKeysWithValues: plain.map { ($0.value, $0.word) })
+  private static let plain: [(word: String, value: Value)] = [
+    ("hostname", .hostname), ("address", .address), ("method", .method), ("path", .path), ("target", .target),
+    ("remote", .remote), ("remote-ip", .remoteIP), ("n", .number), ("id", .identity), ("body", .body),
+    ("request-line", .requestLine), ("status", .status), ("size", .size), ("time", .time), ("plain-time", .plainTime),
+    ("iso-time", .isoTime), ("log-time", .goTime), ("request-back", .requestBack),
+    ("request-back-json", .requestBackJSON), ("filler", .filler),
+  ]
+}

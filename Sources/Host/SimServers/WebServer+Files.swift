@@ -1,0 +1,138 @@
+import SimBase
+import SimSockets
+
+/// A file as it was answered, with all that its headers say.
+struct WebFile: Sendable {
+  /// What was asked for.
+  var path: [UInt8]
+  /// Where it is.
+  var name: String
+  var body: [UInt8]
+  var head: WebHead
+}
+
+extension WebServer {
+  /// Answers with a file of the folder, as the container has it now.
+  mutating func answerFile(
+    _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+  ) {
+    let method = filling.request?.method ?? ""
+    guard method == "GET" || method == "HEAD" else {
+      fail(site.style == .python ? 501 : 405, filling, socket, into: &out)
+      return
+    }
+    // Comparing a body that has not changed costs next to nothing: mostly it is the same array.
+    if let file = lastFile, file.path == path, let body = filling.place.read(file.name), body == file.body {
+      send(file, filling, socket, into: &out)
+      return
+    }
+    guard let name = WebServer.resolved(path) else {
+      fail(400, filling, socket, into: &out)
+      return
+    }
+    let isFolder = name.hasSuffix("/")
+    let place = folder.path + name + (isFolder ? folder.index : "")
+    if let body = filling.place.read(place) {
+      let date = folder.date + .seconds(Int64(WebServer.mark(of: body) % 1_000_000))
+      var head = WebHead(status: 200, type: WebServer.type(of: place, style: site.style))
+      head.modified = Array(date.rfc1123("GMT").utf8)
+      head.tag = WebServer.tag(size: body.count, date: date, style: site.style)
+      let file = WebFile(path: path, name: place, body: body, head: head)
+      lastFile = file
+      send(file, filling, socket, into: &out)
+    } else if !isFolder, filling.place.read(folder.path + name + "/" + folder.index) != nil {
+      // A folder is asked for with a slash at its end, so that its pages' links lead where they should.
+      var page = site.style.errorPage(301, server: site.server ?? site.style.server)
+      page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
+      reply(page, filling, socket, into: &out)
+    } else {
+      fail(name == "/" && site.style == .nginx ? 403 : 404, filling, socket, into: &out)
+    }
+  }
+
+  /// Sends a file, or a part of it, or word that the client has it already.
+  private mutating func send(
+    _ file: WebFile, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+  ) {
+    var head = file.head
+    if let known = filling.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
+      head.status = 304
+      send(head, [], filling, socket, into: &out)
+    } else if let range = WebServer.range(filling.request?.header("Range"), of: file.body.count) {
+      head.status = 206
+      let span = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
+      head.own.append(("Content-Range", Array(span.utf8)))
+      send(head, Array(file.body[range]), filling, socket, into: &out)
+    } else {
+      send(head, file.body, filling, socket, into: &out)
+    }
+  }
+
+  /// The path without `.`, `..` and doubled slashes; nil where it would leave the folder.
+  private static func resolved(_ path: [UInt8]) -> String? {
+    guard path.first == UInt8(ascii: "/"), !path.contains(0) else { return nil }
+    if path.count == 1 { return "/" }
+    var parts: [ArraySlice<UInt8>] = []
+    for part in path.split(separator: UInt8(ascii: "/")) {
+      if part.elementsEqual("..".utf8) {
+        if parts.popLast() == nil { return nil }
+      } else if !part.elementsEqual(".".utf8) {
+        parts.append(part)
+      }
+    }
+    let isFolder = path.last == UInt8(ascii: "/") && !parts.isEmpty
+    return "/" + String(decoding: Array(parts.joined(separator: [UInt8(ascii: "/")])), as: UTF8.self)
+      + (isFolder ? "/" : "")
+  }
+
+  /// A number that changes with the bytes; eight of them at a time, for pages are asked for often.
+  private static func mark(of bytes: [UInt8]) -> UInt64 {
+    bytes.withUnsafeBytes { raw in
+      var hash = UInt64(raw.count)
+      var place = 0
+      while place + 8 <= raw.count {
+        hash = (hash ^ raw.loadUnaligned(fromByteOffset: place, as: UInt64.self)) &* 0x9E37_79B9_7F4A_7C15
+        hash ^= hash >> 32
+        place += 8
+      }
+      while place < raw.count {
+        hash = (hash ^ UInt64(raw[place])) &* 0x0000_0100_0000_01B3
+        place += 1
+      }
+      return hash ^ hash >> 29
+    }
+  }
+
+  /// nginx makes it of date and size in seconds, httpd of size and date in microseconds.
+  private static func tag(size: Int, date: Timestamp, style: WebStyle) -> [UInt8] {
+    let text =
+      style == .apache
+      ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""
+      : "\"\(String(date.unixNanoseconds / 1_000_000_000, radix: 16))-\(String(size, radix: 16))\""
+    return Array(text.utf8)
+  }
+
+  /// The one range of `bytes=0-99`, `bytes=100-` or `bytes=-10`; nil for all else, which is answered whole.
+  private static func range(_ header: String?, of size: Int) -> Range<Int>? {
+    guard let header, header.hasPrefix("bytes="), size > 0 else { return nil }
+    let ends = header.dropFirst(6).split(separator: "-", omittingEmptySubsequences: false)
+    guard ends.count == 2 else { return nil }
+    if ends[0].isEmpty { return Int(ends[1]).flatMap { $0 > 0 ? max(0, size - $0)..<size : nil } }
+    guard let first = Int(ends[0]), first < size else { return nil }
+    if ends[1].isEmpty { return first..<size }
+    return Int(ends[1]).flatMap { $0 >= first ? first..<min($0, size - 1) + 1 : nil }
+  }
+
+  private static func type(of file: String, style: WebStyle) -> String {
+    let ending = file.utf8.reversed().prefix { $0 != UInt8(ascii: ".") && $0 != UInt8(ascii: "/") }
+    let name = String(decoding: ending.reversed(), as: UTF8.self).lowercased()
+    return types[name] ?? (style == .apache ? "" : "application/octet-stream")
+  }
+
+  private static let types: [String: String] = [
+    "html": "text/html", "htm": "text/html", "css": "text/css", "js": "application/javascript", "txt": "text/plain",
+    "json": "application/json", "xml": "text/xml", "svg": "image/svg+xml", "png": "image/png", "jpg": "image/jpeg",
+    "jpeg": "image/jpeg", "gif": "image/gif", "ico": "image/x-icon", "webp": "image/webp", "woff2": "font/woff2",
+    "pdf": "application/pdf", "wasm": "application/wasm", "mp4": "video/mp4",
+  ]
+}

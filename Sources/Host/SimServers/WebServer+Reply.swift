@@ -1,0 +1,153 @@
+import SimBase
+import SimSockets
+
+/// The date header of the running second: most answers of a busy server share it.
+struct WebClock: Sendable {
+  private var second: Int64 = -1
+  private var text: [UInt8] = []
+
+  /// `Thu, 01 Jan 2026 00:00:10 GMT`.
+  mutating func date(_ now: Instant) -> [UInt8] {
+    let current = now.nanoseconds / 1_000_000_000
+    if current != second {
+      second = current
+      text = Array(Epoch.fixed.date(now).rfc1123("GMT").utf8)
+    }
+    return text
+  }
+}
+
+/// What an answer says beside its body.
+struct WebHead: Sendable {
+  var status: Int
+  var type: String
+  /// Headers of the route's own.
+  var own: [(name: String, value: [UInt8])] = []
+  var modified: [UInt8]?
+  var tag: [UInt8]?
+}
+
+extension WebServer {
+  /// Fills an answer and sends it.
+  mutating func reply(_ reply: WebReply, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
+    var head = WebHead(status: reply.status, type: reply.type)
+    for header in reply.headers { head.own.append((header.name, filling.bytes(header.value))) }
+    if let line = reply.line { out.post(.write(.output, filling.bytes(line) + [10])) }
+    send(head, filling.bytes(reply.body), filling, socket, into: &out)
+  }
+
+  /// Sends the page for a status that no route has made.
+  mutating func fail(
+    _ status: Int, allowing methods: [String] = [], _ filling: Filling, _ socket: SocketNumber,
+    into out: inout Outbox<NetOrder>
+  ) {
+    var page = site.style.errorPage(status, server: site.server ?? site.style.server)
+    if !methods.isEmpty { page.headers.append(.init("Allow", Template(methods.joined(separator: ", ")))) }
+    reply(page, filling, socket, into: &out)
+  }
+
+  /// Answers what was no request, and hangs up: what follows cannot be understood.
+  mutating func refuse(
+    _ trouble: WebTrouble, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    into out: inout Outbox<NetOrder>
+  ) {
+    let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
+    let filling = Filling(
+      place: place, now: now, request: broken, remote: connections[existing: socket].remote, number: served)
+    fail(trouble.status, filling, socket, into: &out)
+  }
+
+  /// Sends an answer, writes the line of the log, and does what follows: hangs up, or crashes.
+  mutating func send(
+    _ head: WebHead, _ body: [UInt8], _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+  ) {
+    guard let request = filling.request else { return }
+    let isHead = request.start.utf8.starts(with: "HEAD ".utf8)
+    let isCrash = site.crash.map { served >= $0.requests } ?? false
+    let keepsAlive = site.style.keepsAlive && request.keepsAlive && !isCrash
+    var bytes: [UInt8] = []
+    // A large body is sent on its own rather than copied behind its head.
+    let isLarge = body.count > 16 << 10
+    bytes.reserveCapacity(384 + (isLarge ? 0 : body.count))
+    write(head, length: body.count, request, keepsAlive: keepsAlive, now: filling.now, to: &bytes)
+    let hasBody = !isHead && !body.isEmpty && head.status != 204 && head.status != 304
+    if hasBody, !isLarge { bytes.append(contentsOf: body) }
+    out.post(.send(socket, bytes))
+    if hasBody, isLarge { out.post(.send(socket, body)) }
+    if let log = site.log {
+      var line = filling
+      line.status = head.status
+      line.size = hasBody ? body.count : 0
+      out.post(.write(log.output, line.bytes(log.line) + [10]))
+    }
+    if !keepsAlive, forget(socket, into: &out) { out.post(.close(socket)) }
+    if isCrash, let crash = site.crash { out.post(.exit(crash.code)) }
+  }
+
+  private mutating func write(
+    _ head: WebHead, length: Int, _ request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
+  ) {
+    let style = site.style
+    bytes.append(static: style.version)
+    bytes.append(decimal: head.status)
+    bytes.append(32)
+    if head.status == 200, style != .spring {
+      bytes.append(static: "OK")
+    } else {
+      bytes.append(contentsOf: style.reason(head.status).utf8)
+    }
+    bytes.append(static: "\r\n")
+    // A script's answer has the head that the script wrote, and no other.
+    let isScript = style == .busybox && head.status == 200
+    let isBare = head.status == 204 || head.status == 304
+    // Go sends what the program has set before what it finds out itself, and the type may be either.
+    let isSet = style == .go && (head.status != 200 || !head.type.hasPrefix("text/"))
+    for field in style.fields {
+      switch field {
+      case .server: if let server = site.server ?? style.server { bytes.append(header: "Server", server.utf8) }
+      case .date: if !isScript { bytes.append(header: "Date", clock.date(now)) }
+      case .type:
+        if !head.type.isEmpty, !isBare, !isSet {
+          bytes.append(header: style == .python || style == .busybox ? "Content-type" : "Content-Type", head.type.utf8)
+        }
+      case .length:
+        if !isBare {
+          bytes.append(static: "Content-Length: ")
+          bytes.append(decimal: length)
+          bytes.append(static: "\r\n")
+        }
+      case .modified: if let modified = head.modified { bytes.append(header: "Last-Modified", modified) }
+      case .tag: if let tag = head.tag { bytes.append(header: "ETag", tag) }
+      case .ranges: if head.tag != nil, !isBare { bytes.append(static: "Accept-Ranges: bytes\r\n") }
+      case .connection:
+        if !isScript { writeConnection(request, keepsAlive: keepsAlive, status: head.status, to: &bytes) }
+      case .own:
+        if isSet, !isBare, !head.type.isEmpty { bytes.append(header: "Content-Type", head.type.utf8) }
+        for header in head.own {
+          bytes.append(contentsOf: header.name.utf8)
+          bytes.append(static: ": ")
+          // A value that a client has sent must not become another header.
+          bytes.append(
+            contentsOf: header.value.contains { $0 == 13 || $0 == 10 } ? header.value.filter { $0 >= 32 } : header.value
+          )
+          bytes.append(static: "\r\n")
+        }
+      }
+    }
+    bytes.append(static: "\r\n")
+  }
+
+  private func writeConnection(_ request: WebMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8]) {
+    switch (site.style, keepsAlive) {
+    case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
+    case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")
+    case (.apache, true):
+      if request.lists("keep-alive", in: "Connection") {
+        bytes.append(static: "Keep-Alive: timeout=5, max=100\r\nConnection: Keep-Alive\r\n")
+      }
+    case (.python, _): if status >= 400 { bytes.append(static: "Connection: close\r\n") }
+    case (_, false): bytes.append(static: "Connection: close\r\n")
+    case (_, true): break
+    }
+  }
+}

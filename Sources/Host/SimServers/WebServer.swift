@@ -1,0 +1,256 @@
+import SimBase
+import SimSockets
+
+/// Answers HTTP on connections, as a `WebSite` says.
+///
+/// A connection is idle, or one request of it is being answered while later ones wait their turn: answers keep the order of
+/// requests (RFC 9112, 9.3.2). A request that needs no others and no time is answered in the step in which it came. One that
+/// does is an *exchange*: it thinks for the route's delay, then makes its calls one by one, then answers. When the client is
+/// gone, its exchange and the call in flight are dropped.
+///
+/// **Differs from Docker**: there are no workers that could run out, and a file's date is made of what it says, so that
+/// a page that changed has another `ETag`.
+struct WebServer: Sendable {
+  struct Exchange: Sendable {
+    var request: WebMessage
+    var route: WebRoute
+    var results: [NamedBytes]
+    var number: Int
+    var nextCall = 0
+    /// The call that it waits for.
+    var call: Int?
+    /// When it has thought enough; nil once it has.
+    var wake: Instant?
+  }
+
+  let site: WebSite
+  var connections: Table<SocketNumber, Connection> = [:]
+  var exchanges: Table<SocketNumber, Exchange> = [:]
+  var sockets: Table<SocketNumber, WebSocketReader> = [:]
+  private var caller = ServiceCaller()
+  /// Which connection each call is for.
+  private var callers: Table<Int, SocketNumber> = [:]
+  private var deadlines = DeadlineHeap<SocketNumber>()
+  /// How many requests there have been.
+  var served = 0
+  var clock = WebClock()
+  /// The file that was asked for last: on most sites it is asked for again.
+  var lastFile: WebFile?
+
+  init(_ site: WebSite) { self.site = site }
+
+  var nextDeadline: Instant? { earliest(deadlines.first?.instant, caller.nextDeadline) }
+
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    switch event {
+    case .accepted(let socket, _, let remote):
+      connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
+      if let limit = site.style.idleLimit { arm(socket, now + limit) }
+    case .received(.accepted(let number), let bytes):
+      let socket = SocketNumber.accepted(number)
+      if sockets.contains(socket) {
+        echo(bytes, socket, into: &out)
+      } else if connections.contains(socket) {
+        let waits = connections.update(socket) { $0.hear(bytes, at: now) }
+        if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
+        serve(socket, in: place, at: now, into: &out)
+      }
+    case .finished(.accepted(let number)):
+      let socket = SocketNumber.accepted(number)
+      connections.update(socket) { $0.isEnding = true }
+      if sockets.contains(socket), forget(socket, into: &out) { out.post(.close(socket)) }
+      serve(socket, in: place, at: now, into: &out)
+    case .reset(.accepted(let number)): _ = forget(.accepted(number), into: &out)
+    case .due:
+      wake(in: place, at: now, into: &out)
+      hear(event, in: place, at: now, into: &out)
+    case .resolved, .connected, .failed, .received, .finished, .reset: hear(event, in: place, at: now, into: &out)
+    case .started, .input, .inputEnded, .signal, .echoed, .answered: break
+    }
+  }
+
+  /// Drops all that is known of a connection; false if nothing is.
+  mutating func forget(_ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
+    if let call = exchanges.removeValue(socket)?.call {
+      caller.cancel(call, into: &out)
+      callers[call] = nil
+    }
+    deadlines.cancel(socket)
+    let isSocket = sockets.removeValue(socket) != nil
+    return connections.removeValue(socket) != nil || isSocket
+  }
+
+  /// Makes sure that the connection is looked at by then. An earlier look that finds nothing to do arms the next.
+  private mutating func arm(_ socket: SocketNumber, _ instant: Instant) {
+    if let armed = deadlines[socket], armed <= instant { return }
+    deadlines.set(socket, to: instant)
+  }
+
+  private mutating func wake(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    while let due = deadlines.popFirst(upTo: now) {
+      let socket = due.key
+      if let wake = exchanges[socket]?.wake {
+        if wake > now {
+          arm(socket, wake)
+        } else {
+          exchanges[existing: socket].wake = nil
+          resume(socket, in: place, at: now, into: &out)
+        }
+      }
+      guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
+      if exchanges.contains(socket) || connection.isIdleSince + limit > now {
+        arm(socket, max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
+      } else if forget(socket, into: &out) {
+        out.post(.close(socket))
+      }
+    }
+  }
+
+  // MARK: Requests
+
+  /// Answers what waits, up to a request that takes time.
+  mutating func serve(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
+      switch next {
+      case .request(let request):
+        served += 1
+        begin(request, socket, in: place, at: now, into: &out)
+      case .trouble(let trouble):
+        refuse(trouble, socket, in: place, at: now, into: &out)
+        return
+      case .end:
+        if forget(socket, into: &out) { out.post(.close(socket)) }
+        return
+      case .nothing: return
+      }
+    }
+    // Who sends on and on behind a slow request is not let fill the memory.
+    let limit = site.bodyLimit
+    if connections.update(socket, { $0.holdsTooMuch(limit) }) == true, forget(socket, into: &out) {
+      out.post(.reset(socket))
+    }
+  }
+
+  private mutating func begin(
+    _ request: WebMessage, _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    var filling = Filling(
+      place: place, now: now, request: request, remote: connections[existing: socket].remote, number: served)
+    let path = WebServer.path(of: request)
+    let method = request.method
+    var allowed: [String] = []
+    for route in site.routes {
+      guard let parts = route.path.match(path) else { continue }
+      if !route.takes(method) {
+        allowed += route.methods
+        continue
+      }
+      if route.echoesSocket, upgrade(request, socket, into: &out) { return }
+      let pause = delay(of: route, filling)
+      filling.results = parts
+      if pause <= .zero, route.calls.isEmpty {
+        reply(route.reply, filling, socket, into: &out)
+        return
+      }
+      exchanges[socket] = Exchange(
+        request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
+      if pause > .zero { arm(socket, now + pause) } else { proceed(socket, in: place, at: now, into: &out) }
+      return
+    }
+    if site.isRegistry {
+      reply(ImageCatalog.answer(method: method, path, in: place), filling, socket, into: &out)
+    } else if let folder = site.folder, allowed.isEmpty {
+      answerFile(path, folder, filling, socket, into: &out)
+    } else {
+      fail(allowed.isEmpty ? 404 : 405, allowing: allowed, filling, socket, into: &out)
+    }
+  }
+
+  private func delay(of route: WebRoute, _ filling: Filling) -> Duration {
+    guard let name = route.delayedBy, let request = filling.request,
+      let text = FormText.value(of: name, in: FormText.query(of: request.target)),
+      let asked = Duration(go: String(decoding: text, as: UTF8.self))
+    else { return route.delay }
+    return route.delay + max(.zero, asked)
+  }
+
+  /// The path that is asked for, decoded and without the query.
+  private static func path(of request: WebMessage) -> [UInt8] {
+    let words = request.start.utf8.split(separator: 32, maxSplits: 2)
+    guard words.count > 1 else { return [] }
+    let path = words[1].prefix { $0 != UInt8(ascii: "?") }
+    return path.contains(UInt8(ascii: "%")) ? FormText.decoded(path) : Array(path)
+  }
+
+  // MARK: Exchanges
+
+  /// Makes the next call of an exchange, or answers it.
+  private mutating func proceed(
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    guard let connection = connections[socket] else { return }
+    while let exchange = exchanges[socket] {
+      let filling = Filling(
+        place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+        results: exchange.results)
+      if exchange.nextCall == exchange.route.calls.count {
+        exchanges[socket] = nil
+        reply(exchange.route.reply, filling, socket, into: &out)
+        break
+      }
+      if let call = caller.begin(exchange.route.calls[exchange.nextCall], filling, into: &out) {
+        exchanges[existing: socket].call = call
+        callers[call] = socket
+        return
+      }
+      take(nil, socket, filling, into: &out)
+    }
+  }
+
+  /// Goes on with an exchange that waited, and with what waited behind it. The client was not idle meanwhile.
+  private mutating func resume(
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    proceed(socket, in: place, at: now, into: &out)
+    connections.update(socket) { $0.isIdleSince = now }
+    serve(socket, in: place, at: now, into: &out)
+  }
+
+  /// Puts the result of an exchange's call with the others; where it failed and nothing stands in for it, answers so.
+  private mutating func take(
+    _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetOrder>
+  ) {
+    guard let exchange = exchanges[socket] else { return }
+    let call = exchange.route.calls[exchange.nextCall]
+    if var result = result ?? call.otherwise.map({ filling.bytes($0) }) {
+      if let shape = call.shape, !result.isEmpty {
+        var inner = filling
+        inner.results.append(NamedBytes(name: call.name, bytes: result))
+        result = inner.bytes(shape)
+      }
+      exchanges[existing: socket].results.append(NamedBytes(name: call.name, bytes: result))
+      exchanges[existing: socket].nextCall += 1
+      exchanges[existing: socket].call = nil
+      return
+    }
+    exchanges[socket] = nil
+    if let failure = exchange.route.failure {
+      reply(failure, filling, socket, into: &out)
+    } else {
+      fail(500, filling, socket, into: &out)
+    }
+  }
+
+  private mutating func hear(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    for outcome in caller.step(event, at: now, into: &out) {
+      guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
+        let connection = connections[socket]
+      else { continue }
+      let filling = Filling(
+        place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+        results: exchange.results)
+      take(outcome.result, socket, filling, into: &out)
+      resume(socket, in: place, at: now, into: &out)
+    }
+  }
+}

@@ -1,0 +1,109 @@
+import NIOCore
+import NIOPosix
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The clients that are in, and how many there is room for.
+///
+/// Each takes one of the files that this process may have open, and the lab needs some itself, to be written down. Where too
+/// many come, the nodes' listeners let nobody in for a while: the system holds the others until somebody leaves, and refuses none.
+/// The control socket stays open, so that the lab can still be looked at and ended.
+package final class ConnectionLimiter {
+  /// How many there are.
+  package private(set) var count = 0
+  /// How many files this process may have open.
+  package var fileLimit: Int
+  private let log: (String) -> Void
+  private var endpoints: [ObjectIdentifier: any Channel] = [:]
+  private var isFull = false
+  private var toldAt: NIODeadline?
+
+  /// Nobody yet; the log is told when they are too many.
+  package init(fileLimit: Int = ProcessFacts.descriptorLimit, log: @escaping (String) -> Void) {
+    (self.fileLimit, self.log) = (fileLimit, log)
+  }
+
+  /// How many clients there may be.
+  private var room: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
+
+  fileprivate func opened(_ endpoint: any Channel) {
+    endpoints[ObjectIdentifier(endpoint)] = endpoint
+    if isFull { listen(at: endpoint, false) }
+  }
+
+  fileprivate func closed(_ endpoint: any Channel) { endpoints[ObjectIdentifier(endpoint)] = nil }
+
+  fileprivate func entered() {
+    count += 1
+    if count >= room { fill("it may have \(fileLimit) files open, and \(count) clients have one each") }
+  }
+
+  fileprivate func left() {
+    count -= 1
+    if isFull && count < room { open() }
+  }
+
+  /// The system lets nobody in at a listener, whatever our own count says. To try again at once would keep the loop busy.
+  fileprivate func refused(_ code: Int32, at endpoint: any Channel) {
+    fill(systemText(code))
+    listen(at: endpoint, false)
+    endpoint.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
+      if isFull && count < room { open() }
+      if endpoints[ObjectIdentifier(endpoint)] == nil || !isFull { listen(at: endpoint, true) }
+    }
+  }
+
+  private func fill(_ reason: String) {
+    if !isFull { for endpoint in endpoints.values { listen(at: endpoint, false) } }
+    isFull = true
+    let now = NIODeadline.now()
+    if let toldAt, now - toldAt < .minutes(1) { return }
+    toldAt = now
+    log(
+      "clients have to wait until others leave: this process has no room for more (\(reason)). `ulimit -n` before "
+        + "`swarmlab up` makes room.")
+  }
+
+  private func open() {
+    isFull = false
+    for endpoint in endpoints.values { listen(at: endpoint, true) }
+  }
+
+  private func listen(at endpoint: any Channel, _ listens: Bool) { _ = endpoint.setOption(.autoRead, value: listens) }
+}
+
+/// Stands at a listening socket, and counts.
+package final class AcceptCounter: ChannelInboundHandler {
+  package typealias InboundIn = any Channel
+  private let limiter: ConnectionLimiter
+  private let staysOpen: Bool
+
+  /// A keeper who counts clients into this crowd, and may close the listener for a while.
+  package init(_ limiter: ConnectionLimiter, staysOpen: Bool) { (self.limiter, self.staysOpen) = (limiter, staysOpen) }
+
+  package func channelActive(context: ChannelHandlerContext) {
+    if !staysOpen { limiter.opened(context.channel) }
+    context.fireChannelActive()
+  }
+
+  package func channelInactive(context: ChannelHandlerContext) {
+    limiter.closed(context.channel)
+    context.fireChannelInactive()
+  }
+
+  package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    limiter.entered()
+    unwrapInboundIn(data).closeFuture.assumeIsolated().whenComplete { [limiter] _ in limiter.left() }
+    context.fireChannelRead(data)
+  }
+
+  package func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    guard let code = (error as? IOError)?.errnoCode else { return context.fireErrorCaught(error) }
+    limiter.refused(code, at: context.channel)
+  }
+}

@@ -1,0 +1,41 @@
+import NIOCore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The layout of a lab's listeners on the loopback interface.
+///
+/// Linux routes all of 127.0.0.0/8, so each node has its own address and Docker's usual ports. macOS has only 127.0.0.1,
+/// so nodes share that address and the system picks their ports.
+package enum Loopback {
+  package static let localhost: String = "127.0.0.1"
+
+  /// Detected at run time. `SWARMLAB_LOOPBACK=single` selects it on any system.
+  package static let isSingleAddress: Bool =
+    ProcessFacts.environment("SWARMLAB_LOOPBACK") == "single"
+    || bindError("127.99.0.1", port: 0) == EADDRNOTAVAIL
+
+  /// The port to ask for in place of a well-known one; 0 lets the system pick.
+  package static func port(_ usual: Int) -> Int { isSingleAddress ? 0 : usual }
+
+  /// Whether no other lab listens in 127.`block`.0.0/16.
+  package static func isFree(block: Int) -> Bool {
+    isSingleAddress || bindError("127.\(block).0.1", port: 2_375) == nil
+  }
+
+  /// The address of a lab's HTTP proxy.
+  package static func proxy(in block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
+
+  private static func bindError(_ address: String, port: UInt16) -> Int32? {
+    do {
+      close(try ListeningSocket(on: address, port, isUDP: false).file)
+      return nil
+    } catch {
+      return error.errnoCode
+    }
+  }
+}

@@ -1,0 +1,110 @@
+#if canImport(Darwin)
+  import Darwin
+  import MachO
+#else
+  import Glibc
+#endif
+
+/// Which build of swarmlab this is.
+public enum Build {
+  /// The version that people see.
+  public static let version = "0.1.0"
+
+  /// The format of the lab folders that it writes; `LabFormat` lists them.
+  public static let folderFormat: Int = 5
+
+  /// The version and the binary's size and date: what tells one build from another. A journal names the one that wrote it.
+  public static let identity: String = {
+    var facts = stat()
+    if stat(ProcessFacts.executable, &facts) != 0 { return version }
+    #if canImport(Darwin)
+      let date = facts.st_mtimespec.tv_sec
+    #else
+      let date = facts.st_mtim.tv_sec
+    #endif
+    return "\(version)+\(String(facts.st_size, radix: 36)).\(String(date, radix: 36))"
+  }()
+}
+
+/// Facts about this process.
+public enum ProcessFacts {
+  /// Its number.
+  public static var pid: Int32 { getpid() }
+
+  /// A variable of its environment; nil if unset or empty.
+  package static func environment(_ name: String) -> String? {
+    getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
+  }
+
+  /// The name of the program that started it.
+  public static var parentName: String {
+    #if canImport(Darwin)
+      var (query, process) = ([CTL_KERN, KERN_PROC, KERN_PROC_PID, getppid()], kinfo_proc())
+      var size = MemoryLayout<kinfo_proc>.size
+      sysctl(&query, 4, &process, &size, nil, 0)
+      return withUnsafeBytes(of: process.kp_proc.p_comm) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+    #else
+      guard let path = realpath("/proc/\(getppid())/exe", nil) else { return "" }
+      defer { free(path) }
+      return String(String(cString: path).split(separator: "/").last ?? "")
+    #endif
+  }
+
+  /// The processor time that the calling thread has used, in nanoseconds.
+  package static var threadTime: Int64 {
+    var time = timespec()
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+  }
+
+  /// Writes a line into its log, at once.
+  public static func log(_ line: String) {
+    let text = "swarmlab: \(line)\n"
+    write(2, text, text.utf8.count)
+  }
+
+  /// The path of its program.
+  public static let executable: String = {
+    var buffer = [CChar](repeating: 0, count: 4_096)
+    #if canImport(Darwin)
+      var size = UInt32(buffer.count)
+      _NSGetExecutablePath(&buffer, &size)
+    #else
+      readlink("/proc/self/exe", &buffer, buffer.count - 1)
+    #endif
+    return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }()
+
+  /// Gives freed memory back to the system, which glibc does not do by itself after a peak such as a lab's start.
+  package static func returnFreeMemory() {
+    guard let trim = dlsym(dlopen(nil, RTLD_NOW), "malloc_trim") else { return }
+    _ = unsafeBitCast(trim, to: (@convention(c) (Int) -> Int32).self)(0)
+  }
+
+  /// Lets the process open as many files as its user may: a lab of a thousand nodes listens on two thousand sockets.
+  public static func raiseDescriptorLimit() {
+    var limit = rlimit()
+    #if canImport(Darwin)
+      getrlimit(RLIMIT_NOFILE, &limit)
+      limit.rlim_cur = min(limit.rlim_max, 10_240)
+      setrlimit(RLIMIT_NOFILE, &limit)
+    #else
+      getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
+      limit.rlim_cur = limit.rlim_max
+      setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
+    #endif
+  }
+}
+
+extension ProcessFacts {
+  /// How many files the process may have open.
+  package static var descriptorLimit: Int {
+    var limit = rlimit()
+    #if canImport(Darwin)
+      getrlimit(RLIMIT_NOFILE, &limit)
+    #else
+      getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
+    #endif
+    return Int(clamping: limit.rlim_cur)
+  }
+}

@@ -1,0 +1,227 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The few calls on files that the server needs, with errors that name the file.
+public enum Files {
+  /// The whole file.
+  public static func read(_ path: String) throws(LabError) -> [UInt8] {
+    let file = open(path, O_RDONLY | O_CLOEXEC)
+    if file < 0 { throw .system(doing: "read", path, errno) }
+    defer { close(file) }
+    var bytes: [UInt8] = []
+    var chunk = [UInt8](repeating: 0, count: 1 << 16)
+    while true {
+      let count = chunk.withUnsafeMutableBytes { Glue.read(file, $0.baseAddress, $0.count) }
+      if count < 0 {
+        if errno == EINTR { continue }
+        throw .system(doing: "read", path, errno)
+      }
+      if count == 0 { return bytes }
+      bytes.append(contentsOf: chunk[..<count])
+    }
+  }
+
+  /// Replaces the file as one step: a reader, or a crash, or a full disk, leaves the old bytes or the new ones.
+  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600)
+    throws(LabError)
+  {
+    let draft = path + ".new"
+    let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
+    if file < 0 { throw .system(doing: "write", path, errno) }
+    let written = writeAll(file, bytes)
+    let isWhole = written && (!synced || fsync(file) == 0)
+    let failure = errno
+    close(file)
+    if !isWhole {
+      unlink(draft)
+      throw .system(doing: "write", path, failure)
+    }
+    if rename(draft, path) != 0 {
+      let failure = errno
+      unlink(draft)
+      throw .system(doing: "write", path, failure)
+    }
+    // The name is the folder's: without this a power cut may bring the old file back. Not every file system can do it.
+    if synced { try? sync(folder(of: path)) }
+  }
+
+  /// The path from the root, without what does not count in it.
+  package static func absolute(_ path: String) -> String {
+    var path = path
+    while path.hasSuffix("/") && path.count > 1 { path.removeLast() }
+    if path.hasPrefix("/") { return path }
+    while path.hasPrefix("./") { path.removeFirst(2) }
+    guard let current = getcwd(nil, 0) else { return path }
+    defer { free(current) }
+    return path == "." ? String(cString: current) : String(cString: current) + "/" + path
+  }
+
+  /// The folder that a path is in.
+  public static func folder(of path: String) -> String {
+    guard let slash = path.lastIndex(of: "/") else { return "." }
+    return slash == path.startIndex ? "/" : String(path[..<slash])
+  }
+
+  /// Waits until the file's bytes are on the disk.
+  package static func sync(_ path: String) throws(LabError) {
+    let file = open(path, O_RDONLY | O_CLOEXEC)
+    if file < 0 { throw .system(doing: "sync", path, errno) }
+    defer { close(file) }
+    if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
+  }
+
+  /// Writes all the bytes; false, with `errno` set, where that fails.
+  package static func writeAll(_ file: Int32, _ bytes: [UInt8]) -> Bool {
+    var done = 0
+    while done < bytes.count {
+      let count = bytes.withUnsafeBytes { Glue.write(file, $0.baseAddress?.advanced(by: done), bytes.count - done) }
+      if count < 0 {
+        if errno == EINTR { continue }
+        return false
+      }
+      done += count
+    }
+    return true
+  }
+
+  /// Makes the folder and those above it, for this user alone. One that is there already stays as it is.
+  public static func makeFolder(_ path: String, mode: mode_t = 0o700) throws(LabError) {
+    if mkdir(path, mode) == 0 { return }
+    let failure = errno
+    if isFolder(path) { return }
+    if failure == ENOENT, case let above = folder(of: path), above != path, !isFolder(above) {
+      try makeFolder(above, mode: mode)
+      try makeFolder(path, mode: mode)
+    } else {
+      // What is there and is no folder, a file or a link to nothing, is in the way.
+      throw .system(doing: "make the folder", path, failure == EEXIST ? ENOTDIR : failure)
+    }
+  }
+
+  /// The names in a folder, sorted, without those that begin with a dot; none where there is no such folder.
+  public static func names(in folder: String) -> [String] {
+    allNames(in: folder).filter { !$0.hasPrefix(".") }.sorted()
+  }
+
+  /// Makes sure that a folder can be looked into, if it is there: one that cannot would seem empty.
+  package static func checkReadable(_ folder: String) throws(LabError) {
+    guard let handle = opendir(folder) else {
+      if errno == ENOENT { return }
+      throw .system(doing: "read", folder, errno)
+    }
+    closedir(handle)
+    if access(folder, X_OK) != 0 { throw .system(doing: "read", folder, errno) }
+  }
+
+  /// Whether there is anything at this path.
+  public static func exists(_ path: String) -> Bool {
+    var facts = stat()
+    return lstat(path, &facts) == 0
+  }
+
+  /// A file's size; 0 where there is none.
+  package static func size(of path: String) -> Int {
+    var facts = stat()
+    return stat(path, &facts) == 0 ? Int(facts.st_size) : 0
+  }
+
+  /// Whether there is a folder at this path.
+  public static func isFolder(_ path: String) -> Bool {
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+  }
+
+  /// Whether there is a folder of this user's at this path, and no link to one.
+  package static func isOwnFolder(_ path: String) -> Bool {
+    var facts = stat()
+    return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR && facts.st_uid == getuid()
+  }
+
+  /// Whether there is a unix socket at this path.
+  package static func isSocket(_ path: String) -> Bool {
+    var facts = stat()
+    return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK
+  }
+
+  /// Removes a folder, or a link to one, if nothing is in it; gives what is.
+  package static func removeEmpty(_ folder: String) throws(LabError) -> Remainder? {
+    if rmdir(folder) == 0 || errno == ENOENT { return nil }
+    let failure = errno
+    let names = allNames(in: folder).sorted()
+    if !names.isEmpty { return Remainder(folder: folder, names: names) }
+    if failure == ENOTDIR && unlink(folder) == 0 { return nil }
+    throw .system(doing: "remove", folder, failure)
+  }
+
+  /// Removes a file or a socket. Nothing at the path is no error, and a folder stays.
+  package static func removeFile(_ path: String) throws(LabError) {
+    var facts = stat()
+    if lstat(path, &facts) != 0 || facts.st_mode & S_IFMT == S_IFDIR { return }
+    if unlink(path) != 0 && errno != ENOENT { throw .system(doing: "remove", path, errno) }
+  }
+
+  /// Removes a file, or a folder with all that is in it. Nothing at the path is no error.
+  public static func remove(_ path: String) throws(LabError) {
+    var facts = stat()
+    if lstat(path, &facts) != 0 { return }
+    if facts.st_mode & S_IFMT == S_IFDIR {
+      for name in allNames(in: path) { try remove(path + "/" + name) }
+      if rmdir(path) != 0 && errno != ENOENT { throw .system(doing: "remove", path, errno) }
+    } else if unlink(path) != 0 && errno != ENOENT {
+      throw .system(doing: "remove", path, errno)
+    }
+  }
+
+  /// All names in a folder, as the system lists them.
+  public static func allNames(in folder: String) -> [String] {
+    guard let handle = opendir(folder) else { return [] }
+    defer { closedir(handle) }
+    var names: [String] = []
+    while let entry = readdir(handle) {
+      let name = withUnsafePointer(to: &entry.pointee.d_name) {
+        $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
+      }
+      if name != "." && name != ".." { names.append(name) }
+    }
+    return names
+  }
+}
+
+/// Names that Swift's own members would hide.
+package enum Glue {
+  package static func read(_ file: Int32, _ buffer: UnsafeMutableRawPointer?, _ count: Int) -> Int {
+    #if canImport(Darwin)
+      Darwin.read(file, buffer, count)
+    #else
+      Glibc.read(file, buffer, count)
+    #endif
+  }
+
+  package static func write(_ file: Int32, _ buffer: UnsafeRawPointer?, _ count: Int) -> Int {
+    #if canImport(Darwin)
+      Darwin.write(file, buffer, count)
+    #else
+      Glibc.write(file, buffer, count)
+    #endif
+  }
+}
+
+/// What is left of a folder that was to go, because not all of it was the lab's.
+public struct Remainder: Sendable, Equatable, CustomStringConvertible {
+  /// The folder.
+  public var folder: String
+  /// What is in it; none where nothing in it was the lab's.
+  public var names: [String]
+
+  public init(folder: String, names: [String]) { (self.folder, self.names) = (folder, names) }
+
+  /// Why it stays.
+  public var description: String {
+    if names.isEmpty { return "\(folder) stays: the lab's file `sockets` names it, but the lab has not made it." }
+    let shown = names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
+    return "\(folder) stays: what else is in it is not the lab's (\(shown))."
+  }
+}

@@ -1,0 +1,24 @@
+/// What a lab may be called.
+public enum LabName {
+  /// The lab that is meant where none is named: inside `swarmlab shell`, that shell's.
+  public static let standard: String = ProcessFacts.environment("SWARMLAB_LAB") ?? "lab"
+
+  /// Checks a lab's or a node's name: it becomes a folder, a socket's name and a host name.
+  public static func check(_ name: String, _ kind: String) throws(LabError) {
+    let bytes = Array(name.utf8)
+    let isPlain = bytes.allSatisfy { byte in
+      switch byte {
+      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "."), UInt8(ascii: "-"):
+        true
+      default: false
+      }
+    }
+    let startsWell = bytes.first.map { ![UInt8(ascii: "."), UInt8(ascii: "-")].contains($0) } ?? false
+    if !isPlain || !startsWell || bytes.count > 63 {
+      throw .malformed(
+        "'\(name)' cannot be a \(kind)'s name: letters, digits, '_', '.' and '-', at most 63, not beginning with '.' or '-'."
+      )
+    }
+  }
+}

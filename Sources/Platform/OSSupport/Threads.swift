@@ -1,0 +1,46 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Starts a thread with a stack that is deep enough for a command line. Nobody waits for its end.
+package func startThread(_ body: @escaping () -> Void) {
+  #if canImport(Darwin)
+    var thread: pthread_t?
+  #else
+    var thread = pthread_t()
+  #endif
+  var attributes = pthread_attr_t()
+  pthread_attr_init(&attributes)
+  pthread_attr_setstacksize(&attributes, 4 << 20)
+  pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
+  let box = Unmanaged.passRetained(Start(body: body)).toOpaque()
+  let failure = pthread_create(
+    &thread, &attributes,
+    { argument in
+      #if canImport(Darwin)
+        let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
+      #else
+        guard let argument else { return nil }
+        let start = Unmanaged<Start>.fromOpaque(argument).takeRetainedValue()
+      #endif
+      // A second stack, on which a signal handler can report an overflow of the first.
+      var spare = stack_t()
+      (spare.ss_sp, spare.ss_size) = (malloc(1 << 17), 1 << 17)
+      sigaltstack(&spare, nil)
+      start.body()
+      spare.ss_flags = Int32(SS_DISABLE)
+      sigaltstack(&spare, nil)
+      free(spare.ss_sp)
+      return nil
+    }, box)
+  precondition(failure == 0, "no thread can be had for a command: \(failure)")
+  pthread_attr_destroy(&attributes)
+}
+
+/// What a thread begins with.
+private final class Start {
+  let body: () -> Void
+  init(body: @escaping () -> Void) { self.body = body }
+}

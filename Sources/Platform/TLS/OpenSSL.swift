@@ -1,0 +1,141 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The system's OpenSSL, by the few of its functions that a connection over TLS needs.
+///
+/// It is opened when the first such connection comes or goes, so a lab that nobody reaches over TLS neither loads nor needs it.
+/// Versions 1.1.1 and 3 have all of these functions in the same form. docs/adr/0023 says why it is not built with us.
+struct OpenSSL: Sendable {
+  /// Something that OpenSSL made: a context, a connection, a certificate.
+  typealias Thing = OpaquePointer
+
+  // Connections and what they have in common. `ctrl` is behind many macros of the headers: the numbers are theirs.
+  let anyMethod: @Sendable @convention(c) () -> Thing?
+  let newContext: @Sendable @convention(c) (Thing?) -> Thing?
+  let freeContext: @Sendable @convention(c) (Thing?) -> Void
+  let controlContext: @Sendable @convention(c) (Thing?, Int32, Int, UnsafeMutableRawPointer?) -> Int
+  let setOptions: @Sendable @convention(c) (Thing?, UInt64) -> UInt64
+  let setTickets: @Sendable @convention(c) (Thing?, Int) -> Int32
+  let useCertificate: @Sendable @convention(c) (Thing?, Thing?) -> Int32
+  let useKey: @Sendable @convention(c) (Thing?, Thing?) -> Int32
+  let addClientAuthority: @Sendable @convention(c) (Thing?, Thing?) -> Int32
+  let trustSystem: @Sendable @convention(c) (Thing?) -> Int32
+  let store: @Sendable @convention(c) (Thing?) -> Thing?
+  let addToStore: @Sendable @convention(c) (Thing?, Thing?) -> Int32
+  let setVerify: @Sendable @convention(c) (Thing?, Int32, UnsafeMutableRawPointer?) -> Void
+  let newConnection: @Sendable @convention(c) (Thing?) -> Thing?
+  let freeConnection: @Sendable @convention(c) (Thing?) -> Void
+  let controlConnection: @Sendable @convention(c) (Thing?, Int32, Int, UnsafeMutableRawPointer?) -> Int
+  let setPipes: @Sendable @convention(c) (Thing?, Thing?, Thing?) -> Void
+  let accept: @Sendable @convention(c) (Thing?) -> Void
+  let connect: @Sendable @convention(c) (Thing?) -> Void
+  let handshake: @Sendable @convention(c) (Thing?) -> Int32
+  let read: @Sendable @convention(c) (Thing?, UnsafeMutableRawPointer?, Int32) -> Int32
+  let write: @Sendable @convention(c) (Thing?, UnsafeRawPointer?, Int32) -> Int32
+  let shutDown: @Sendable @convention(c) (Thing?) -> Int32
+  let outcome: @Sendable @convention(c) (Thing?, Int32) -> Int32
+  let verdict: @Sendable @convention(c) (Thing?) -> Int
+  let peerCertificate: @Sendable @convention(c) (Thing?) -> Thing?
+
+  // Pipes in memory, and errors.
+  let memory: @Sendable @convention(c) () -> Thing?
+  let newPipe: @Sendable @convention(c) (Thing?) -> Thing?
+  let freePipe: @Sendable @convention(c) (Thing?) -> Int32
+  let readPipe: @Sendable @convention(c) (Thing?, UnsafeMutableRawPointer?, Int32) -> Int32
+  let writePipe: @Sendable @convention(c) (Thing?, UnsafeRawPointer?, Int32) -> Int32
+  let waiting: @Sendable @convention(c) (Thing?) -> Int
+  let nextError: @Sendable @convention(c) () -> UInt
+  let forgetErrors: @Sendable @convention(c) () -> Void
+  let errorText: @Sendable @convention(c) (UInt) -> UnsafePointer<CChar>?
+
+  // Certificates and keys.
+  typealias PEMReader =
+    @Sendable @convention(c) (
+      Thing?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
+    ) -> Thing?
+  let readCertificate: PEMReader
+  let readKey: PEMReader
+  let freeCertificate: @Sendable @convention(c) (Thing?) -> Void
+  let freeKey: @Sendable @convention(c) (Thing?) -> Void
+  typealias Place = UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>
+  let encodeCertificate: @Sendable @convention(c) (Thing?, Place?) -> Int32
+  let checkAddress: @Sendable @convention(c) (Thing?, UnsafePointer<CChar>?, UInt32) -> Int32
+  let checkName:
+    @Sendable @convention(c) (Thing?, UnsafePointer<CChar>?, Int, UInt32, UnsafeMutableRawPointer?) -> Int32
+  let verdictText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
+
+  /// The library, opened at the first call; throws the sentence for a machine that has none.
+  static func opened() throws(TLSError) -> OpenSSL { try shared.get() }
+
+  private static let shared = Result { () throws(TLSError) in try OpenSSL(anyOf: places) }
+
+  /// By their full names on a Mac: its own `libssl` ends every program that opens it.
+  private static let places: [String] = {
+    #if canImport(Darwin)
+      return ["3", "1.1"].flatMap { version in
+        ["/opt/homebrew", "/usr/local"].map { "\($0)/opt/openssl@\(version)/lib/libssl.\(version).dylib" }
+      }
+    #else
+      return ["libssl.so.3", "libssl.so.1.1"]
+    #endif
+  }()
+
+  /// Opens the first of these that is there.
+  init(anyOf places: [String]) throws(TLSError) {
+    guard let library = places.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else { throw .noLibrary }
+    // What it depends on is searched as well, so this finds libcrypto's functions, too.
+    func find<Function>(_ names: String...) throws(TLSError) -> Function {
+      guard let found = names.lazy.compactMap({ dlsym(library, $0) }).first else { throw .noLibrary }
+      return unsafeBitCast(found, to: Function.self)
+    }
+    anyMethod = try find("TLS_method")
+    newContext = try find("SSL_CTX_new")
+    freeContext = try find("SSL_CTX_free")
+    controlContext = try find("SSL_CTX_ctrl")
+    setOptions = try find("SSL_CTX_set_options")
+    setTickets = try find("SSL_CTX_set_num_tickets")
+    useCertificate = try find("SSL_CTX_use_certificate")
+    useKey = try find("SSL_CTX_use_PrivateKey")
+    addClientAuthority = try find("SSL_CTX_add_client_CA")
+    trustSystem = try find("SSL_CTX_set_default_verify_paths")
+    store = try find("SSL_CTX_get_cert_store")
+    addToStore = try find("X509_STORE_add_cert")
+    setVerify = try find("SSL_CTX_set_verify")
+    newConnection = try find("SSL_new")
+    freeConnection = try find("SSL_free")
+    controlConnection = try find("SSL_ctrl")
+    setPipes = try find("SSL_set_bio")
+    accept = try find("SSL_set_accept_state")
+    connect = try find("SSL_set_connect_state")
+    handshake = try find("SSL_do_handshake")
+    read = try find("SSL_read")
+    write = try find("SSL_write")
+    shutDown = try find("SSL_shutdown")
+    outcome = try find("SSL_get_error")
+    verdict = try find("SSL_get_verify_result")
+    peerCertificate = try find("SSL_get1_peer_certificate", "SSL_get_peer_certificate")
+    memory = try find("BIO_s_mem")
+    newPipe = try find("BIO_new")
+    freePipe = try find("BIO_free")
+    readPipe = try find("BIO_read")
+    writePipe = try find("BIO_write")
+    waiting = try find("BIO_ctrl_pending")
+    nextError = try find("ERR_get_error")
+    forgetErrors = try find("ERR_clear_error")
+    errorText = try find("ERR_reason_error_string")
+    readCertificate = try find("PEM_read_bio_X509")
+    readKey = try find("PEM_read_bio_PrivateKey")
+    freeCertificate = try find("X509_free")
+    freeKey = try find("EVP_PKEY_free")
+    encodeCertificate = try find("i2d_X509")
+    checkAddress = try find("X509_check_ip_asc")
+    checkName = try find("X509_check_host")
+    verdictText = try find("X509_verify_cert_error_string")
+    let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try find("OPENSSL_init_ssl")
+    // OPENSSL_INIT_NO_LOAD_CONFIG: a listener is the same on every machine, whatever its openssl.cnf forbids.
+    _ = begin(0x80, nil)
+  }
+}

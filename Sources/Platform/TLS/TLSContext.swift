@@ -1,0 +1,92 @@
+import EngineTypes
+
+/// What the connections of one side have in common: which certificate it shows, and whom it trusts.
+package final class TLSContext {
+  /// Which side of its connections it is.
+  package enum Role: Equatable {
+    /// Demands a certificate of its own authority from everybody.
+    case server
+    /// Takes any server if it does not verify.
+    case client(verifies: Bool)
+  }
+
+  let library: OpenSSL
+  package let role: Role
+  let handle: OpenSSL.Thing
+
+  /// Reads the credentials. Throws what docker says of certificates and keys that are none.
+  package init(_ role: Role, _ credentials: DockerCredentials) throws(TLSError) {
+    library = try OpenSSL.opened()
+    self.role = role
+    guard let handle = library.newContext(library.anyMethod()) else {
+      throw TLSError(reason: "OpenSSL gives no context")
+    }
+    self.handle = handle
+    _ = library.controlContext(handle, 123, 0x0303, nil)  // SSL_CTRL_SET_MIN_PROTO_VERSION: TLS 1.2
+    // SSL_OP_NO_TICKET and SSL_OP_NO_RENEGOTIATION. Docker's clients resume no session, and a ticket sent to one that has
+    // hung up would only be an error.
+    _ = library.setOptions(handle, 1 << 14 | 1 << 30)
+    _ = library.setTickets(handle, 0)
+    _ = library.controlContext(handle, 44, 0, nil)  // SSL_CTRL_SET_SESS_CACHE_MODE: none
+    try show(credentials)
+    try trust(credentials.authority)
+    switch role {
+    case .server: library.setVerify(handle, 3, nil)  // SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
+    case .client(let verifies): library.setVerify(handle, verifies ? 1 : 0, nil)
+    }
+  }
+
+  deinit { library.freeContext(handle) }
+
+  private func show(_ credentials: DockerCredentials) throws(TLSError) {
+    if credentials.certificate.isEmpty { return }
+    var chain = certificates(credentials.certificate)[...]
+    defer { for certificate in chain { library.freeCertificate(certificate) } }
+    guard let own = chain.popFirst() else {
+      throw TLSError(credentials: "tls: failed to find any PEM data in certificate input")
+    }
+    defer { library.freeCertificate(own) }
+    let keys = read(credentials.privateKey, library.readKey)
+    defer { for key in keys { library.freeKey(key) } }
+    guard let key = keys.first else { throw TLSError(reason: "no valid private key found") }
+    guard library.useCertificate(handle, own) == 1, library.useKey(handle, key) == 1 else {
+      library.forgetErrors()
+      throw TLSError(credentials: "tls: private key does not match public key")
+    }
+    // SSL_CTRL_EXTRA_CHAIN_CERT: the context has it from then on.
+    while let next = chain.popFirst() { _ = library.controlContext(handle, 14, 0, UnsafeMutableRawPointer(next)) }
+  }
+
+  private func trust(_ authority: String) throws(TLSError) {
+    if authority.isEmpty {
+      _ = library.trustSystem(handle)
+      return
+    }
+    let authorities = certificates(authority)
+    if authorities.isEmpty { throw TLSError(credentials: "ca.pem seems invalid") }
+    for one in authorities {
+      _ = library.addToStore(library.store(handle), one)
+      // Named in the demand, so that a client with several certificates shows the right one.
+      if role == .server { _ = library.addClientAuthority(handle, one) }
+      library.freeCertificate(one)
+    }
+  }
+
+  private func certificates(_ text: String) -> [OpenSSL.Thing] { read(text, library.readCertificate) }
+
+  /// All things of a kind in a PEM text.
+  private func read(_ text: String, _ reader: OpenSSL.PEMReader) -> [OpenSSL.Thing] {
+    let pipe = library.newPipe(library.memory())
+    defer {
+      _ = library.freePipe(pipe)
+      library.forgetErrors()
+    }
+    let bytes = Array(text.utf8)
+    _ = library.writePipe(pipe, bytes, Int32(bytes.count))
+    // An empty pass phrase: without one, an encrypted key would have OpenSSL ask for it on the terminal.
+    let phrase = UnsafeMutableRawPointer(mutating: ("" as StaticString).utf8Start)
+    var found: [OpenSSL.Thing] = []
+    while let next = reader(pipe, nil, nil, phrase) { found.append(next) }
+    return found
+  }
+}

@@ -1,0 +1,53 @@
+import Crypto
+import SimBase
+
+/// Why there is no talking over TLS, in the words that Go's `crypto/tls` has for it where it has some.
+package struct TLSError: Error, Equatable {
+  package let reason: String
+
+  package init(reason: String) { self.reason = reason }
+
+  /// Certificates or keys that are of no use. Source: docker/cli `cli/context/docker/load.go`.
+  package init(credentials reason: String) { self.reason = "failed to retrieve context tls info: " + reason }
+
+  /// A machine without OpenSSL.
+  static let noLibrary = TLSError(
+    reason: "TLS needs OpenSSL 1.1.1 or 3 (libssl), and this machine has none: install it, or use port 2375, which "
+      + "speaks plain HTTP")
+
+  /// What the other side's alerts are called. Source: Go `crypto/tls/alert.go`.
+  static let alerts: [Int: String] = [
+    10: "unexpected message", 20: "bad record MAC", 40: "handshake failure", 42: "bad certificate",
+    43: "unsupported certificate", 44: "revoked certificate", 45: "expired certificate", 46: "unknown certificate",
+    47: "illegal parameter", 48: "unknown certificate authority", 49: "access denied", 50: "error decoding message",
+    51: "error decrypting message", 70: "protocol version not supported", 71: "insufficient security level",
+    80: "internal error", 112: "unrecognized name", 116: "certificate required",
+  ]
+
+  /// A certificate that is of somebody else than who was asked for: the names or addresses that it has are listed.
+  ///
+  /// Source: Go `crypto/x509/verify.go` (`HostnameError`).
+  static func wrongName(_ peer: String, certificate: [UInt8]) -> TLSError {
+    let isAddress = IPv4Address(peer) != nil
+    let valid = names(in: certificate, addresses: isAddress)
+    let what =
+      if valid.isEmpty {
+        isAddress
+          ? "cannot validate certificate for \(peer) because it doesn't contain any IP SANs"
+          : "certificate is not valid for any names, but wanted to match \(peer)"
+      } else {
+        "certificate is valid for \(valid.joined(separator: ", ")), not \(peer)"
+      }
+    return TLSError(reason: "tls: failed to verify certificate: x509: \(what)")
+  }
+
+  private static func names(in certificate: [UInt8], addresses: Bool) -> [String] {
+    let fields = DERValue(certificate)?.parts.first?.parts ?? []
+    let extensions = fields.last { $0.tag == 0xA3 }?.parts.first?.parts ?? []
+    let names = extensions.first { $0.parts.first.map { Array($0.encoding) } == DER.subjectAlternativeName }
+    let all = names?.parts.last.flatMap { DERValue(Array($0.content)) }?.parts ?? []
+    return all.filter { $0.tag == (addresses ? 0x87 : 0x82) }.map { name in
+      addresses ? name.content.map(String.init).joined(separator: ".") : String(decoding: name.content, as: UTF8.self)
+    }
+  }
+}

@@ -1,0 +1,82 @@
+import SimBase
+import SimServers
+
+/// Reads what a program asks of others: before it answers, or job after job.
+struct CallReader {
+  private let field: Field
+
+  init(_ field: Field) { self.field = field }
+
+  /// Calls by their names, one after the other; each knows what those before it have brought.
+  func calls(_ scope: Template.Scope, at host: Field? = nil) throws(PersonaTrouble) -> [ServiceCall] {
+    var scope = scope
+    var calls: [ServiceCall] = []
+    for (name, value) in try field.pairs() {
+      calls.append(try call(name, value, scope, at: host))
+      scope.names.append(name)
+    }
+    return calls
+  }
+
+  private func call(_ name: String, _ field: Field, _ scope: Template.Scope, at host: Field?) throws(PersonaTrouble)
+    -> ServiceCall
+  {
+    if name.contains(where: { !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_" }) {
+      throw field.trouble("a call's name is one word, for templates: `visits`.")
+    }
+    var line = field
+    var place = host
+    var patience: Duration?
+    var otherwise: Template?
+    if !field.isText {
+      let pairs = try field.pairs()
+      guard let does = pairs.first(where: { $0.key == "do" }) else {
+        throw field.trouble("`do` is missing: what it asks, as `INCR hits`.")
+      }
+      line = does.value
+      for (key, value) in pairs {
+        switch key {
+        case "do": break
+        case "at": place = value
+        case "else": otherwise = try value.template(scope)
+        case "within": patience = try value.span()
+        default: throw value.unknown(["do", "at", "else", "within"])
+        }
+      }
+    }
+    let text = try line.text()
+    try line.check(Template(text), in: scope)
+    let host = try place?.template(scope)
+    do throws(ServiceCall.Fault) {
+      var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
+      if let patience { call.patience = patience }
+      return call
+    } catch {
+      throw line.trouble(error.sentence)
+    }
+  }
+
+  // MARK: Workers
+
+  /// A program without a port: `takes`, `calls`, `at`, `says`.
+  func worker() throws(PersonaTrouble) -> QueueWorker {
+    var scope = Template.Scope(hasRequest: false)
+    let pairs = try field.pairs()
+    func value(_ key: String) -> Field? { pairs.first { $0.key == key }?.value }
+    for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
+      throw value.unknown(["takes", "calls", "at", "says"])
+    }
+    guard let takes = value("takes") else {
+      throw field.trouble("`takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`.")
+    }
+    let jobs = try CallReader(takes).calls(scope)
+    guard let job = jobs.first, jobs.count == 1 else {
+      throw takes.trouble("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
+    }
+    scope.names.append(job.name)
+    var worker = QueueWorker(job: job, work: [])
+    if let calls = value("calls") { worker.work = try CallReader(calls).calls(scope, at: value("at")) }
+    worker.line = try value("says")?.template(scope)
+    return worker
+  }
+}

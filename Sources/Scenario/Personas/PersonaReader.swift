@@ -1,0 +1,206 @@
+import EngineTypes
+import SimBase
+import SimServers
+import Workloads
+
+/// Reads one image from its YAML document: first what it is made from, then what it says of itself, then what it does.
+struct PersonaReader {
+  private let document: Field
+  private var persona = Persona("", layers: [])
+  private var atHand = false
+
+  init(_ document: Field) { self.document = document }
+
+  private static let keys = [
+    "image", "tags", "from", "at-hand", "imported", "age", "size", "layers", "env", "entrypoint", "command", "user",
+    "workdir",
+    "expose", "volumes", "labels", "stop-signal", "health", "tools", "extra-tools", "wrappers", "files", "does",
+    "programs", "serves", "works",
+  ]
+
+  /// The image.
+  consuming func entry() throws(PersonaTrouble) -> PersonaFile.Entry {
+    let pairs = try document.pairs()
+    for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknown(PersonaReader.keys) }
+    // The order of the keys in the file is the writer's own; this one is ours.
+    let fields = Fields(pairs: pairs)
+    try readIdentity(fields)
+    try readConfig(fields)
+    try readInsides(fields)
+    try readPrograms(fields)
+    try readServices(fields)
+    return PersonaFile.Entry(persona: persona, atHand: try references(fields))
+  }
+
+  // MARK: What it is
+
+  private mutating func readIdentity(_ fields: Fields) throws(PersonaTrouble) {
+    guard let image = fields["image"] else { throw document.trouble("`image` is missing: which name it stands for.") }
+    let reference = try self.reference(image)
+    if let base = fields["from"] {
+      do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.reference(base)) } catch {
+        throw base.trouble(
+          "no built-in image is called so; there are \(PersonaLibrary.builtInNames.joined(separator: ", ")).")
+      }
+    }
+    persona.name = reference.familiarName
+    persona.tags = try fields["tags"]?.texts() ?? []
+    if let tag = reference.tag, !persona.tags.contains(tag) { persona.tags.insert(tag, at: 0) }
+    if let imported = fields["imported"] { persona.isImported = try imported.flag() }
+    if let age = fields["age"] { persona.age = try age.span() }
+    for layer in try fields["layers"]?.elements() ?? [] {
+      for (name, size) in try layer.pairs() { persona.layers.append(Persona.Layer(name, size: try size.size())) }
+    }
+    if let size = fields["size"] {
+      persona.layers.append(Persona.Layer("\(reference.familiar) own", size: try size.size()))
+    } else if persona.layers.isEmpty {
+      persona.layers = [Persona.Layer("\(reference.familiar) own", size: 8_000_000)]
+    }
+  }
+
+  private func references(_ fields: Fields) throws(PersonaTrouble) -> [ImageReference] {
+    guard let atHand = fields["at-hand"], try atHand.flag(), let image = fields["image"] else { return [] }
+    let name = try reference(image)
+    return (persona.tags.isEmpty ? ["latest"] : persona.tags).map { tag in
+      var reference = name
+      reference.tag = tag
+      return reference
+    }
+  }
+
+  private func reference(_ field: Field) throws(PersonaTrouble) -> ImageReference {
+    let text = try field.text()
+    do { return try ImageReference(text) } catch { throw field.trouble("'\(text)': \(error.sentence).") }
+  }
+
+  // MARK: What it says of itself
+
+  private mutating func readConfig(_ fields: Fields) throws(PersonaTrouble) {
+    // Nothing answers unless a program runs, so an image that serves has one, whether somebody gave it a name or not.
+    let isTold = fields["command"] != nil || fields["entrypoint"] != nil
+    if !isTold, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
+      persona.config.command = ["/app"]
+      persona.config.entrypoint = nil
+    }
+    if let env = fields["env"] {
+      for (name, value) in try env.assignments() {
+        persona.config.env.removeAll { $0.hasPrefix(name + "=") }
+        persona.config.env.append("\(name)=\(value)")
+      }
+    }
+    if !persona.config.env.contains(where: { $0.hasPrefix("PATH=") }) {
+      persona.config.env.insert(Persona.usualPath, at: 0)
+    }
+    // As in a Dockerfile, an entry point of one's own makes the base's command meaningless.
+    if let entrypoint = fields["entrypoint"] {
+      persona.config.entrypoint = try entrypoint.command()
+      persona.config.command = nil
+    }
+    if let command = fields["command"] { persona.config.command = try command.command() }
+    if let user = fields["user"] { persona.config.user = try user.text() }
+    if let place = fields["workdir"] { persona.config.workingDirectory = try place.text() }
+    for port in try fields["expose"]?.elements() ?? [] {
+      persona.config.exposedPorts.append(try self.port(port.text(), at: port))
+    }
+    persona.config.exposedPorts = Table(persona.config.exposedPorts.map { ($0, true) }).keys
+    persona.config.volumes += try fields["volumes"]?.texts() ?? []
+    for (key, value) in try fields["labels"]?.assignments() ?? [] { persona.config.labels.append(.init(key, value)) }
+    persona.config.labels.sort { $0.key < $1.key }
+    if let signal = fields["stop-signal"] {
+      let name = try signal.text()
+      if Signal(name) == nil { throw signal.trouble("'\(name)' is no signal; write SIGTERM or 15.") }
+      persona.config.stopSignal = name
+    }
+    if let health = fields["health"] { persona.config.healthCheck = try healthCheck(health) }
+  }
+
+  private func healthCheck(_ field: Field) throws(PersonaTrouble) -> HealthCheck {
+    var check = HealthCheck()
+    for (key, value) in try field.pairs() {
+      switch key {
+      case "test":
+        if value.isText {
+          check.test = ["CMD-SHELL", try value.text()]
+        } else {
+          check.test = ["CMD"] + (try value.texts())
+        }
+      case "interval": check.interval = try value.span()
+      case "timeout": check.timeout = try value.span()
+      case "start-period": check.startPeriod = try value.span()
+      case "start-interval": check.startInterval = try value.span()
+      case "retries": check.retries = try value.number(in: 1...1_000)
+      default: throw value.unknown(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
+      }
+    }
+    if check.test.isEmpty { throw field.trouble("`test` is missing: the command that tells whether it is well.") }
+    return check
+  }
+
+  private func port(_ text: String, at field: Field) throws(PersonaTrouble) -> ContainerPort {
+    if let port = ContainerPort(text), port.number > 0 { return port }
+    throw field.trouble("'\(text)' is no port; write 8080 or 53/udp.")
+  }
+
+  // MARK: What is in it
+
+  private mutating func readInsides(_ fields: Fields) throws(PersonaTrouble) {
+    if let tools = fields["tools"] {
+      persona.toolbox = try tools.choice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
+    }
+    persona.extraTools += try fields["extra-tools"]?.texts() ?? []
+    persona.wrappers += try fields["wrappers"]?.texts() ?? []
+    for (path, value) in try fields["files"]?.pairs() ?? [] {
+      if !path.hasPrefix("/") { throw value.trouble("a file's path begins with '/'.") }
+      persona.files.removeAll { $0.path == path }
+      persona.files.append(.init(path, try value.text()))
+    }
+  }
+
+  // MARK: What it does
+
+  private mutating func readServices(_ fields: Fields) throws(PersonaTrouble) {
+    for (port, value) in try fields["serves"]?.pairs() ?? [] {
+      let service = PersonaService(try self.port(port, at: value).number, try ServerReader(value).server())
+      // What the image begins with may have answered there.
+      persona.services.removeAll { $0.port == service.port }
+      persona.services.append(service)
+      if case .rows(let file) = service.server, !persona.files.contains(where: { $0.path == file }) {
+        persona.files.append(.init(file, ""))
+      }
+    }
+    if let works = fields["works"] {
+      persona.services.append(PersonaService(nil, .worker(try CallReader(works).worker())))
+    }
+  }
+
+  private mutating func readPrograms(_ fields: Fields) throws(PersonaTrouble) {
+    for (name, value) in try fields["programs"]?.pairs() ?? [] {
+      persona.binaries.insert(Persona.Binary(name, program: try ProgramReader(value).program()), at: 0)
+    }
+    let words = ((persona.config.entrypoint ?? []) + (persona.config.command ?? []))[...].drop {
+      persona.wrappers.contains($0)
+    }
+    guard let first = words.first else {
+      if let does = fields["does"] { throw does.trouble("it has no `entrypoint` and no `command`, so nothing runs.") }
+      return
+    }
+    let name = String(first.split(separator: "/").last ?? "")
+    if let does = fields["does"] {
+      // A tool does so only when it is called as the image calls it: `sh -c` may be anything else.
+      var binary = Persona.Binary(name, program: try ProgramReader(does).program())
+      if persona.has(tool: name) { binary.arguments = Array(words.dropFirst()) }
+      persona.binaries.insert(binary, at: 0)
+    } else if fields["command"] != nil || fields["entrypoint"] != nil || name == "app", !persona.has(tool: name),
+      !persona.binaries.contains(where: { $0.names.contains(name) })
+    {
+      persona.binaries.insert(Persona.Binary(name, program: Program()), at: 0)
+    }
+  }
+}
+
+/// The values of a mapping by their keys.
+private struct Fields {
+  let pairs: [(key: String, value: Field)]
+  /// A key without a value is as good as absent.
+  subscript(key: String) -> Field? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
+}

@@ -1,0 +1,152 @@
+import SimServers
+
+/// Reads what a site answers on its paths.
+///
+/// The order of the file does not matter: `/users/me` comes before `/users/{id}`, that before `/users/*`, and a path with a
+/// method before the same one without.
+struct RouteReader {
+  static let plainText = "text/plain; charset=utf-8"
+
+  private let field: Field
+
+  init(_ field: Field) { self.field = field }
+
+  func routes() throws(PersonaTrouble) -> [WebRoute] {
+    var found: [(rank: [Int], route: WebRoute)] = []
+    var seen: Set<String> = []
+    for (key, value) in try field.pairs() {
+      let (methods, path) = try address(key, at: value)
+      let parts = path.split(separator: "/")
+      var names: [String] = []
+      for part in parts { if let name = try name(of: part, isLast: part == parts.last, value) { names.append(name) } }
+      let shape =
+        parts.map { $0.hasPrefix("{") ? "{}" : String($0) }.joined(separator: "/") + (path.hasSuffix("/") ? "/" : "")
+      for method in methods.isEmpty ? ["*"] : methods where !seen.insert("\(method) /\(shape)").inserted {
+        throw value.trouble("another path fits the same requests already.")
+      }
+      var route = try self.route(value, WebPath(path), names: names)
+      route.methods = methods
+      let rank = parts.map { $0 == "*" ? 2 : $0.hasPrefix("{") ? 1 : 0 } + [methods.isEmpty ? -1 : -2]
+      found.append((rank, route))
+    }
+    return found.enumerated().sorted { a, b in
+      if a.element.rank == b.element.rank { return a.offset < b.offset }
+      return a.element.rank.lexicographicallyPrecedes(b.element.rank)
+    }.map(\.element.route)
+  }
+
+  // MARK: Paths
+
+  /// `GET /users/{id}`, `GET POST /vote` or `/`.
+  private func address(_ key: String, at value: Field) throws(PersonaTrouble) -> (methods: [String], path: String) {
+    var words = key.split { $0 == " " || $0 == "," }.map(String.init)
+    guard let path = words.popLast(), path.hasPrefix("/") else {
+      throw value.trouble("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
+    }
+    if path.contains("?") { throw value.trouble("a path ends before the '?'; templates have {query:NAME}.") }
+    let methods = words.map { $0.uppercased() }
+    for method in methods where !RouteReader.methods.contains(method) {
+      throw value.trouble("'\(method)' is none of \(RouteReader.methods.joined(separator: ", ")).")
+    }
+    return (methods, path)
+  }
+
+  private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
+
+  /// What templates call a part of a path; nil where it is a plain one.
+  private func name(of part: Substring, isLast: Bool, _ value: Field) throws(PersonaTrouble) -> String? {
+    if part == "*", isLast { return nil }
+    if part.contains("*") { throw value.trouble("'*' stands for all that follows: alone, after the last '/'.") }
+    if !part.contains("{"), !part.contains("}") { return nil }
+    let name = part.dropFirst().dropLast()
+    if part.hasPrefix("{"), part.hasSuffix("}"), !name.isEmpty,
+      name.allSatisfy({ $0.isLetter || $0.isNumber || "-_".contains($0) })
+    {
+      return String(name)
+    }
+    throw value.trouble("'\(part)' is no part of a path; {NAME} stands alone between two '/'.")
+  }
+
+  // MARK: Answers
+
+  private func route(_ field: Field, _ path: WebPath, names: [String]) throws(PersonaTrouble) -> WebRoute {
+    if field.isText {
+      if try field.text() == "echo-socket" {
+        var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))
+        route.echoesSocket = true
+        return route
+      }
+      return WebRoute(nil, path, try reply(field, status: 200, Template.Scope(names: names)))
+    }
+    let own = ["calls", "at", "failure", "delay"]
+    var route = WebRoute(nil, path, "")
+    let pairs = try field.pairs()
+    if let calls = pairs.first(where: { $0.key == "calls" }) {
+      route.calls = try CallReader(calls.value).calls(
+        Template.Scope(names: names), at: pairs.first { $0.key == "at" }?.value)
+    }
+    let scope = Template.Scope(names: names + route.calls.map(\.name))
+    for (key, value) in pairs {
+      switch key {
+      case "delay": route.delay = try value.span()
+      case "failure": route.failure = try reply(value, status: 502, scope)
+      case "calls": break
+      case "at": if route.calls.isEmpty { throw value.trouble("it says where `calls` go, and there are none.") }
+      default: break
+      }
+    }
+    if let failure = pairs.first(where: { $0.key == "failure" }), route.calls.isEmpty {
+      throw failure.value.trouble("it answers where one of `calls` fails, and there are none.")
+    }
+    route.reply = try reply(field, status: 200, scope, besides: own)
+    return route
+  }
+
+  /// Reads an answer; a text is its body.
+  private func reply(_ field: Field, status: Int, _ scope: Template.Scope, besides others: [String] = [])
+    throws(PersonaTrouble)
+    -> WebReply
+  {
+    var reply = WebReply(status, type: "", "")
+    var type: String?
+    var text = ""
+    if field.isText {
+      text = try field.text()
+      if field.isBareNumber, text.count == 3 {
+        throw field.trouble("write {status: \(text)}, or \"\(text)\" in quotes if that is the text.")
+      }
+      reply.body = try field.template(scope)
+    } else {
+      for (key, value) in try field.pairs() where !others.contains(key) {
+        switch key {
+        case "status": reply.status = try value.number(in: 200...599)
+        case "type": type = try value.text()
+        case "body":
+          text = try value.text()
+          reply.body = try value.template(scope)
+        case "says": reply.line = try value.template(scope)
+        case "headers":
+          for (name, value) in try value.pairs() {
+            if name.lowercased() == "content-type" {
+              type = try value.text()
+            } else {
+              reply.headers.append(.init(name, try value.template(scope)))
+            }
+          }
+        default: throw value.unknown(["status", "type", "headers", "body", "says"] + others)
+        }
+      }
+    }
+    reply.type = type ?? RouteReader.type(of: text)
+    return reply
+  }
+
+  /// What a body is by its first letters; an empty one is nothing.
+  private static func type(of text: String) -> String {
+    let letters = text.filter { !$0.isWhitespace }
+    if letters.isEmpty { return "" }
+    if letters.hasPrefix("<") { return "text/html; charset=utf-8" }
+    let isJSON = ["{\"", "{}", "[{\"", "[\"", "[]"].contains { letters.hasPrefix($0) }
+    return isJSON ? "application/json" : plainText
+  }
+}

@@ -1,0 +1,40 @@
+/// Reads along what a client sends to a real BuildKit, and stops the call that would prune that engine's cache.
+public final class CallFilter {
+  /// What to do with the client's bytes.
+  public enum Verdict: Equatable {
+    /// Send them on. They ask for builds of images with these names.
+    case pass(building: [String])
+    /// Answer with these bytes, and close the connection.
+    case refuse([UInt8])
+  }
+
+  private var names: [String] = []
+  private var lastFrame: [UInt8] = []
+  private var refusal: [UInt8]?
+
+  // What cannot be read along is not passed on either.
+  private lazy var link: GRPCConnection = GRPCConnection(
+    write: { [unowned self] in lastFrame = $0 }, hangUp: { [unowned self] in refusal = refusal ?? [] },
+    serve: { [unowned self] in inspect($0) })
+
+  /// A filter for a new connection.
+  public init() {}
+
+  /// Takes the client's next bytes.
+  public func take(_ bytes: [UInt8]) -> Verdict {
+    names = []
+    link.receive(bytes)
+    return refusal.map(Verdict.refuse) ?? .pass(building: names)
+  }
+
+  private func inspect(_ call: GRPCCall) {
+    if call.method.hasSuffix("Control/Solve") {
+      call.heard = { [unowned self] in names += (try? BuildRequest.names(in: $0)) ?? [] }
+    } else if call.method.hasSuffix("Control/Prune") {
+      let headers = lastFrame
+      call.finish(
+        GRPCError("this build cache is the real engine's, and a lab does not prune it: do that outside the lab"))
+      refusal = headers + lastFrame
+    }
+  }
+}

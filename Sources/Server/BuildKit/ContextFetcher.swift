@@ -1,0 +1,112 @@
+import Archives
+import Builder
+import Shell
+import SimBase
+
+/// Fetches from a client what its build needs: the Dockerfile, then the files and secrets that it names.
+///
+/// Source: moby/buildkit `frontend/dockerui/config.go` (`ReadEntrypoint`, `MainContext`).
+final class ContextFetcher {
+  let session: Session
+  private(set) var order: BuildOrder
+  private let wish: BuildRequest
+  private let progress: BuildProgress
+  /// Whether the whole context is fetched, whatever the Dockerfile names.
+  private let wantsAll: Bool
+  /// `Dockerfile.dockerignore`, which counts in place of the context's.
+  private var ownIgnoreFile: [UInt8]?
+
+  init(_ wish: BuildRequest, _ session: Session, _ progress: BuildProgress, wantsAll: Bool) {
+    (self.wish, self.session, self.progress, self.wantsAll, order) = (wish, session, progress, wantsAll, wish.order)
+  }
+
+  func begin(then done: @escaping (BuildOrder) -> Void) {
+    if let path = wish.upload {
+      progress.tell(.step("[internal] load remote build context"))
+      return session.upload(path) { [self] files in
+        order.folders[BuildOrder.context] = files
+        read(files.file(wish.filename), then: done)
+      }
+    }
+    progress.tell(.step("[internal] load build definition from \(wish.filename)"))
+    let ignoreName = wish.filename + ".dockerignore"
+    session.folder("dockerfile", only: [wish.filename, ignoreName]) { [self] files in
+      ownIgnoreFile = files.file(ignoreName)
+      progress.tell(.progress("transferring dockerfile:", current: session.receivedBytes))
+      read(files.file(wish.filename), then: done)
+    }
+  }
+
+  private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildOrder) -> Void) {
+    progress.tell(.done())
+    guard let dockerfile else {
+      return session.fail(SolveFault("failed to read dockerfile: open \(wish.filename): no such file or directory"))
+    }
+    order.dockerfile = Dockerfile.text(of: dockerfile)
+    order.isPartial = !wantsAll && wish.upload == nil
+    do throws(SolveFault) {
+      let graph = try StageGraph(order)
+      var paths = graph.paths
+      if wantsAll { paths[BuildOrder.context] = ["."] }
+      fetch(paths, graph.secrets[...], then: done)
+    } catch {
+      session.fail(error)
+    }
+  }
+
+  private func fetch(
+    _ paths: Table<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildOrder) -> Void
+  ) {
+    if let (name, wanted) = paths.first(where: { !order.folders.contains($0.key) }) {
+      return fetch(wanted, of: name) { [self] in fetch(paths, secrets, then: done) }
+    }
+    guard let id = secrets.first else {
+      done(order)
+      return order.folders.removeAll()
+    }
+    session.secret(id) { [self] secret in
+      order.secrets[id] = secret
+      fetch(paths, secrets.dropFirst(), then: done)
+    }
+  }
+
+  private func fetch(_ wanted: [String], of folder: String, then goOn: @escaping () -> Void) {
+    let paths = wanted.map(tidied)
+    // What a word with variables or quotes stands for, only the build finds out.
+    let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
+    }
+    session.folder(folder, only: [".dockerignore"]) { [self] files in
+      let isContext = folder == BuildOrder.context
+      let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.file(".dockerignore") ?? []
+      if isContext { order.ignoreFileBytes = ignoreFile.count }
+      session.folder(folder, only: isAll ? [] : paths, without: ContextFetcher.patterns(in: ignoreFile)) {
+        [self] files in
+        order.folders[folder] = files
+        goOn()
+      }
+    }
+  }
+
+  /// The patterns of a `.dockerignore`. The client obeys them, and so never opens what it may not be allowed to.
+  private static func patterns(in file: [UInt8]) -> [String] {
+    SavedText(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
+      let sign = line.trimmed().hasPrefix("!") ? "!" : ""
+      let pattern = tidied(line.trimmed().dropFirst(sign.count).trimmed())
+      return pattern.isEmpty ? nil : sign + pattern
+    }
+  }
+}
+
+/// A path below a folder, without `.`, `..` and needless slashes.
+private func tidied(_ path: String) -> String { String(FileTree.normal("/" + path).dropFirst()) }
+
+extension TarArchive {
+  /// The bytes of a file, or of the one that a link leads to.
+  fileprivate func file(_ path: String, hops: Int = 8) -> [UInt8]? {
+    switch items.last(where: { tidied($0.path) == tidied(path) })?.kind {
+    case .file(let bytes): bytes
+    case .link(let goal) where hops > 0: file(goal.hasPrefix("/") ? goal : path + "/../" + goal, hops: hops - 1)
+    default: nil
+    }
+  }
+}

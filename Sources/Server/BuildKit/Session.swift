@@ -1,0 +1,97 @@
+import Archives
+import Builder
+import EngineTypes
+import SimBase
+
+/// What one build asks of its client, one thing at a time: folders, an archive, secrets.
+///
+/// Source: moby/buildkit `session/filesync`, `session/upload`, `session/secrets`.
+final class Session {
+  /// Ends the build. Whoever has asked for something hears no more then.
+  let fail: (SolveFault) -> Void
+  private(set) var receivedBytes = 0
+  private let link: GRPCConnection
+  private let limitBytes: Int
+  private var call: GRPCCall?
+
+  init(_ link: GRPCConnection, limitBytes: Int, fail: @escaping (SolveFault) -> Void) {
+    (self.link, self.limitBytes, self.fail) = (link, limitBytes, fail)
+  }
+
+  func cancel() {
+    call?.ended = { _ in }
+    call?.cancel(.canceled)
+  }
+
+  /// Fetches these paths of a folder and what they lead to; all of it, if none is named.
+  func folder(
+    _ name: String, only paths: [String], without patterns: [String] = [], then goOn: @escaping (TarArchive) -> Void
+  ) {
+    let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
+      key, values in
+      values.map { HTTPHeader(key, DateRewriting.percentEncoded($0)) } + [HTTPHeader(key + "-encoded", "1")]
+    }
+    let transfer = FolderTransfer()
+    let before = receivedBytes
+    let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { goOn(transfer.archive) }
+    call.heard = { [self] packet in
+      for answer in transfer.take(packet) { call.send(answer) }
+      receivedBytes = before + transfer.contentBytes
+      checkSize(before + transfer.expectedBytes)
+    }
+  }
+
+  /// Fetches the archive that the client reads from its input.
+  func upload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
+    var bytes: [UInt8] = []
+    let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
+    let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildOrder.context) { [self] in
+      let (archive, plain): (TarArchive, [UInt8])
+      do throws(TarArchive.ReadError) {
+        (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
+      } catch {
+        return fail(SolveFault("the context is no archive that a lab reads: \(error.message)"))
+      }
+      receivedBytes += plain.count
+      if checkSize(receivedBytes) { goOn(archive) }
+    }
+    call.heard = { [self] piece in
+      bytes += piece.bytes(1)
+      checkSize(bytes.count)
+    }
+  }
+
+  /// Fetches a secret; nil if the client has none of this name.
+  func secret(_ id: String, then goOn: @escaping ([UInt8]?) -> Void) {
+    var secret: [UInt8]?
+    let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")
+    self.call = call
+    call.heard = { secret = $0.bytes(1) }
+    call.ended = { [self] fault in
+      if let fault, fault.code == .canceled { fail(SolveFault(fault.message)) } else { goOn(secret) }
+    }
+    call.finish(with: [1: .text(id)])
+  }
+
+  private func open(_ method: String, _ metadata: [HTTPHeader], for name: String, then goOn: @escaping () -> Void)
+    -> GRPCCall
+  {
+    let call = link.call(method, metadata)
+    self.call = call
+    call.ended = { [self] fault in
+      if let fault { fail(SolveFault("failed to read \(name): error from sender: \(fault.message)")) } else { goOn() }
+    }
+    return call
+  }
+
+  /// Whether the build may go on with so many bytes.
+  @discardableResult
+  private func checkSize(_ bytes: Int) -> Bool {
+    if bytes <= limitBytes { return true }
+    fail(
+      SolveFault(
+        "the build context is larger than \(limitBytes >> 20) MiB, which is all that a lab takes: name what the image does "
+          + "not need, such as node_modules and .git, in a .dockerignore"))
+    return false
+  }
+}

@@ -1,0 +1,39 @@
+import Crypto
+import HTTPServer
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+
+/// Where a lab's dashboard is: a port of 127.0.0.1, and a key that only the lab's owner is told.
+///
+/// Both are kept in the lab's folder, so that a page which is open finds the lab again after `stop` and `up`.
+package struct DashboardAddress {
+  package let socket: ListeningSocket
+  private let key: String
+
+  /// Binds the port that the lab had, or another where that is taken.
+  init(of folder: LabFolder) throws(LabError) {
+    let kept = String(decoding: (try? Files.read(folder.pagePath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
+    let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
+    if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port, isUDP: false) {
+      (self.socket, key) = (socket, String(kept[1]))
+      return
+    }
+    do throws(IOError) { socket = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false) } catch {
+      throw .cannotListen("127.0.0.1", reason: systemText(error.errnoCode))
+    }
+    key = hexText((0..<12).map { _ in UInt8.random(in: 0...255) })
+    // On a full disk the address holds until the lab stops.
+    try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.pagePath, synced: false)
+  }
+
+  package var url: String { "http://127.0.0.1:\(socket.number)/\(key)/" }
+
+  /// What a path asks for behind the key; nil where it has another.
+  func rest(of path: Substring) -> String? {
+    let given = path.dropFirst().prefix { $0 != "/" }
+    // By their digests, so that the time which this takes tells nothing of the key.
+    return SHA256.digest(given.utf8) == SHA256.digest(key.utf8) ? String(path.dropFirst(1 + given.count)) : nil
+  }
+}

@@ -1,0 +1,69 @@
+import EngineTypes
+import HTTPServer
+import LabStore
+import NIOCore
+import SimBase
+import Timeline
+
+/// Sends what happens in a lab to those who watch, as server-sent events (docs/FEED.md).
+///
+/// The first of them begins the timeline and the last one ends it: without them there is no timer and no look at the world.
+final class DashboardFeed {
+  private unowned let server: any DashboardHost
+  private var viewers: [HTTPConnection] = []
+  private var timer: Scheduled<Void>?
+  private var toldClock = JSON.null
+
+  private static let beat = TimeAmount.milliseconds(100)
+  /// A jump of the clock makes frames faster than a browser takes them.
+  private static let framesPerBeat = 100
+
+  init(_ server: any DashboardHost) { self.server = server }
+
+  /// Shows somebody the present, and from then on what changes.
+  func admit(_ viewer: HTTPConnection) {
+    guard let timeline = server.world.timeline else { return viewer.refuse(404, "this lab has nothing to show") }
+    server.pump()
+    sendNews()
+    let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
+    viewers.append(viewer)
+    viewer.begin(.page("text/event-stream"))
+    viewer.send(
+      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", timeline.scene().json) + event("clock", clock)
+    )
+    if timer == nil { beat() }
+  }
+
+  /// Somebody has gone.
+  func dismiss(_ viewer: HTTPConnection) {
+    viewers.removeAll { $0 === viewer }
+    guard viewers.isEmpty else { return }
+    timer.take()?.cancel()
+    server.world.timeline?.end()
+  }
+
+  private func beat() {
+    let began = NIODeadline.now()
+    sendNews()
+    if viewers.isEmpty { return }
+    // In a large lab the page gets fewer frames, and never more than a tenth of the time.
+    let pause = max(DashboardFeed.beat, (NIODeadline.now() - began) * 9)
+    timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in beat() }
+  }
+
+  private func sendNews() {
+    let frames = server.world.timeline?.takeAll().joined(atMost: DashboardFeed.framesPerBeat) ?? []
+    var news = frames.flatMap { event("frame", $0.json) }
+    if clock != toldClock {
+      toldClock = clock
+      news += event("clock", toldClock)
+    }
+    for viewer in viewers { viewer.send(news) }
+  }
+
+  private var clock: JSON {
+    ["at": .of(server.world.now()), "speed": .double(server.speed), "paused": .bool(server.isPaused)]
+  }
+
+  private func event(_ name: String, _ data: JSON) -> [UInt8] { Array("event: \(name)\ndata: \(data.text)\n\n".utf8) }
+}

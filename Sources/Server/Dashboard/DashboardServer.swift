@@ -1,0 +1,128 @@
+import EngineTypes
+import HTTPServer
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import SimBase
+
+/// Serves a lab's dashboard; docs/FEED.md has the routes.
+///
+/// It belongs to no node, so it goes on whichever of them dies. Beyond what `OriginGuard` asks at every listener, a request needs the
+/// key, and may come from no other page than this one: what a container serves on `localhost:8080` is another site, too.
+package final class DashboardServer: HTTPService {
+  package let address: DashboardAddress
+  private unowned let server: any DashboardHost
+  private let feed: DashboardFeed
+  private let past: HistoryEndpoint
+  private let bookPath: String
+  private var desks: [TerminalRelay] = []
+
+  /// What the page may ask of the control socket's API.
+  private static let commands: Set<String> = [
+    "/chaos", "/run", "/clock/pause", "/clock/resume", "/clock/speed", "/clock/advance", "/clock/step",
+  ]
+
+  /// Opens the listener.
+  package init(_ server: any DashboardHost, _ folder: LabFolder) throws(LabError) {
+    self.server = server
+    address = try DashboardAddress(of: folder)
+    feed = DashboardFeed(server)
+    past = HistoryEndpoint(folder: folder.path, loop: server.loop)
+    bookPath = folder.bookPath
+    let endpoint = ListenerPolicy(node: nil, pages: OriginGuard(nodes: []), folder: folder.path)
+    let service = NIOLoopBound(self, eventLoop: server.loop)
+    // No half-closure: a browser that closes its side has gone, and what it asked for ends.
+    _ = ServerBootstrap(group: server.loop)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(AcceptCounter(service.value.server.limiter, staysOpen: false))
+        }
+      }
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
+        }
+      }
+      .withBoundSocket(address.socket.file)
+  }
+
+  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    // Where the page moves once it has stored the key. The document itself tells nothing about the lab.
+    if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
+      return connection.answer(.page("text/html; charset=utf-8"), DashboardPage.dashboard)
+    }
+    guard let path = address.rest(of: request.target.prefix { $0 != "?" }) else {
+      return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
+    }
+    if !request.isFromOwnPage {
+      return connection.refuse(
+        403, "other pages may not reach the dashboard: type its address into the browser yourself")
+    }
+    switch (request.method, path) {
+    case ("GET", ""):
+      let folder = HTTPHeader("Location", request.target.prefix { $0 != "?" } + "/")
+      connection.answer(EngineResponse(status: 307, headers: [folder]), [])
+    case ("GET", "/"), ("HEAD", "/"): connection.answer(.page("text/html; charset=utf-8"), DashboardPage.dashboard)
+    case ("GET", "/events"): feed.admit(connection)
+    case ("GET", "/history"): past.tell(connection, until: server.world.now())
+    case ("GET", "/desk"):
+      desks.removeAll(where: \.isClosed)
+      if let desk = TerminalRelay(request, from: connection, bookPath: bookPath, loop: server.loop) {
+        desks.append(desk)
+      }
+    case ("GET", "/next"):
+      let events = server.world.timeline?.eventsUntilNews ?? 0
+      connection.answer(.page("application/json"), Array("{\"events\":\(events)}\n".utf8))
+    case ("POST", _) where DashboardServer.commands.contains(path):
+      server.control(EngineRequest("POST", path, body: request.body), connection)
+    default: connection.refuse(404, "page not found")
+    }
+  }
+
+  /// The lab stops, and leaves no process behind.
+  package func stop() {
+    past.stop()
+    for desk in desks { desk.close() }
+  }
+
+  package func hungUp(_ connection: HTTPConnection) {
+    feed.dismiss(connection)
+    past.forget(connection)
+    desks.first { $0.page === connection }?.close()
+    server.hungUp(connection)
+  }
+
+  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+    desks.first { $0.page === connection }?.receive(bytes)
+  }
+
+  package func closedWriting(_ connection: HTTPConnection) {}
+  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+  /// Who reads slowly is hung up on; a browser then comes back by itself, and begins with a fresh scene.
+  package var unreadLimit: Int { 64 << 20 }
+  package var log: (String) -> Void { server.log }
+  package var date: Timestamp { server.date }
+}
+
+extension EngineRequest {
+  /// Whether it comes from the dashboard itself, from the address bar, or from a program that is no browser.
+  fileprivate var isFromOwnPage: Bool {
+    let own = "http://" + (headers.value(of: "Host") ?? "")
+    return headers.value(of: "Origin") ?? own == own
+      && ["same-origin", "none"].contains(headers.value(of: "Sec-Fetch-Site") ?? "none")
+  }
+}
+
+extension EngineResponse {
+  /// The head of an answer that no browser keeps, guesses at, or puts into another page.
+  package static func page(_ type: String) -> EngineResponse {
+    EngineResponse(
+      status: 200,
+      headers: [
+        HTTPHeader("Content-Type", type), HTTPHeader("Cache-Control", "no-store"),
+        HTTPHeader("X-Content-Type-Options", "nosniff"), HTTPHeader("Cross-Origin-Resource-Policy", "same-origin"),
+        HTTPHeader("Content-Security-Policy", "frame-ancestors 'none'"),
+      ])
+  }
+}

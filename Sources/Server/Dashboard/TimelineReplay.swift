@@ -1,0 +1,55 @@
+import EngineTypes
+import LabStore
+import OSSupport
+import SimBase
+import Timeline
+import World
+
+/// A lab's history as a film, made by running its journal again while a recorder watches.
+public struct TimelineReplay {
+  /// The document that docs/FEED.md describes. No character in it means anything to HTML.
+  public let json: [UInt8]
+  /// In what it falls short of the whole history.
+  public let remarks: [String]
+
+  /// Retells the lab in a folder up to an instant; without one, as far as the folder says that it has come.
+  public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
+    let folder = try PastEpoch.folder(of: path)
+    let plan = try LabPlan.read(folder + "/lab.json")
+    // Before the journal is read: in a lab that runs, the journal then has all inputs up to that instant.
+    let reached = instant ?? TimelineReplay.reached(in: folder, plan)
+    let past = try PastEpoch(folder, plan)
+    guard let timeline = past.world.timeline else { preconditionFailure("a lab's world has a chronicle") }
+    var film = Film(opening: timeline.scene())
+    let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
+      for frame in timeline.takeDone() { film.append(frame) }
+    }
+    let outcome = try replay.run(
+      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
+    for frame in timeline.takeAll() { film.append(frame) }
+
+    let shortfalls: [(holds: Bool, words: String)] = [
+      (past.number > 0, "The history begins with the lab's last start."),
+      (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
+      (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
+      (past.journal.isFull, PastEpoch.fullRemark),
+      (outcome.partedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
+    ]
+    let remarks = shortfalls.filter(\.holds).map(\.words)
+    var writer = JSONWriter(escapingHTML: true)
+    writer.object {
+      $0.field("name", plan.name)
+      $0.field("seed", String(plan.seed))
+      $0.field("until", JSON.of(past.world.now()))
+      $0.field("remarks", remarks)
+      $0.field("frames") { $0.array(film.all) { $0.value($1.json) } }
+    }
+    (json, self.remarks) = (writer.bytes, remarks)
+  }
+
+  /// Without a state that can be read, the history ends with the last input.
+  private static func reached(in folder: String, _ plan: LabPlan) -> Instant {
+    let path = folder + "/disks"
+    return (try? StateFile.read(path, bodies: Bodies(folder + "/blobs")).world(plan, path).now) ?? .zero
+  }
+}

@@ -1,0 +1,66 @@
+import Crypto
+import EngineTypes
+import OSSupport
+import SimBase
+import SwarmManager
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// A node's credentials as the files that Docker keeps, for people and tests to read. The node itself goes by its disk.
+///
+/// Source: moby/swarmkit `ca/certificates.go` (`PrepareCSR`), `ca/keyreadwriter.go`.
+struct CertificateFiles {
+  let folder: String
+
+  private static let organization = DER.oid(0x55, 4, 10)
+  private static let unit = DER.oid(0x55, 4, 11)
+  private static let serverAuthentication = DER.oid(0x2B, 6, 1, 5, 5, 7, 3, 1)
+
+  /// Writes them. In the world a certificate is only a value, so it is signed here, with the key that the managers have.
+  /// Where none of them runs, it is no new certificate, and its file stays.
+  func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
+    guard let key = P256.PrivateKey(credentials.key) else { return }
+    let open = DockerAuthority.pem(key)
+    try Files.makeFolder(folder)
+    try write(credentials.trustRoot, as: "swarm-root-ca.crt")
+    try write(credentials.unlockKey.map { LockedKey.pem(open, password: $0) } ?? open, as: "swarm-node.key")
+    guard let (authority, chain) = issuer(of: credentials.certificate, in: world) else { return }
+    guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
+    try write(draft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain, as: "swarm-node.crt")
+  }
+
+  private func write(_ text: String, as name: String) throws(LabError) {
+    try Files.write(Array(text.utf8), to: folder + "/" + name, synced: false)
+  }
+
+  /// Who has issued a certificate and, during a rotation, what leads from there to the root that nodes still trust.
+  private func issuer(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
+    for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
+      if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }
+      if let next = cluster.nextRootCA, next.digest == certificate.issuer { return (next, cluster.crossSigned) }
+    }
+    return nil
+  }
+
+  private func draft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA) -> CertificateDraft {
+    let isManager = certificate.role == .manager
+    let (role, node) = (isManager ? "swarm-manager" : "swarm-worker", certificate.node.description)
+    let subject = [(Self.organization, certificate.cluster.description), (Self.unit, role), (DER.commonName, node)]
+    let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap { DER.tagged(0x82, Array($0.utf8)) }
+    return CertificateDraft(
+      serial: CertificateDraft.serial(of: key.publicKey), issuer: authority.subject,
+      subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printable($1))) }),
+      notBefore: Epoch.fixed.date(certificate.notBefore), notAfter: Epoch.fixed.date(certificate.notAfter),
+      publicKey: key.publicKey,
+      extensions: [
+        // Digital Signature, Key Encipherment.
+        DER.sequence(DER.keyUsage, DER.yes, DER.octets(DER.bitString([0xA0], unusedBits: 5))),
+        DER.sequence(
+          DER.extendedKeyUsage, DER.octets(DER.sequence(Self.serverAuthentication, DER.clientAuthentication))),
+        DER.sequence(DER.basicConstraints, DER.yes, DER.octets(DER.sequence())),
+        DER.sequence(DER.subjectAlternativeName, DER.octets(DER.sequence(names))),
+      ])
+  }
+}

@@ -1,0 +1,123 @@
+import EngineTypes
+import HTTPServer
+import LabServer
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import SimBase
+import SimKernel
+import TLS
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Where a daemon serves the Engine API. Source: moby/moby `opts/hosts.go`.
+enum DaemonAddress: Equatable {
+  case unix(String)
+  /// Always on the loopback interface: any other address is replaced by 127.0.0.1.
+  case tcp(String, port: Int)
+
+  /// Reads what `--host` was given.
+  init(_ host: String, isSecure: Bool) throws(LabError) {
+    if host.hasPrefix("unix://") {
+      self = .unix(String(host.dropFirst(7)))
+      if host.utf8.count - 7 < MemoryLayout.size(ofValue: sockaddr_un().sun_path) { return }
+      throw .refused("invalid bind address (\(host)): the path is too long for a unix socket")
+    }
+    let place = host.hasPrefix("tcp://") ? String(host.dropFirst(6)) : host
+    guard !place.contains("/"), let address = NetAddress(place, defaultPort: isSecure ? 2376 : 2375) else {
+      throw .refused("invalid bind address (\(host)): write unix://PATH or tcp://ADDRESS:PORT")
+    }
+    let isLoopback = IPv4Address(address.ip)?.octets.first == 127
+    self = .tcp(
+      address.ip == "[::1]" ? "::1" : isLoopback ? address.ip : NetAddress.loopbackIP, port: Int(address.port))
+  }
+}
+
+/// The sockets of one daemon and the clients that came by them: they all close together, as when a process ends.
+final class DaemonListeners: ChannelInboundHandler {
+  typealias InboundIn = any Channel
+
+  private let addresses: [DaemonAddress]
+  private let node: Int
+  private let listeners: Listeners
+  private var policies = ListenerPolicies(pages: OriginGuard(nodes: [ThisMachine.hostname]), folder: ".")
+  private var secure: TLSListener?
+  private var channels: [ObjectIdentifier: any Channel] = [:]
+  private var isClosed = false
+
+  /// The listeners that these settings ask for, to a node of this server.
+  init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(LabError) {
+    (addresses, self.node) = (try settings.addresses(), node)
+    listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
+    policies.allowsOtherUsers = settings.has("allow-other-users")
+    for case .unix(let path) in addresses
+    where Files.exists(path) && (!Files.isSocket(path) || SocketProbe.isListening(path)) {
+      throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")
+    }
+    if !settings.has("tlsverify") { return }
+    func text(_ name: String) throws(LabError) -> String {
+      String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
+    }
+    let credentials = try DockerCredentials(
+      authority: text("tlscacert"), certificate: text("tlscert"), privateKey: text("tlskey"))
+    do { _ = try TLSContext(.server, credentials) } catch {
+      throw .refused("invalid TLS configuration: \(error.reason)")
+    }
+    secure = TLSListener(on: server.loop) { credentials }
+  }
+
+  /// Binds them all, and then tells where they are.
+  func open(then goOn: @escaping (Result<[String], any Error>) -> Void) {
+    EventLoopFuture.whenAllSucceed(addresses.map(bind), on: listeners.loop).assumeIsolated().whenComplete(goOn)
+  }
+
+  private func bind(_ address: DaemonAddress) -> EventLoopFuture<String> {
+    let binding: EventLoopFuture<any Channel>
+    let endpoint = policies.socket(of: node)
+    let doing: String
+    switch address {
+    case .unix(let path):
+      doing = "can't create unix socket \(path)"
+      binding = listeners.bootstrap(endpoint).bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
+    case .tcp(let ip, let port):
+      doing = "listen tcp \(ip):\(port): bind"
+      let plain = listeners.bootstrap(policies.port(of: node))
+      binding = (secure?.bootstrap(plain, endpoint: endpoint, service: listeners.server) ?? plain).bind(
+        host: ip, port: port)
+    }
+    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(Listeners.words($0))") }
+      .assumeIsolated().flatMapThrowing { [self] channel in
+        try channel.pipeline.syncOperations.addHandler(self, position: .first)
+        hold(channel)
+        switch address {
+        case .unix(let path):
+          chmod(path, 0o660)
+          return path
+        case .tcp(let ip, let port): return "\(ip):\(channel.localAddress?.port ?? port)"
+        }
+      }.nonisolated()
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    hold(unwrapInboundIn(data))
+    context.fireChannelRead(data)
+  }
+
+  private func hold(_ channel: any Channel) {
+    if isClosed { return channel.close(promise: nil) }
+    let key = ObjectIdentifier(channel)
+    channels[key] = channel
+    channel.closeFuture.assumeIsolated().whenComplete { [self] _ in channels[key] = nil }
+  }
+
+  /// Closes them all.
+  func close() {
+    isClosed = true
+    for channel in channels.values { channel.close(promise: nil) }
+  }
+}

@@ -1,0 +1,114 @@
+import EngineAPI
+import EngineTypes
+import OSSupport
+import SimBase
+import Synchronization
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The process `dockerd`. Its node lives in the `DaemonWorld`, for as long as this process stays connected there: so SIGKILL
+/// kills the node, too. Other signals are passed on, and what comes back over the connection is the daemon's log.
+public enum DaemonProcess {
+  private static let wantsStop = Atomic(false)
+  private static let wantsReload = Atomic(false)
+
+  /// Runs a daemon with these arguments until it is told to stop, and gives its exit status.
+  public static func run(_ words: [String]) -> Int32 {
+    do throws(LabError) {
+      let given = try DaemonSettings(words)
+      if given.has("help") {
+        say(DaemonOption.usage, to: 1)
+      } else if given.has("version") {
+        say("Docker version \(EngineBuild.version), build \(EngineBuild.commit)", to: 1)
+      } else {
+        let folder = Files.absolute(".")
+        try serve { () throws(LabError) in
+          try given.completed(in: folder, isRoot: getuid() == 0, environment: ThisMachine.environment)
+        }
+      }
+      return 0
+    } catch {
+      say(error.description)
+      if case .malformed = error { say("See 'dockerd --help'.") }
+      return 1
+    }
+  }
+
+  private static func serve(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
+    let settings = try readSettings()
+    if settings.has("validate") { return say("configuration OK") }
+    watchSignals()
+    say(DaemonLog.info.line("Starting up"))
+    if !settings.passedOver.isEmpty {
+      say(
+        DaemonLog.warning.line(
+          "without effect in a simulated engine: --" + settings.passedOver.joined(separator: ", --")))
+    }
+    if let path = settings["pidfile"] { try writePID(to: path) }
+    defer { if let path = settings["pidfile"] { try? Files.removeFile(path) } }
+    let world = try DaemonWorldLink()
+    let log = try world.start(settings)
+    var isStopping = false
+    while let bytes = log.readNow() {
+      if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(2, bytes) }
+      if !isStopping && wantsStop.load(ordering: .relaxed) {
+        isStopping = true
+        world.ask("/stop", settings)
+      }
+      if wantsReload.exchange(false, ordering: .relaxed) {
+        do {
+          var fresh = settings
+          fresh.reload(from: try readSettings())
+          world.ask("/reload", fresh)
+        } catch { say(DaemonLog.error.line("Error reloading configuration: \(error)")) }
+      }
+    }
+    if !isStopping { throw world.loss }
+    say(DaemonLog.info.line("Daemon shutdown complete"))
+  }
+
+  private static func watchSignals() {
+    for number in [SIGINT, SIGTERM] { signal(number) { _ in DaemonProcess.wantsStop.store(true, ordering: .relaxed) } }
+    signal(SIGHUP) { _ in DaemonProcess.wantsReload.store(true, ordering: .relaxed) }
+    // Docker outlives whoever read its log, and SIGUSR1, on which it writes down its stacks.
+    for number in [SIGPIPE, SIGUSR1] { signal(number, SIG_IGN) }
+    var none = sigset_t()
+    sigemptyset(&none)
+    pthread_sigmask(SIG_SETMASK, &none, nil)
+  }
+
+  /// Source: moby/moby `pkg/pidfile`.
+  private static func writePID(to path: String) throws(LabError) {
+    let known = (try? Files.read(path)).flatMap { Int32(String(decoding: $0, as: UTF8.self).trimmed()) }
+    if let known, known > 0, known != getpid(), kill(known, 0) == 0 || errno == EPERM {
+      throw .refused(
+        "failed to start daemon, ensure docker is not running or delete \(path): process with PID \(known) is still running"
+      )
+    }
+    var facts = stat()
+    if stat(path, &facts) == 0 && facts.st_mode & S_IFMT != S_IFREG {
+      throw .refused("failed to start daemon: the pidfile \(path) is no plain file. Name another, or none.")
+    }
+    try Files.makeFolder(Files.folder(of: path))
+    try Files.write(Array("\(getpid())".utf8), to: path, synced: false)
+    chmod(path, 0o644)
+  }
+
+  private static func say(_ line: String, to file: Int32 = 2) { _ = Files.writeAll(file, Array((line + "\n").utf8)) }
+}
+
+/// The levels of a daemon's log.
+enum DaemonLog {
+  case info
+  case warning
+  case error
+
+  /// A line in Docker's form.
+  func line(_ message: String) -> String {
+    "time=\"\(WallClock.system.date().rfc3339)\" level=\(self) msg=\(message.goQuoted)"
+  }
+}

@@ -1,0 +1,192 @@
+import Engine
+import EngineTypes
+import GuestCLI
+import HTTPServer
+import LabServer
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import PortProxy
+import SimBase
+import SimKernel
+import SwarmNode
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The process that holds one world for all daemons that meet in its folder. It ends with the last of them, and keeps
+/// nothing: each node's disk is in its `DataRoot`.
+///
+/// A `LabServer` gives the world time and serves the nodes. Daemons send their settings to a socket of its own:
+///
+/// | Request | Does |
+/// |---|---|
+/// | `POST /start` | starts the node and streams its log; hanging up kills it |
+/// | `POST /stop` | lets it go down in good order, and then ends the log |
+/// | `POST /reload` | gives it these settings |
+public final class DaemonWorld {
+  /// What this program is called when it is such a process.
+  public static let programName = "swarmlab-world"
+  /// Where daemons ask, seen from its folder.
+  static let socket = "world.sock"
+
+  /// How often it looks at what no event tells of: signals, and disks that nobody waits for.
+  private static let pause = TimeAmount.milliseconds(50)
+  /// How long it waits for the daemon that has started it.
+  private static let patience = TimeAmount.seconds(60)
+
+  private let loop: any EventLoop
+  private let box: WorldHandle.Box
+  private let standIns: StandIns
+  private lazy var server = makeServer()
+  private var nodes: [HostID: HostedNode] = [:]
+  /// The place of each data root that has been here: to the other nodes, one that comes back is the same machine.
+  private var places: [String: HostID] = [:]
+  /// Until when it stays though it has no node.
+  private var staysUntil = NIODeadline.now() + DaemonWorld.patience
+
+  /// Serves in the working directory, and ends the process when no daemon is left.
+  public static func run() throws -> Never {
+    signal(SIGPIPE, SIG_IGN)
+    // `pkill dockerd` may find this process, too. It is needed until the daemons have stopped.
+    for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_IGN) }
+    ProcessFacts.raiseDescriptorLimit()
+    let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    let world = try loop.submit { NIOLoopBound(try DaemonWorld(on: loop), eventLoop: loop) }.wait()
+    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pause) { _ in world.value.lookAround() }
+    try ServerBootstrap(group: loop)
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try HTTPConnection.install(
+            on: channel, endpoint: ListenerPolicy(node: nil, pages: nil, folder: "."), service: world.value)
+        }
+      }
+      .bind(unixDomainSocketPath: socket, cleanupExistingSocketFile: true).wait().closeFuture.wait()
+    exit(1)
+  }
+
+  private init(on loop: any EventLoop) throws(LabError) {
+    var engine = EngineConfig()
+    engine.commands = .docker
+    // Its clock goes by the calendar, so that the instants on a disk mean the same in every world that it comes to.
+    let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
+    let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
+    (self.loop, box, standIns) = (loop, WorldHandle.Box(world, KeptWorld(nodes: 0)), try StandIns())
+    server.ports = PublishedPorts(server, beside: [""], folder: ".")
+    server.log = { [unowned self] line in for node in nodes.values { node.log(.warning, line) } }
+    server.begin()
+  }
+
+  /// A server whose nodes get what they need of the machine after each event, and are on their disks before each answer.
+  private func makeServer() -> LabServer {
+    let plain = WorldHandle(box)
+    var handle = plain
+    handle.run = { [unowned self] limit, most in
+      var handled = 0
+      while handled < most, plain.run(limit, 1) > 0 {
+        handled += 1
+        if let host = box.world.touchedHost { nodes[host]?.provide() }
+      }
+      return handled
+    }
+    handle.accept = { [unowned self] input in
+      guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
+        return plain.accept(input)
+      }
+      node.plugins.consult(before: request) { [self] refusal in
+        if let refusal { return server.refuse(id, 500, refusal) }
+        plain.accept(input)
+        nodes[node.host]?.provide()
+        server.pump()
+      }
+    }
+    handle.drainOutputs = { [unowned self] in
+      let outputs = plain.drainOutputs()
+      if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.keep() } }
+      return outputs
+    }
+    return LabServer(
+      plan: LabPlan(name: "daemons", seed: box.world.plan.seed, nodes: [], managers: 0), world: handle, loop: loop)
+  }
+
+  private func lookAround() {
+    server.pump()
+    for (pid, signal) in standIns.takeSignals() { for node in nodes.values { node.signal(signal, process: pid) } }
+    for node in nodes.values {
+      if node.isOver { end(node) } else { node.tidy() }
+    }
+    server.pump()
+    if nodes.isEmpty && staysUntil < .now() {
+      unlink(DaemonWorld.socket)
+      exit(0)
+    }
+  }
+
+  // MARK: Coming and going
+
+  private func node(of settings: DaemonSettings) -> HostedNode? { places[settings.dataRoot].flatMap { nodes[$0] } }
+
+  private func start(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
+    staysUntil = .now() + DaemonWorld.pause
+    if let left = node(of: settings), left.daemon == nil {
+      if settings.has("live-restore") && !left.isOver {
+        try left.reload(settings)
+        return try left.open(for: daemon, on: server)
+      }
+      end(left)
+    }
+    if node(of: settings) != nil { throw DataRoot.inUse(settings.dataRoot) }
+    let host = places[settings.dataRoot] ?? HostID(box.world.plan.nodes.count)
+    let node = try HostedNode(settings, as: host, in: box, standIns: standIns, on: loop)
+    (nodes[host], places[settings.dataRoot]) = (node, host)
+    try node.open(for: daemon, on: server)
+  }
+
+  private func end(_ node: HostedNode) {
+    nodes[node.host] = nil
+    node.end()
+    server.pump()
+    server.ports?.look()
+    node.releaseDaemon()
+  }
+}
+
+extension DaemonWorld: HTTPService {
+  package var unreadLimit: Int { server.unreadLimit }
+  package var log: (String) -> Void { server.log }
+  package var date: Timestamp { server.date }
+
+  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    let settings = DaemonSettings(json: request.body)
+    server.pump()
+    defer { server.pump() }
+    do throws(LabError) {
+      switch request.target {
+      case "/start": return try start(settings, for: connection)
+      case "/stop": node(of: settings)?.stop()
+      case "/reload": try node(of: settings)?.reload(settings)
+      default: return connection.refuse(404, "page not found")
+      }
+      connection.answer(EngineResponse(status: 204), [])
+    } catch {
+      connection.refuse(500, error.description)
+    }
+  }
+
+  package func hungUp(_ connection: HTTPConnection) {
+    guard let node = nodes.values.first(where: { $0.daemon === connection }) else { return }
+    server.pump()
+    node.releaseDaemon()
+    if node.isOver { end(node) }
+  }
+
+  // No connection here is hijacked, and a log is short.
+  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
+  package func closedWriting(_ connection: HTTPConnection) {}
+  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+}

@@ -1,0 +1,111 @@
+import LabStore
+import OSSupport
+import SimBase
+import SwarmNode
+import World
+
+/// A daemon's `--data-root`: all that outlives it. One daemon has it at a time.
+///
+/// | Path | Holds |
+/// |---|---|
+/// | `engine-id` | the engine's UUID |
+/// | `swarmlab/` | images, containers, volumes and networks, as a `StateFile`; the lock |
+/// | `swarm/raft/` | the node's place in a swarm, in the same form |
+/// | `swarm/certificates/` | its `CertificateFiles` |
+final class DataRoot {
+  /// The engine's UUID.
+  let engineID: String
+  /// The node's disk, as it was read or last written.
+  private(set) var disk = KeptNode.new
+
+  private let path: String
+  private var lock: FileLock?
+  /// The files that changes can be added to; a half without one is written whole.
+  private var files: [KeptNode.Half: StateFile] = [:]
+  private var credentials: NodeCredentials?
+
+  /// The refusal of a second daemon.
+  static func inUse(_ path: String) -> LabError {
+    .refused("failed to start daemon: another daemon has the data root \(path). Give each its own with --data-root.")
+  }
+
+  /// Takes the folder, which is made if need be, and reads it.
+  init(_ path: String) throws(LabError) {
+    self.path = path
+    if ["image", "network/files", "swarm/docker-state.json"].contains(where: { Files.exists(path + "/" + $0) }) {
+      throw .refused(
+        "failed to start daemon: \(path) is the data root of a real Docker. Name another with --data-root.")
+    }
+    try Files.makeFolder(path + "/swarmlab")
+    if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUse(path) }
+    lock = try FileLock(waitingFor: path + "/swarmlab/lock")
+    engineID = try DataRoot.identity(at: path + "/engine-id")
+    for half in KeptNode.Half.allCases { try read(half) }
+  }
+
+  /// Whether somebody has removed it.
+  var isRemoved: Bool { lock?.isRemoved ?? true }
+
+  /// Writes down what has changed in a node. A folder that somebody has removed stays away.
+  func keep(_ node: SwarmNode, in world: World) throws(LabError) {
+    if isRemoved { return }
+    let fresh = node.kept
+    do {
+      for half in KeptNode.Half.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
+    } catch {
+      files = [:]
+      throw error
+    }
+    let hasLeft = disk.isInSwarm && !fresh.isInSwarm
+    disk = fresh
+    let certificates = CertificateFiles(folder: path + "/swarm/certificates")
+    if hasLeft { try Files.remove(certificates.folder) }
+    if let shown = node.credentials, shown != credentials {
+      try certificates.write(shown, in: world)
+      credentials = shown
+    }
+  }
+
+  /// Puts all on the disk, and lets go of the folder.
+  func close() {
+    for file in files.values { try? file.sync() }
+    (files, lock) = ([:], nil)
+  }
+
+  private static func identity(at path: String) throws(LabError) -> String {
+    if !Files.exists(path) {
+      let groups = [4, 2, 2, 2, 6].map { hexText((0..<$0).map { _ in UInt8.random(in: 0 ... .max) }) }
+      try Files.write(Array(groups.joined(separator: "-").utf8), to: path, synced: false)
+    }
+    return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
+  }
+
+  private func folder(of half: KeptNode.Half) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
+
+  private func read(_ half: KeptNode.Half) throws(LabError) {
+    let (file, bodies) = (folder(of: half) + "/disk", Bodies(folder(of: half) + "/blobs"))
+    if !Files.exists(file) { return }
+    let content: StateFile.Content?
+    do { content = try StateFile.read(file, bodies: bodies) } catch {
+      guard case .damaged = error else { throw error }
+      content = nil
+    }
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.take(content.changes, as: half) else {
+      throw .refused(
+        "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
+          + "what it holds.")
+    }
+    if content.repaired.isEmpty { bodies.removeUnused() }
+  }
+
+  private func write(_ half: KeptNode.Half, of fresh: KeptNode) throws(LabError) {
+    if let file = files[half], !file.wantsWhole {
+      return try file.add(ServerState(), fresh.changes(in: half, since: disk))
+    }
+    let folder = folder(of: half)
+    try Files.makeFolder(folder)
+    let file = files[half] ?? StateFile(folder + "/disk", bodies: Bodies(folder + "/blobs", comeAgain: true))
+    try file.begin(ServerState(), fresh.changes(in: half, since: KeptNode()))
+    files[half] = file
+  }
+}

@@ -1,0 +1,188 @@
+import Engine
+import EngineTypes
+import HTTPServer
+import LabServer
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+import SimKernel
+import SwarmNode
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// One daemon's node in a `DaemonWorld`, with all that is real about it: its sockets, its data root, its manager's port and
+/// the processes that stand for its containers.
+final class HostedNode {
+  /// Its place in the world.
+  let host: HostID
+  /// The connection of its `dockerd`; nil once that has ended, which containers outlive under `--live-restore`.
+  private(set) var daemon: HTTPConnection?
+  /// The plugins on the machine.
+  let plugins: LegacyPlugins
+
+  private let box: WorldHandle.Box
+  private let root: DataRoot
+  private let standIns: StandIns
+  private var settings: DaemonSettings
+  private var endpoints: DaemonListeners?
+  private var managerPort: ListeningSocket?
+  /// Its stand-ins, the spare one among them.
+  private var processes: Set<Int> = []
+  /// When a node that goes down waits no longer for its containers.
+  private var stopDeadline: Instant?
+  /// How many events its engine had had when it was last tidied.
+  private var tidiedAt = 0
+  /// Why its disk cannot be written at present, as the log has been told.
+  private var trouble: LabError?
+
+  private var node: SwarmNode { box.world.node(host) }
+
+  /// Starts the node that the data root holds, or a new one.
+  init(
+    _ settings: DaemonSettings, as host: HostID, in box: WorldHandle.Box, standIns: StandIns, on loop: any EventLoop
+  ) throws(LabError) {
+    (self.settings, self.host, self.box, self.standIns) = (settings, host, box, standIns)
+    root = try DataRoot(settings.dataRoot)
+    plugins = LegacyPlugins(in: settings["plugin-folder"], on: loop)
+    if settings.has("live-restore") && root.disk.isInSwarm {
+      throw .refused("failed to start cluster component: \(APIError.restoresLive.message)")
+    }
+    let hostname = settings["hostname"] ?? ThisMachine.hostname
+    befall(.started(hostname: hostname, try settings.flags(engineID: root.engineID), root.disk))
+    plugins.found = { [weak self] in self?.befall(.told(.found($0))) }
+    plugins.complain = { [weak self] in self?.log(.error, $0) }
+    plugins.resume(node.engine.volumes)
+    provide()
+  }
+
+  private func befall(_ event: DaemonEvent) { box.world.accept(.daemon(host, event)) }
+
+  /// Writes a line into its daemon's log.
+  func log(_ level: DaemonLog, _ message: String) { daemon?.send(Array((level.line(message) + "\n").utf8)) }
+
+  // MARK: Its daemon
+
+  /// Opens its sockets, and tells the daemon how that went.
+  func open(for daemon: HTTPConnection, on server: LabServer) throws(LabError) {
+    let endpoints = try DaemonListeners(settings, node: host.index, of: server)
+    (self.daemon, self.endpoints) = (daemon, endpoints)
+    endpoints.open { [self] result in
+      switch result {
+      case .success(let places):
+        daemon.begin(EngineResponse(status: 200))
+        log(.info, "Daemon has completed initialization")
+        for place in places { log(.info, "API listen on \(place)") }
+      case .failure(let error):
+        self.daemon = nil
+        endpoints.close()
+        daemon.refuse(500, "failed to load listeners: \(error)")
+      }
+    }
+  }
+
+  /// Goes on with other settings.
+  func reload(_ settings: DaemonSettings) throws(LabError) {
+    befall(.told(.reloaded(try settings.flags(engineID: root.engineID))))
+    self.settings = settings
+    log(.info, "Reloaded configuration")
+  }
+
+  /// Begins to go down in good order.
+  func stop() {
+    if outlivesDaemon { return releaseDaemon() }
+    endpoints?.close()
+    let seconds = settings["shutdown-timeout"].flatMap { Int64($0) } ?? 15
+    stopDeadline = seconds < 0 ? .distantFuture : box.world.now + .seconds(seconds)
+    befall(.stopping)
+  }
+
+  /// Closes its sockets and lets its daemon end.
+  func releaseDaemon() {
+    endpoints.take()?.close()
+    daemon.take()?.end()
+  }
+
+  private var outlivesDaemon: Bool {
+    settings.has("live-restore") && node.engine.hasRunningContainers && !root.isRemoved
+  }
+
+  /// Whether it is time for `end`.
+  var isOver: Bool {
+    if daemon == nil { return !outlivesDaemon }
+    return stopDeadline.map { $0 <= box.world.now || !node.engine.hasRunningContainers } ?? false
+  }
+
+  /// Takes the node out of the world, and gives back what it had of the machine.
+  func end() {
+    keep()
+    root.close()
+    plugins.follow(node.engine)
+    befall(.ended)
+    holdManagerPort()
+    for pid in processes { standIns.end(pid) }
+  }
+
+  // MARK: The machine
+
+  /// Gives the node what it must have before its next event.
+  func provide() {
+    holdManagerPort()
+    if node.engine.sparePID == nil { addSpareProcess() }
+  }
+
+  /// Nothing is said on the port, but nobody else can have it, and a taken one is refused.
+  private func holdManagerPort() {
+    guard let address = node.managerAddress else {
+      if let port = managerPort.take() { close(port.file) }
+      return
+    }
+    if managerPort != nil { return }
+    do throws(IOError) {
+      let ip = address.ip.hasPrefix("127.") ? address.ip : NetAddress.loopbackIP
+      managerPort = try ListeningSocket(on: ip, address.port, isUDP: false)
+    } catch {
+      befall(.told(.cannotListen(systemText(error.errnoCode))))
+    }
+  }
+
+  private func addSpareProcess() {
+    guard let pid = standIns.start() else { return }
+    processes.insert(pid)
+    befall(.told(.spareProcess(pid)))
+  }
+
+  /// A stand-in, its own or not, has got a signal.
+  func signal(_ name: String, process pid: Int) {
+    if !processes.contains(pid) { return }
+    if node.engine.sparePID == pid { addSpareProcess() } else { befall(.told(.signal(name, process: pid))) }
+  }
+
+  /// Brings the data root up to date.
+  func keep() {
+    do throws(LabError) {
+      try root.keep(node, in: box.world)
+      trouble = nil
+    } catch {
+      if error != trouble { log(.error, "the data root is not up to date: \(error)") }
+      trouble = error
+    }
+  }
+
+  /// Lets the machine follow what has happened in the node.
+  func tidy() {
+    keep()
+    let engine = node.engine
+    if engine.eventEnd == tidiedAt { return }
+    tidiedAt = engine.eventEnd
+    let needless = processes.subtracting(engine.containers.map(\.state.pid) + [engine.sparePID ?? 0])
+    for pid in needless { standIns.end(pid) }
+    processes.subtract(needless)
+    plugins.follow(engine)
+  }
+}

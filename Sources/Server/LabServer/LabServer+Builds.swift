@@ -1,0 +1,69 @@
+import BuildKit
+import EngineTypes
+import HTTPServer
+import LabStore
+import NIOCore
+import SimBase
+
+extension LabServer {
+  /// Hands a connection to a node's BuildKit, or refuses what would never end; whether the request was of either kind.
+  func takeForBuildKit(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
+    switch BuildKitServer.verdict(on: request) {
+    case nil: return false
+    case .refuse(let sentence): connection.refuse(501, sentence)
+    case .upgrade:
+      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuilds(server: self, node: node))
+      buildKits[node] = endpoint
+      connection.begin(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
+      let link = endpoint.open(
+        request, write: { [weak connection] in connection?.send($0) },
+        hangUp: { [weak connection] in connection?.end() })
+      connection.receiver = (link.receive, link.close)
+    }
+    return true
+  }
+}
+
+/// A node as the engine behind BuildKit. What it is asked is journaled like any request.
+private struct NodeBuilds: BuildEngine {
+  unowned let server: LabServer
+  let node: Int
+
+  var date: Timestamp { server.date }
+
+  func after(_ span: Duration, _ body: @escaping () -> Void) {
+    server.loop.assumeIsolated().scheduleTask(in: .nanoseconds(span.nanoseconds), body)
+  }
+
+  func ask(
+    _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void
+  ) -> () -> Void {
+    let answer = LocalAnswer()
+    var id: RequestID?
+    var isOver = false
+    func passOn(_ answer: LocalAnswer) {
+      let (isGood, body) = (answer.response.status < 400, answer.response.body)
+      if isGood, !isOver, !body.isEmpty {
+        answer.response.body = []
+        hear(body)
+      }
+      guard answer.isWhole, !isOver else { return }
+      isOver = true
+      end(
+        isGood ? nil : (try? JSON.parse(body))?["message"].string ?? "the engine has gone down: start it and try again")
+    }
+    // After the turn in which the world has spoken: what is heard may lead to new inputs.
+    answer.changed = { answer in server.loop.assumeIsolated().execute { passOn(answer) } }
+    server.storing(request.body) { trouble in
+      if isOver { return }
+      if let trouble { return LabServer.Reply.local(answer).refuse(500, "the build could not be kept: \(trouble)") }
+      let number = server.number(.local(answer), request)
+      id = number
+      server.submit(.request(number, node: node, request))
+    }
+    return {
+      if let id, !isOver, !answer.isWhole { server.hangUp(id) }
+      isOver = true
+    }
+  }
+}

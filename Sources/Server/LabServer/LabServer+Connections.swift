@@ -1,0 +1,82 @@
+import EngineAPI
+import EngineTypes
+import HTTPServer
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+import SwarmNode
+
+extension LabServer: HTTPService {
+  package var date: Timestamp { epoch.date(world.now()) }
+
+  package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    guard let node = connection.endpoint.node else {
+      control(request, connection)
+      return
+    }
+    askReal(about: request, from: connection, on: node) { [self] in hand(request, from: connection, to: node) }
+  }
+
+  private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
+    if takeForBuildKit(request, from: connection, on: node) { return }
+    storing(request.body) { [self] trouble in
+      guard connection.isWaiting else { return }  // It has hung up meanwhile.
+      if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
+      if machines[node].isLaptop, connection.endpoint.pages == nil { showFiles(before: request, on: node) }
+      let request = DateRewriting.rewrite(request, with: epoch)
+      let id = number(.connection(connection), request)
+      connection.request = id
+      submit(.request(id, node: node, request))
+    }
+  }
+
+  /// Shows containers on the laptop's Docker the laptop's files, as far as they have changed. Only for whoever comes by the
+  /// socket, which is the user's alone.
+  private func showFiles(before request: EngineRequest, on node: Int) {
+    for showing in laptopFiles.requests(before: request, binds: world.mountedPaths) {
+      submit(.request(number(.local(LocalAnswer()), showing), node: node, showing))
+    }
+  }
+
+  /// Goes on once a large body is on the disk. Other threads see to that, so that nobody waits for somebody else's: a request
+  /// has come in when its body is there, and those that were complete before it go first.
+  func storing(_ body: [UInt8], then goOn: @escaping (LabError?) -> Void) {
+    guard let store, body.count >= StoredBody.leastSize, store.hasRoom(for: body.count) else { return goOn(nil) }
+    StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
+      switch result {
+      case .success(let stored):
+        store.bodies.adopt(stored)
+        goOn(nil)
+      case .failure(let error): goOn(error as? LabError ?? .refused("\(error)"))
+      }
+    }
+  }
+
+  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+    connection.receiver?.receive(bytes)
+    if let id = connection.request { submit(.bytes(id, bytes)) }
+  }
+
+  package func closedWriting(_ connection: HTTPConnection) {
+    connection.receiver?.close()
+    if let id = connection.request { submit(.closeWriting(id)) }
+  }
+
+  package func hungUp(_ connection: HTTPConnection) {
+    connection.receiver.take()?.close()
+    waiting.removeAll { $0.connection === connection }
+    if jump?.connection === connection { endJump() }  // ^C ends an `advance` where it has got to.
+    guard let id = connection.request else { return }
+    connection.request = nil
+    forget(id)
+    submit(.hangUp(id))
+  }
+
+  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : -1 }
+}
+
+extension EngineOutput {
+  /// Whether a client may take it as word that what it asked for is done: all but the pieces of a stream.
+  package var acknowledges: Bool { if case .bytes = self { false } else { true } }
+}

@@ -1,0 +1,217 @@
+import EngineTypes
+import HTTPServer
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Where a node listens.
+public struct NodeEndpoints: Sendable, Equatable {
+  /// The unix socket's path.
+  public var socket: String
+  /// The loopback address and port.
+  public var tcp: String
+  /// The same for TLS; empty where nobody has asked for that.
+  public var tls = ""
+}
+
+/// The listening sockets of a lab. All are on the loopback interface, or in a folder of the user's alone.
+package struct Listeners: Sendable {
+  package let loop: any EventLoop
+  package let server: NIOLoopBound<LabServer>
+  package var allowsOtherUsers: Bool = false
+
+  package init(loop: any EventLoop, server: NIOLoopBound<LabServer>, allowsOtherUsers: Bool = false) {
+    self.loop = loop
+    self.server = server
+    self.allowsOtherUsers = allowsOtherUsers
+  }
+
+  /// Sockets that are bound.
+  struct Bound: Sendable {
+    /// What is the same at every listener.
+    var policies: ListenerPolicies
+    /// The lab's folder, and that of the unix sockets.
+    var folder: LabFolder
+    var sockets: LabSockets
+    /// Where each node listens.
+    var endpoints: [NodeEndpoints] = []
+    /// The listening sockets of each node.
+    var channels: [[any Channel]] = []
+  }
+
+  /// Binds the control socket and each node's two listeners, and waits for that off the loop. An address in use is named in
+  /// the error.
+  func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> Bound {
+    let policies = ListenerPolicies(
+      pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
+    let (sockets, control) = try folder.settleSockets(plan) { sockets throws(LabError) in
+      try bind(unix: sockets.control, policies.control)
+    }
+    var bound = Bound(policies: policies, folder: folder, sockets: sockets)
+    let machines = plan.machines
+    do {
+      for (index, machine) in machines.enumerated() {
+        // The laptop's files can be seen by its Docker, and ports are open to all users of a machine.
+        let endpoint = machine.isLaptop ? nil : try bindTCP(plan.loopback(of: index), policies.port(of: index))
+        bound.channels.append(endpoint.map { [$0.0] } ?? [])
+        bound.endpoints.append(NodeEndpoints(socket: sockets.node(machine.name), tcp: endpoint?.1 ?? ""))
+      }
+      for index in machines.indices {
+        bound.channels[index].append(try bind(unix: bound.endpoints[index].socket, policies.socket(of: index)))
+      }
+      return bound
+    } catch {
+      for channel in bound.channels.joined() + [control] { try? channel.close().wait() }
+      throw error
+    }
+  }
+
+  private func bind(unix path: String, _ endpoint: ListenerPolicy) throws(LabError) -> any Channel {
+    do {
+      return try bootstrap(endpoint).bind(unixDomainSocketPath: path).wait()
+    } catch {
+      throw .cannotListen(path, reason: Listeners.words(error))
+    }
+  }
+
+  /// Binds port 2375 of the node's own loopback address; where only 127.0.0.1 exists, a drawn port of that.
+  private func bindTCP(_ address: String, _ endpoint: ListenerPolicy) throws(LabError) -> (any Channel, String) {
+    let (host, port) = (address, Loopback.port(2_375))
+    do {
+      let channel = try bootstrap(endpoint).bind(host: host, port: port).wait()
+      return (channel, "\(host):\(channel.localAddress?.port ?? port)")
+    } catch {
+      if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
+      throw .cannotListen("\(host):\(port)", reason: Listeners.words(error))
+    }
+  }
+
+  package func bootstrap(_ endpoint: ListenerPolicy) -> ServerBootstrap {
+    let server = server
+    return ServerBootstrap(group: loop)
+      // A thousand clients may come at once, and the loop be busy for a while. Many systems allow no longer queue.
+      .serverChannelOption(.backlog, value: 4_096)
+      .serverChannelOption(.maxMessagesPerRead, value: 16)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(
+            AcceptCounter(server.value.limiter, staysOpen: endpoint.node == nil))
+        }
+      }
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .childChannelOption(.allowRemoteHalfClosure, value: true)
+      // What a slow reader has yet to read is held here up to this much; the rest waits on the disk (`OutputQueue`).
+      .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20))
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try HTTPConnection.install(on: channel, endpoint: endpoint, service: server.value)
+        }
+      }
+  }
+
+  package static func words(_ error: any Error) -> String {
+    if let error = error as? IOError { return systemText(error.errnoCode) }
+    return "\(error)"
+  }
+}
+
+/// The listeners of a lab's nodes, opened and closed on the loop's thread.
+///
+/// A node that is dead does not listen: clients are told what a real one's would be, "Cannot connect to the Docker daemon".
+package final class NodeListeners {
+  /// Where each node listens, or would if it were alive.
+  private(set) var places: [NodeEndpoints]
+  private let listeners: Listeners
+  private let policies: ListenerPolicies
+  private let folder: LabFolder
+  private let sockets: LabSockets
+  /// The listening sockets of each node; none while it is dead, and while they are being bound again.
+  private var channels: [[any Channel]]
+  private var isOpen: [Bool]
+  /// What nodes with a port for TLS show there.
+  private var secure: [Int: TLSListener] = [:]
+  /// Whether the keys follow from the printed seed, so that a certificate alone proves nothing.
+  private var hasGuessableKeys: Bool = false
+
+  init(_ bound: Listeners.Bound, _ listeners: Listeners) {
+    places = bound.endpoints
+    (policies, folder, sockets) = (bound.policies, bound.folder, bound.sockets)
+    channels = bound.channels
+    isOpen = bound.channels.map { _ in true }
+    self.listeners = listeners
+  }
+
+  /// Gives a machine that has come to the lab its listeners; they open with the next `set`.
+  package func add(_ name: String, number: Int, _ plan: LabPlan) {
+    try? sockets.add(name, for: folder)
+    let tcp = "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
+    places.append(NodeEndpoints(socket: sockets.node(name), tcp: tcp))
+    channels.append([])
+    isOpen.append(false)
+  }
+
+  /// Opens a node's port 2376, for whoever shows a certificate of the lab's.
+  func openSecurely(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
+    let loopback = plan.loopback(of: node)
+    if secure[node] != nil || machine.isLaptop { return nil }
+    let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
+    let source = plan.authority
+    hasGuessableKeys = plan.tlsSecret == nil
+    secure[node] = TLSListener(on: listeners.loop) {
+      DockerAuthority(source).server(names: [machine.name], addresses: addresses)
+    }
+    places[node].tls = "\(loopback):\(Loopback.port(2_376))"
+    return isOpen[node] ? bindSecurely(node) : nil
+  }
+
+  private func bindSecurely(_ node: Int) -> EventLoopFuture<any Channel>? {
+    // Whoever comes shows a certificate, which no web page can.
+    var endpoint = policies.socket(of: node)
+    endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
+    return secure[node].map {
+      bind(
+        $0.bootstrap(listeners.bootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls, of: node)
+    }
+  }
+
+  /// Binds a node's recorded port, or any port if that one is taken, and records which it got.
+  private func bind(
+    _ bootstrap: ServerBootstrap, at field: WritableKeyPath<NodeEndpoints, String>, of node: Int
+  ) -> EventLoopFuture<any Channel> {
+    let parts = places[node][keyPath: field].split(separator: ":")
+    let host = String(parts[0])
+    let binding = bootstrap.bind(host: host, port: Int(parts[1]) ?? 0).assumeIsolated()
+      .flatMapError { _ in bootstrap.bind(host: host, port: 0) }
+    binding.whenSuccess { [self] in places[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
+    return keep(binding.nonisolated(), of: node)
+  }
+
+  private func keep(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
+    binding.assumeIsolated().whenSuccess { [self] channel in
+      // It may have died again meanwhile.
+      if isOpen[node] { channels[node].append(channel) } else { channel.close(promise: nil) }
+    }
+    return binding
+  }
+
+  /// Closes a node's listeners, or opens them again: they are open once what is returned has come about.
+  package func set(_ node: Int, isOpen wanted: Bool) -> [EventLoopFuture<any Channel>] {
+    if isOpen[node] == wanted { return [] }
+    isOpen[node] = wanted
+    for channel in channels[node] { channel.close(promise: nil) }
+    channels[node] = []
+    if !wanted { return [] }
+    let socket = listeners.bootstrap(policies.socket(of: node))
+      .bind(unixDomainSocketPath: places[node].socket, cleanupExistingSocketFile: true)
+    let port = places[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
+    return [keep(socket, of: node), port, bindSecurely(node)].compactMap { $0 }
+  }
+}

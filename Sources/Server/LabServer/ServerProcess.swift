@@ -1,0 +1,127 @@
+import Dashboard
+import EngineTypes
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import PortProxy
+import SimBase
+import SwarmNode
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The process that serves one lab: from its folder to its sockets, until it is told to stop.
+public struct ServerProcess: Sendable {
+  private let folder: LabFolder
+  private let report: @Sendable (String) -> Void
+  private let remark: @Sendable (String) -> Void
+
+  /// A process for the lab in this folder. `report` is told how a long start goes on, `remark` what a person should know of it.
+  public init(
+    _ folder: LabFolder, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
+  ) {
+    self.folder = folder
+    self.report = report
+    self.remark = remark
+  }
+
+  /// Serves the lab that this process has, until SIGTERM, SIGINT or a `stop`. `ready` is called once clients can come.
+  /// Blocks the calling thread, which must be the process's first and only one so far.
+  public func run(_ hold: LabLock, allowingOtherUsers: Bool, ready: () -> Void) throws {
+    hold.note(.starting)
+    let plan = try folder.plan()
+    ProcessFacts.raiseDescriptorLimit()
+    var signals = sigset_t()
+    sigemptyset(&signals)
+    sigaddset(&signals, SIGTERM)
+    sigaddset(&signals, SIGINT)
+    // The loop's thread inherits what is blocked now, for good: signals are for this thread.
+    pthread_sigmask(SIG_BLOCK, &signals, nil)
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    // Until the lab runs there is nothing to write down, and it may take minutes: a signal then just ends the process.
+    pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+
+    let loop = group.next()
+    let (server, isWaking, orphans) = try loop.submit {
+      CrashReporter.install(for: folder)
+      let lab = try LabOpening(folder, plan, progress: report, remark: remark).open()
+      return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isWaking, lab.orphans)
+    }.wait()
+    let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
+    let bound = try bind(listeners, plan)
+    try loop.submit {
+      try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
+      // Whoever was connected when the last server died is gone.
+      for id in orphans { server.value.submit(.hangUp(id)) }
+    }.wait()
+    CrashReporter.watchForHang(cpuSeconds: 0)
+    ProcessFacts.returnFreeMemory()
+    try Files.remove(folder.beforeStartPath)
+    try Files.removeFile(folder.crashesPath)
+    pthread_sigmask(SIG_BLOCK, &signals, nil)
+    hold.note(.running)
+    ready()
+
+    // No verb finds a lab whose folder was removed by hand: its server has to see by itself that it is not wanted.
+    loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
+      if hold.isAbandoned { kill(getpid(), SIGTERM) }
+    }
+    var signal: Int32 = 0
+    sigwait(&signals, &signal)
+    if !hold.isAbandoned {
+      hold.note(.stopping)
+      try loop.submit { try server.value.close() }.wait()
+    }
+    try bound.sockets.close(plan)
+    withExtendedLifetime(hold) {}
+  }
+
+  /// Binds all sockets. Where somebody has taken the lab's addresses since it ran, or since they were chosen, it takes
+  /// others: its history does not know them.
+  private func bind(_ listeners: Listeners, _ plan: LabPlan) throws(LabError) -> Listeners.Bound {
+    var plan = plan
+    var taken: Set<Int> = []
+    while true {
+      do {
+        let bound = try listeners.bindAll(folder, plan)
+        if !taken.isEmpty { try folder.save(plan) }
+        return bound
+      } catch LabError.addressInUse {
+        taken.insert(plan.block)
+        plan.block = try folder.folders.freeBlock(besides: taken)
+      }
+    }
+  }
+
+  /// Makes the server with its world.
+  private func makeServer(of lab: LabOpening.Opened, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
+    let server = LabServer(
+      plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
+    server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
+    server.end = { kill(getpid(), SIGTERM) }
+    return server
+  }
+
+  private func start(_ server: LabServer, _ plan: LabPlan, _ endpoints: NodeListeners, isWaking: Bool) throws {
+    server.plan.block = try folder.plan().block  // Binding may have moved the lab.
+    server.endpoints = endpoints
+    server.ports = PublishedPorts(server, beside: endpoints.places.map(\.tcp), folder: folder.path)
+    server.ports?.openProxy()
+    if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
+    if !Files.exists(folder.formedPath) {
+      try server.form(plan)
+      if let trouble = server.keep(synced: true) { throw trouble }
+      try Files.removeFile(folder.unfinishedPath)
+      try Files.write([], to: folder.formedPath)
+    }
+    if let engine = plan.realEngine { server.open(engine) }
+    server.page = try DashboardServer(server, folder)
+    server.begin()
+    // A folder of an earlier format is one of this build's from here on: its state is there.
+    if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }
+  }
+}

@@ -1,0 +1,30 @@
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// The form of a lab's folder. Every build opens every earlier one, and refuses later ones by their number.
+///
+/// | Format | Is |
+/// |---|---|
+/// | 1 | `lab.json`, `journal`, `bodies`, `reached`: the whole history, and no state |
+/// | 2 | `lab.json` with its format; `disks`, the lab's state (`StateFile`); `start`, the state that the present epoch began with; `journal`, with one epoch behind the other |
+/// | 3 | the same; the state also has the machines that have come since the lab was made |
+/// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), `lab.json` says in which format the lab was made and where its containers are real, and the journal has what a real engine reported |
+/// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `RepairCode`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy` |
+public enum LabFormat {
+  /// The form that this build writes.
+  public static let current = Build.folderFormat
+
+  /// What a file of a kind begins with: `swarmlab journal 2`.
+  static func heading(_ kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }
+
+  /// Makes sure that a file is of a kind, in a form that is known here, and returns where its content begins.
+  static func check(_ bytes: [UInt8], is kind: String, _ path: String) throws(LabError) -> Int {
+    let beginning = Array("swarmlab \(kind) ".utf8)
+    guard bytes.starts(with: beginning), let end = bytes.prefix(beginning.count + 8).firstIndex(of: 0x0A),
+      let format = Int(String(decoding: bytes[beginning.count..<end], as: UTF8.self))
+    else { throw .damaged(path, why: "it does not begin as a \(kind) does") }
+    if format > current { throw .laterFormat(path, format) }
+    return end + 1
+  }
+}

@@ -1,0 +1,207 @@
+import Engine
+import EngineTypes
+import HTTPServer
+import OSSupport
+import Personas
+import RealContainers
+import SimBase
+
+/// What a lab is made of. It is decided when the lab is made, and kept in its folder as `lab.json`.
+public struct LabPlan: Sendable, Equatable {
+  /// A virtual node.
+  public struct Node: Sendable, Equatable {
+    /// Its host name.
+    public var name: String
+    /// Its address inside the lab.
+    public var address: String
+    /// What its engine is started with.
+    public var daemon: DaemonFlags
+
+    /// A node.
+    public init(name: String, address: String, daemon: DaemonFlags = DaemonFlags()) {
+      self.name = name
+      self.address = address
+      self.daemon = daemon
+    }
+  }
+
+  /// The lab's name.
+  public var name: String
+  /// What every random choice comes from.
+  public var seed: UInt64
+  /// The nodes, managers first.
+  public var nodes: [Node]
+  /// How many of the nodes form the swarm as managers; 0 for nodes without a swarm.
+  public var managers: Int
+  /// Virtual seconds per second.
+  public var speed: Double
+  /// The second byte of the loopback addresses that lead to the nodes: 127.k.0.0/16.
+  public var block: Int
+  /// The images that there are.
+  public var shelf: PersonaShelf
+  /// Which containers are real; nil if none.
+  public var real: RealSettings?
+  /// The format of its folder when it was made.
+  var firstFormat = LabFormat.current
+  /// The format of its folder when this was read.
+  var format: Int = LabFormat.current
+  /// What the keys of the TLS ports are derived from. Labs made before format 5 have none, and use their seed.
+  public var tlsSecret: String? = hexText((0..<32).map { _ in UInt8.random(in: 0...255) })
+
+  package var authority: DockerAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
+
+  /// A plan.
+  public init(
+    name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,
+    shelf: PersonaShelf = PersonaShelf(), real: RealSettings? = nil
+  ) {
+    self.name = name
+    self.seed = seed
+    self.nodes = nodes
+    self.managers = managers
+    self.speed = speed
+    self.block = block
+    self.shelf = shelf
+    self.real = real
+  }
+
+  /// The engine that runs its real containers.
+  public var realEngine: RealEngine? { real.map { RealEngine($0, lab: name) } }
+
+  /// Whether the nodes form no swarm by themselves.
+  public var isBare: Bool { managers == 0 }
+  /// How many of the nodes join as workers.
+  public var workers: Int { isBare ? 0 : nodes.count - managers }
+
+  /// The plan in a few words: `1 manager and 3 workers`.
+  public var summary: String {
+    if nodes.isEmpty { return "only the laptop" }
+    if isBare { return nodes.count == 1 ? "1 bare node" : "\(nodes.count) bare nodes" }
+    let leading = managers == 1 ? "1 manager" : "\(managers) managers"
+    return "\(leading) and \(workers == 1 ? "1 worker" : "\(workers) workers")"
+  }
+
+  /// The place of the node with this name.
+  public func index(of name: String) throws(LabError) -> Int {
+    if let index = nodes.firstIndex(where: { $0.name == name }) { return index }
+    throw .unknownNode(name, lab: self.name, known: nodes.map(\.name))
+  }
+
+  /// The loopback address that leads to a node.
+  public func loopback(of node: Int) -> String {
+    Loopback.isSingleAddress ? Loopback.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
+  }
+}
+
+extension LabPlan {
+  /// The plan as `lab.json` holds it.
+  public var json: [UInt8] {
+    var writer = JSONWriter()
+    writer.object {
+      $0.field("format", LabFormat.current)
+      $0.field("firstFormat", firstFormat)
+      $0.field("name", name)
+      $0.field("seed", String(seed))
+      $0.field("managers", managers)
+      $0.field("speed", speed)
+      $0.field("block", block)
+      if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
+      if let real { $0.field("real") { real.write(to: &$0) } }
+      if shelf.isStrict { $0.field("strictImages", true) }
+      if !shelf.files.isEmpty {
+        $0.field("personas") {
+          $0.array(shelf.files) { writer, file in
+            writer.object {
+              $0.field("file", file.name)
+              $0.field("text", file.text)
+            }
+          }
+        }
+      }
+      $0.field("nodes") {
+        $0.array(nodes) { writer, node in
+          writer.object {
+            $0.field("name", node.name)
+            $0.field("address", node.address)
+            if !node.daemon.words.isEmpty { $0.field("dockerd", node.daemon.words) }
+          }
+        }
+      }
+    }
+    return writer.bytes + [0x0A]
+  }
+
+  /// Reads a lab's `lab.json`, of any format up to this build's.
+  public static func read(_ path: String) throws(LabError) -> LabPlan {
+    let bytes = try Files.read(path)
+    if let format = (try? JSON.parse(bytes))?["format"].int, format > LabFormat.current {
+      throw .laterFormat(path, Int(format))
+    }
+    guard let plan = LabPlan(json: bytes) else { throw .damaged(path, why: "it is not the JSON that `up` writes") }
+    return plan
+  }
+
+  /// Reads `lab.json`; nil where something is missing.
+  public init?(json bytes: [UInt8]) {
+    guard let document = try? JSON.parse(bytes), let name = document["name"].string,
+      let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
+      let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array,
+      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), LabPlan.speeds.contains(speed)
+    else { return nil }
+    var read: [Node] = []
+    for node in nodes {
+      guard let name = node["name"].string, let address = node["address"].string,
+        let daemon = try? DaemonFlags((node["dockerd"].array ?? []).compactMap(\.string))
+      else { return nil }
+      read.append(Node(name: name, address: address, daemon: daemon))
+    }
+    var files: [PersonaFile] = []
+    for file in document["personas"].array ?? [] {
+      guard let name = file["file"].string, let text = file["text"].string else { return nil }
+      files.append(PersonaFile(name: name, text: text))
+    }
+    guard let shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
+    self.init(
+      name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
+    tlsSecret = document["tlsSecret"].string
+    format = Int(document["format"].int ?? 1)
+    real = RealSettings(document["real"])
+    firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)
+  }
+}
+
+/// Virtual addresses of nodes: 192.168.99.100 and up unless a subnet is asked for.
+public struct NodeAddresses: Sendable {
+  private let subnet: IPv4Subnet
+  private let text: String
+
+  /// Addresses from a subnet written `10.0.0.0/24`. The first hundred are left to people where there is room for that.
+  public init(subnet text: String) throws(LabError) {
+    guard let (_, subnet) = IPv4Subnet.parse(text), (8...30).contains(subnet.prefixLength) else {
+      throw .malformed("'\(text)' is no subnet: write it as 192.168.99.0/24.")
+    }
+    self.subnet = subnet
+    self.text = text
+  }
+
+  /// The address of the node at this place.
+  public func address(_ index: Int) throws(LabError) -> String {
+    let offset = (subnet.count >= 256 ? 100 : 1) + UInt64(index)
+    if offset >= subnet.count - 1 {
+      throw .malformed("subnet \(text) has no room for \(index + 1) nodes: give a wider one with --subnet.")
+    }
+    return subnet.address(at: UInt32(offset)).description
+  }
+}
+
+extension LabPlan {
+  /// What the nodes of a formed swarm are called.
+  public static func names(managers: Int, workers: Int) -> [String] {
+    (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
+  }
+}
+
+extension LabPlan {
+  /// The speeds that can be asked for.
+  package static let speeds = 0.001...1_000_000.0
+}

@@ -1,0 +1,319 @@
+import EngineTypes
+import OSSupport
+import RealContainers
+import SimBase
+import SwarmNode
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// An input as the journal keeps it.
+package struct JournalRecord: Sendable, Equatable {
+  /// When the world took it in.
+  package var instant: Instant
+  /// The history's hash just before: replay compares it, and so finds the first input that went another way.
+  package var traceHash: UInt64
+  /// What came in.
+  var input: JournalInput
+}
+
+/// What the journal of an epoch begins with.
+package struct JournalHeader: Sendable, Equatable {
+  /// The build that wrote it; another build may take another way from the same inputs.
+  package var build: String
+  /// The epoch's seed.
+  package var seed: UInt64
+  /// The epoch's number. Up to format 4 one journal held all epochs, and this is 0.
+  package var epoch: UInt64 = 0
+}
+
+/// The inputs of a lab, in order, on disk. What an epoch began with, its seed and its part of the journal are its whole
+/// history.
+///
+/// An epoch is what happens from one start of all machines to the next, and each begins a new journal. It holds
+/// `InputLimits.historyBytes` at most; an empty record then marks that the rest is missing.
+/// Records are `Frames`; large bodies lie beside (`Bodies`). A record is in the kernel's hands when `append` returns,
+/// which a killed process survives.
+package final class Journal {
+  /// What an epoch's part of a journal holds.
+  package struct Past {
+    package var header: JournalHeader
+    package var records: [JournalRecord] = []
+    /// How many bytes are whole, from the file's beginning.
+    package var end: Int
+    /// Whether what follows there is damage, and not a record that a crash tore.
+    package var isDamaged = false
+    /// How many records had a flipped bit that could be put right.
+    var mended = 0
+    /// Whether it reached its size limit, and lacks what came later.
+    package var isFull: Bool = false
+    /// Where the records begin that may have changed something.
+    var changeOffsets: [Int] = []
+  }
+
+  private let file: Int32
+  private let path: String
+  /// The large bodies.
+  package let bodies: Bodies
+  /// How long the file is.
+  private(set) var length: Int
+  /// How much of the size limit the bodies take.
+  private var bodyBytes: Int = 0
+  package private(set) var isFull: Bool = false
+  /// Records that wait to be written together.
+  private var gathered: [UInt8] = []
+
+  /// Begins a new journal, in the place of any that is there.
+  init(creating path: String, bodies: Bodies, _ header: JournalHeader) throws(LabError) {
+    self.path = path
+    self.bodies = bodies
+    var archive = Archive()
+    var header = header
+    archive.field(&header.build)
+    archive.field(&header.seed)
+    archive.field(&header.epoch)
+    let beginning = LabFormat.heading("journal") + Frames.framed(archive.exactPieces)
+    try Files.write(beginning, to: path)
+    length = beginning.count
+    file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
+    if file < 0 { throw .system(doing: "write", path, errno) }
+  }
+
+  /// Goes on with a journal that is there. What a crash left of a record behind `end` is cut off; everything else stays.
+  init(resuming path: String, bodies: Bodies, at end: Int) throws(LabError) {
+    self.path = path
+    self.bodies = bodies
+    file = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+    if file < 0 { throw .system(doing: "write", path, errno) }
+    if ftruncate(file, off_t(end)) != 0 { throw .system(doing: "write", path, errno) }
+    length = end
+    bodyBytes = bodies.used.reduce(0) { $0 + Files.size(of: bodies.path($1)) }
+  }
+
+  deinit { close(file) }
+
+  /// Adds a record. One that cannot be written leaves nothing behind.
+  package func append(_ record: JournalRecord) throws(LabError) {
+    try gather(record)
+    try writeGathered()
+  }
+
+  /// Whether a body of this size would still be recorded.
+  package func hasRoom(for size: Int) -> Bool {
+    !isFull && length + gathered.count + bodyBytes + size <= InputLimits.historyBytes
+  }
+
+  /// Takes a record, to be written with others.
+  package func gather(_ record: JournalRecord) throws(LabError) {
+    let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
+    guard hasRoom(for: size) else {
+      if !isFull { gathered += Frames.framed([]) }
+      isFull = true
+      return
+    }
+    var archive = Archive()
+    var record = record
+    archive.field(&record.instant)
+    archive.field(&record.traceHash)
+    try write(record.input, into: &archive)
+    gathered += Frames.framed(archive.exactPieces)
+  }
+
+  /// Writes what was gathered, all of it or nothing.
+  func writeGathered() throws(LabError) {
+    if gathered.isEmpty { return }
+    defer { gathered.removeAll(keepingCapacity: gathered.count <= 1 << 20) }
+    if !Files.writeAll(file, gathered) {
+      let failure = errno
+      ftruncate(file, off_t(length))
+      throw .system(doing: "write", path, failure)
+    }
+    length += gathered.count
+  }
+
+  /// Whether a record from a place on is damaged, be it only by a bit. It looks at no bodies.
+  static func hasDamage(_ path: String, from start: Int) -> Bool {
+    guard let bytes = try? Files.read(path), let first = try? LabFormat.check(bytes, is: "journal", path) else {
+      return false
+    }
+    var frames = Frames(bytes, from: min(max(first, start), bytes.count))
+    while case .record = frames.next() {}
+    return frames.mended > 0 || frames.next() == .damage
+  }
+
+  /// What a journal holds from a place on, by default from its first record.
+  package static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(LabError) -> Past {
+    let bytes = try Files.read(path)
+    let headingEnd = try LabFormat.check(bytes, is: "journal", path)
+    var frames = Frames(bytes, from: headingEnd)
+    guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
+    var archive = Archive(reading: first)
+    var past = Past(header: JournalHeader(build: "", seed: 0), end: 0)
+    archive.field(&past.header.build)
+    archive.field(&past.header.seed)
+    if !archive.isAtEnd { archive.field(&past.header.epoch) }
+    guard archive.isWhole else { throw .damaged(path, why: "its header is broken") }
+    if start > 0 { frames = Frames(bytes, from: min(start, bytes.count)) }
+    while true {
+      let (offset, next) = (frames.offset, frames.next())
+      past.isFull = next == .record([])
+      if case .record(let content) = next, !past.isFull {
+        past.records.append(try record(content, bodies: bodies, path: path))
+        if past.records.last?.input.isChange == true { past.changeOffsets.append(offset) }
+        continue
+      }
+      (past.end, past.isDamaged, past.mended) = (frames.offset, next == .damage, frames.mended)
+      return past
+    }
+  }
+}
+
+// The byte form of inputs. The numbers of the kinds are for ever.
+extension Journal {
+  private func write(_ input: JournalInput, into archive: inout Archive) throws(LabError) {
+    var kind: UInt64
+    switch input {
+    case .request(let id, var node, var request):
+      kind = 1
+      archive.field(&kind)
+      archive.number(id)
+      archive.field(&node)
+      request.archiveHead(&archive)
+      try write(body: request.body, isApart: request.body.count >= Bodies.leastSize, into: &archive)
+    case .bytes(let id, let bytes):
+      kind = 2
+      archive.field(&kind)
+      archive.number(id)
+      try write(body: bytes, isApart: bytes.count > Journal.pieceLimit, into: &archive)
+    case .closeWriting(let id):
+      kind = 3
+      archive.field(&kind)
+      archive.number(id)
+    case .hangUp(let id):
+      kind = 4
+      archive.field(&kind)
+      archive.number(id)
+    case .fault(var words):
+      kind = 5
+      archive.field(&kind)
+      archive.field(&words)
+    case .connect(let id, var port):
+      kind = 6
+      archive.field(&kind)
+      archive.number(id)
+      archive.field(&port)
+    case .run(let id, let node, var words):
+      kind = 7
+      archive.field(&kind)
+      archive.number(id)
+      var place = node.map { $0 + 1 } ?? 0
+      archive.field(&place)
+      archive.field(&words)
+    case .real(var node, let report):
+      kind = 8
+      var record = ReportRecord(report)
+      archive.field(&kind)
+      archive.field(&node)
+      archive.field(&record)
+    }
+  }
+
+  /// Pieces of a stream up to this size, which is what one read gives, stand in the journal itself: to find their digests would
+  /// take longer than to write them.
+  private static let pieceLimit = 64 << 10
+
+  private func write(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
+    var isApart = isApart
+    archive.field(&isApart)
+    let usedBefore = bodies.used.count
+    var stored = isApart ? try bodies.put(body) : body
+    if bodies.used.count > usedBefore { bodyBytes += body.count }
+    archive.field(&stored)
+  }
+
+  private static func record(_ bytes: [UInt8], bodies: Bodies, path: String) throws(LabError) -> JournalRecord {
+    var archive = Archive(reading: bytes)
+    var record = JournalRecord(instant: .zero, traceHash: 0, input: .fault([]))
+    archive.field(&record.instant)
+    archive.field(&record.traceHash)
+    var kind: UInt64 = 0
+    archive.field(&kind)
+    var number: UInt64 = 0
+    if kind != 5 && kind != 8 { archive.field(&number) }
+    let id = RequestID(number)
+    switch kind {
+    case 1:
+      var node = 0
+      var request = EngineRequest("", "")
+      archive.field(&node)
+      request.archiveHead(&archive)
+      request.body = try body(&archive, bodies)
+      record.input = .request(id, node: node, request)
+    case 2: record.input = .bytes(id, try body(&archive, bodies))
+    case 3: record.input = .closeWriting(id)
+    case 4: record.input = .hangUp(id)
+    case 5:
+      var words: [String] = []
+      archive.field(&words)
+      record.input = .fault(words)
+    case 6:
+      var port = LabPort()
+      archive.field(&port)
+      record.input = .connect(id, port)
+    case 7:
+      var place = 0
+      var words: [String] = []
+      archive.field(&place)
+      archive.field(&words)
+      record.input = .run(id, node: place == 0 ? nil : place - 1, words)
+    case 8:
+      var (node, kept) = (0, ReportRecord())
+      archive.field(&node)
+      archive.field(&kept)
+      if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }
+    default: archive.markBroken()
+    }
+    if !archive.isWhole { throw .damaged(path, why: "a record is of no known kind") }
+    return record
+  }
+
+  private static func body(_ archive: inout Archive, _ bodies: Bodies) throws(LabError) -> [UInt8] {
+    var isApart = false
+    archive.field(&isApart)
+    var stored: [UInt8] = []
+    archive.field(&stored)
+    return isApart ? try bodies.get(stored) : stored
+  }
+}
+
+extension Archive {
+  fileprivate mutating func number(_ id: RequestID) {
+    var number = id.number
+    field(&number)
+  }
+}
+
+extension LabPort: Archivable {
+  /// All fields.
+  package mutating func archive(_ a: inout Archive) {
+    a.field(&node)
+    a.field(&number)
+    a.field(&isUDP)
+    a.field(&isWithin)
+  }
+}
+
+extension EngineRequest {
+  /// Method, target and headers; the body may stand apart.
+  fileprivate mutating func archiveHead(_ archive: inout Archive) {
+    archive.field(&method)
+    archive.field(&target)
+    archive.list(&headers, HTTPHeader("", "")) {
+      $0.field(&$1.name)
+      $0.field(&$1.value)
+    }
+  }
+}

@@ -1,0 +1,87 @@
+import EngineAPI
+import EngineTypes
+import OSSupport
+import SimBase
+import SwarmNode
+
+/// Runs a journal's inputs again.
+package struct Replay {
+  /// What to do where the world goes another way than the journal says.
+  package enum Parting {
+    /// Stop there.
+    case refused
+    /// Go on: what was asked of the lab is asked again.
+    case accepted
+  }
+
+  /// What a replay came to.
+  package struct Outcome: Equatable {
+    /// The highest request number.
+    package var lastRequest: UInt64 = 0
+    /// The requests that were still open.
+    package var open: [RequestID] = []
+    /// The first input before which the world had gone another way; nil if none.
+    package var partedAt: Int?
+  }
+
+  package let world: WorldHandle
+  package let build: String
+  package let report: (String) -> Void
+  /// Called after every stretch of events, for whoever watches.
+  var watch: () -> Void = {}
+
+  package init(world: WorldHandle, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
+  {
+    self.world = world
+    self.build = build
+    self.report = report
+    self.watch = watch
+  }
+
+  /// Brings the world to where the journal ends, or to `reached` if that is later. The answers go nowhere: they were
+  /// given.
+  package func run(
+    _ records: [JournalRecord], to reached: Instant, parting: Parting = .refused
+  ) throws(LabError) -> Outcome {
+    let began = WallClock.system.monotonic()
+    var reportedAt = began
+    var outcome = Outcome()
+    var open: Set<RequestID> = []
+    for (index, record) in records.enumerated() {
+      runAll(to: record.instant, &open)
+      if outcome.partedAt == nil, world.traceHash() != record.traceHash {
+        if parting == .refused { throw divergence(index, records.count) }
+        outcome.partedAt = index
+      }
+      world.accept(record.input)
+      if let id = record.input.opened {
+        outcome.lastRequest = max(outcome.lastRequest, id.number)
+        open.insert(id)
+      }
+      if case .hangUp(let id) = record.input { open.remove(id) }
+      let wall = WallClock.system.monotonic()
+      if wall - reportedAt > 1_000_000_000 {
+        reportedAt = wall
+        report("replaying the journal: \(100 * (index + 1) / records.count) %")
+      }
+    }
+    runAll(to: max(reached, world.now()), &open)
+    outcome.open = open.sorted()
+    return outcome
+  }
+
+  private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
+    while world.run(instant, 1_024) == 1_024 { watch() }
+    watch()
+    _ = world.real.drainOrders()
+    for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
+  }
+
+  private func divergence(_ index: Int, _ count: Int) -> LabError {
+    let other =
+      build == Build.identity ? "" : " It was written by another build (\(build); this one is \(Build.identity))."
+    return .refused(
+      "the journal cannot be replayed: the history parts from it before input \(index + 1) of \(count).\(other) "
+        + "The lab itself is not touched by that: `swarmlab up` starts it.")
+  }
+}

@@ -1,0 +1,92 @@
+import Crypto
+import OSSupport
+import SimBase
+
+extension StateFile {
+  /// What a file holds, as far as it can be read.
+  package struct Content {
+    /// The server's part of the last record.
+    package var serverState: ServerState = ServerState()
+    /// The world's part of each, in pieces.
+    package var changes: [[[UInt8]]] = []
+    /// Why later records are missing; nil if none are.
+    package var damage: String?
+    /// The files that were damaged and could be corrected.
+    package var repaired: [String] = []
+    /// The blobs that could not, each with the bytes that stand in for it in `changes`.
+    package var lost: [(path: String, substitute: [UInt8])] = []
+  }
+
+  /// Reads a file. With `journalEnd`, only the records that were written before the journal grew beyond that.
+  package static func read(_ path: String, bodies: Bodies, upTo journalEnd: Int = .max) throws(LabError) -> Content {
+    var note = Frames((try? Files.read(path + ".length")) ?? [], from: 0)
+    let bytes = try Files.read(path)
+    var frames = Frames(bytes, from: try LabFormat.check(bytes, is: "disks", path))
+    var reader = RecordReader(bodies: bodies)
+    var next = frames.next()
+    while case .record(let record) = next {
+      guard let (serverState, pieces) = reader.decode(record) else { break }
+      if serverState.journalEnd > journalEnd { return reader.content }
+      reader.content.serverState = serverState
+      reader.content.changes.append(pieces)
+      next = frames.next()
+    }
+    var content = reader.content
+    var leastLength = 0
+    if case .record(let text) = note.next() { leastLength = Int(String(decoding: text, as: UTF8.self).trimmed()) ?? 0 }
+    if next != .end && next != .torn {
+      content.damage = "\(Files.absolute(path)) is damaged at byte \(frames.offset)."
+    } else if content.changes.isEmpty || frames.offset < leastLength {
+      content.damage = "\(Files.absolute(path)) is cut short or damaged from byte \(frames.offset) on."
+    }
+    if frames.mended > 0 { content.repaired.append(Files.absolute(path)) }
+    return content
+  }
+}
+
+/// Decodes records, and reads each of their blobs once.
+private struct RecordReader {
+  let bodies: Bodies
+  var content: StateFile.Content = StateFile.Content()
+  var blobs: [[UInt8]: [UInt8]] = [:]
+
+  mutating func decode(_ record: [UInt8]) -> (ServerState, [[UInt8]])? {
+    var (archive, serverState, count) = (Archive(reading: record), ServerState(), 0)
+    archive.field(&serverState)
+    archive.field(&count)
+    var pieces: [[UInt8]] = []
+    while pieces.count < count && archive.isWhole {
+      var (isBlob, code, stored) = (false, RepairCode(), [UInt8]())
+      archive.field(&isBlob, adding: &code)
+      archive.field(&stored)
+      if isBlob, blobs[stored] == nil {
+        blobs[stored] = (try? bodies.get(stored)) ?? salvage(stored, code, after: pieces)
+      }
+      pieces.append(isBlob ? blobs[stored] ?? [] : stored)
+    }
+    return archive.isWhole && archive.isAtEnd ? (serverState, pieces) : nil
+  }
+
+  /// Corrects a damaged blob, or makes a substitute for it.
+  ///
+  /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
+  private mutating func salvage(_ digest: [UInt8], _ code: RepairCode, after pieces: [[UInt8]]) -> [UInt8] {
+    let path = Files.absolute(bodies.path(digest))
+    let found = (try? Files.read(path)) ?? []
+    for case let repaired? in [code.repairing(found), try? Files.read(path + Bodies.copySuffix)]
+    where SHA256.digest(repaired) == digest {
+      content.repaired.append(path)
+      return repaired
+    }
+    var length: UInt64 = 0
+    if !StateFile.isFields(pieceAt: pieces.count), let fields = pieces.last {
+      let start = fields.dropLast().lastIndex { $0 < 0x80 }.map { $0 + 1 } ?? 0
+      var archive = Archive(reading: Array(fields[start...]))
+      archive.field(&length)
+    }
+    let size = Int(min(length, UInt64(InputLimits.archiveBytes)))
+    let substitute = Array(found.prefix(size)) + [UInt8](repeating: 0, count: max(0, size - found.count))
+    content.lost.append((path, substitute))
+    return substitute
+  }
+}

@@ -1,0 +1,102 @@
+import EngineTypes
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Records why the server dies: in its log, and in the lab's file `crashes`, by which the next start avoids the cause.
+///
+/// The signal handler must not allocate, so its texts are prepared in static memory.
+package enum CrashReporter {
+  private static let capacity: Int = 512
+  nonisolated(unsafe) private static var path: UnsafeMutablePointer<CChar>?
+  nonisolated(unsafe) private static var hangSeconds: Int = 0
+  nonisolated(unsafe) private static let lastInput: UnsafeMutablePointer<CChar> = .allocate(capacity: capacity)
+  nonisolated(unsafe) private static let lastChange: UnsafeMutablePointer<CChar> = .allocate(capacity: capacity)
+
+  private static let causes: [(signal: Int32, words: StaticString)] = [
+    (SIGILL, "a failed runtime check (SIGILL)"), (SIGTRAP, "a failed runtime check (SIGTRAP)"),
+    (SIGSEGV, "a stack overflow or bad memory access (SIGSEGV)"), (SIGBUS, "a bad memory access (SIGBUS)"),
+    (SIGABRT, "an abort, perhaps for lack of memory (SIGABRT)"), (SIGFPE, "an arithmetic error (SIGFPE)"),
+    (SIGVTALRM, "a hang while the lab was opening"),
+  ]
+
+  /// Call it on the thread that runs the world: that thread gets a second stack, to report an overflow of its own.
+  package static func install(for folder: LabFolder) {
+    path = strdup(folder.crashesPath)
+    for text in [lastInput, lastChange] { strcpy(text, "none") }
+    var stack = stack_t()
+    stack.ss_size = 1 << 17
+    stack.ss_sp = malloc(1 << 17)
+    sigaltstack(&stack, nil)
+    var action = sigaction()
+    #if canImport(Darwin)
+      action.__sigaction_u.__sa_handler = { CrashReporter.report($0) }
+    #else
+      action.__sigaction_handler.sa_handler = { CrashReporter.report($0) }
+    #endif
+    action.sa_flags = SA_ONSTACK | Int32(bitPattern: UInt32(SA_RESETHAND))
+    for cause in causes { sigaction(cause.signal, &action, nil) }
+  }
+
+  /// Treats it as a crash if the process uses so much more CPU time. 0 ends the watch.
+  package static func watchForHang(cpuSeconds: Int) {
+    guard path != nil else { return }
+    hangSeconds = cpuSeconds
+    var timer = itimerval()
+    timer.it_value.tv_sec = cpuSeconds
+    #if canImport(Darwin)
+      setitimer(ITIMER_VIRTUAL, &timer, nil)
+    #else
+      setitimer(__itimer_which_t(ITIMER_VIRTUAL.rawValue), &timer, nil)
+    #endif
+  }
+
+  /// Restarts the watch: a lab whose clock moves is slow, not hung.
+  package static func noteProgress() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
+
+  /// Remembers an input for the report.
+  package static func note(_ input: JournalInput) {
+    guard path != nil else { return }
+    let words: [String]
+    switch input {
+    case .request(_, _, let request): words = [request.method, request.target]
+    case .fault(let fault): words = ["chaos"] + fault
+    case .run(_, _, let command): words = command
+    case .bytes, .closeWriting, .hangUp, .connect, .real: return
+    }
+    strncpy(lastInput, words.joined(separator: " "), capacity - 1)
+    lastInput[capacity - 1] = 0
+    strchr(lastInput, 0x0A)?.pointee = 0
+    if input.isChange { strcpy(lastChange, lastInput) }
+  }
+
+  private static func report(_ signal: Int32) {
+    report(signal, to: 2)
+    if let path { report(signal, to: open(path, O_WRONLY | O_CREAT | O_APPEND, 0o600)) }
+    raise(signal)
+  }
+
+  private static func report(_ signal: Int32, to file: Int32) {
+    func put(_ text: StaticString) { write(file, text.utf8Start, text.utf8CodeUnitCount) }
+    put("the lab's server crashed with ")
+    var index = 0
+    while causes[index].signal != signal { index += 1 }
+    put(causes[index].words)
+    put("; last input: ")
+    write(file, lastInput, strlen(lastInput))
+    put("; last change: ")
+    write(file, lastChange, strlen(lastChange))
+    put("\n")
+  }
+}
+
+extension LabFolder {
+  /// The server's crashes since the lab last opened, oldest first.
+  package var crashes: [String] {
+    ((try? Files.read(crashesPath)) ?? []).split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
+  }
+}

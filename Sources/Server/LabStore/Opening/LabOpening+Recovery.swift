@@ -1,0 +1,152 @@
+import OSSupport
+import SimBase
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Opens a lab after crashes and damage. Whatever is given up is named, and kept in the folder `recovery`.
+extension LabOpening {
+  /// How many of the last changes are undone after the second crash in a row, the third, and so on.
+  package static let rollbackSteps: [Int] = [1, 4, 16, .max]
+
+  private var keptAside: String { "The earlier files are kept in \(Files.absolute(folder.recoveryPath))." }
+
+  func restoreSmallFiles() throws(LabError) {
+    if !Files.exists(folder.formedPath) {
+      remark("\(Files.absolute(folder.formedPath)) was missing, and has been made again.")
+      try Files.write([], to: folder.formedPath)
+    }
+    if (try? LabPlan.read(folder.planPath)) == nil {
+      remark("\(Files.absolute(folder.planPath)) was damaged or missing, and has been restored from its copy.")
+      try folder.save(plan)
+    }
+  }
+
+  /// Reads what can be read of a state. Throws only what is no damage, such as a later format or a denied access.
+  func readState(_ path: String) throws(LabError) -> StateFile.Content {
+    do {
+      let state = try StateFile.read(path, bodies: blobs)
+      for path in state.repaired { remark("\(path) was damaged or missing, and has been repaired: nothing is lost.") }
+      return state
+    } catch {
+      switch error {
+      case .system(_, _, ENOENT): return StateFile.Content(damage: "\(Files.absolute(path)) is missing.")
+      case .damaged: return StateFile.Content(damage: "\(Files.absolute(path)) is damaged at its beginning.")
+      default: throw error
+      }
+    }
+  }
+
+  /// Says where the journal and a state that seems whole do not end together.
+  func compareWithJournal(_ serverState: ServerState) {
+    let length = Files.size(of: folder.journalPath)
+    if length < serverState.journalEnd {
+      remark(
+        "\(Files.absolute(folder.journalPath)) is short or missing. That costs only the history, not the lab's content."
+      )
+    }
+    // With a noted length, a short state has been recognised already.
+    guard length > serverState.journalEnd, !Files.exists(folder.disksPath + ".length"),
+      let later = try? Journal.read(
+        folder.journalPath, bodies: Bodies(folder.bodiesPath), from: serverState.journalEnd),
+      !later.changeOffsets.isEmpty
+    else { return }
+    remark(
+      "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolute(folder.disksPath)): they "
+        + "were never answered, or the file was cut short. " + keepAside())
+  }
+
+  // MARK: Damage
+
+  /// Tries the history, then what is left of the state, then the state at the last start.
+  func recover(damaged state: StateFile.Content) throws(LabError) -> Opened {
+    let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
+      .joined(separator: " ")
+    let aside = keepAside()
+    if folder.crashes.isEmpty, let lab = try? repeatEpoch(state) {
+      remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
+      return lab
+    }
+    for (content, isLatest) in [(state, state.damage == nil), (try readState(folder.startPath), false)] {
+      var usable = content
+      usable.changes = Array(content.changes.prefix { !$0.contains([]) })
+      guard !usable.changes.isEmpty, let kept = try? usable.world(plan, folder.disksPath) else { continue }
+      remark("\(damage) \(aside)")
+      if !isLatest || usable.changes.count < content.changes.count {
+        remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
+      }
+      let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
+        let users = kept.users(of: lost.substitute, planned: plan.nodes.map(\.name))
+        return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
+      }
+      for user in Set(users).sorted() { remark("damaged or lost: \(user).") }
+      return try startFromDisks(kept, content.serverState)
+    }
+    throw .refused(
+      "\(damage) Neither the journal nor an earlier state can take its place, and nothing was changed. Put the file back "
+        + "from a copy, or remove the lab with `swarmlab down`.")
+  }
+
+  // MARK: Crashes
+
+  /// After one crash the lab starts from its state, without a replay: nil. If that crashes too, the cause is in the
+  /// state, and the last changes are undone.
+  func recoverFromCrashes() throws(LabError) -> Opened? {
+    let crashes = folder.crashes
+    guard let last = crashes.last else { return nil }
+    if crashes.count == 1 {
+      remark("\(last). The lab starts from its last stored state, without replaying that input. " + keepAside())
+      return nil
+    }
+    let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
+    let old = folder.recoveryPath
+    let start = (try? StateFile.read(old + "/start", bodies: Bodies(old + "/blobs")))?.serverState.journalStart ?? 0
+    let offsets =
+      (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies"), from: start))?.changeOffsets.suffix(steps)
+      ?? []
+    let candidates = [
+      ("disks", offsets.first ?? 0, "its last \(offsets.count) recorded changes and all after them"),
+      ("start", .max, "all changes since its last start"),
+    ]
+    for (file, end, undone) in candidates {
+      guard let state = try? StateFile.read("\(old)/\(file)", bodies: Bodies(old + "/blobs"), upTo: end),
+        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.world(plan, file)
+      else { continue }
+      remark("\(last). To open the lab, \(undone) are undone. \(keptAside)")
+      return try startFromDisks(kept, state.serverState)
+    }
+    return nil
+  }
+
+  /// Copies the lab's files into `recovery`, which `swarmlab replay` reads, and returns a sentence about it.
+  private func keepAside() -> String {
+    do throws(LabError) {
+      try Files.remove(folder.recoveryPath)
+      if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return keptAside }
+      try preserveFiles(in: folder.recoveryPath) { source, target throws(LabError) in
+        try Files.write(Files.read(source), to: target)
+      }
+      return keptAside
+    } catch {
+      return "The earlier files could not be kept: \(error)"
+    }
+  }
+
+  /// Makes a second lab folder. Blobs and bodies never change, and are linked.
+  func preserveFiles(in target: String, by copy: (String, String) throws(LabError) -> Void) throws(LabError) {
+    try Files.remove(target)
+    for store in ["bodies", "blobs"] {
+      try Files.makeFolder("\(target)/\(store)")
+      for name in Files.names(in: "\(folder.path)/\(store)") {
+        link("\(folder.path)/\(store)/\(name)", "\(target)/\(store)/\(name)")
+      }
+    }
+    for name in ["lab.json", "disks", "start", "journal", "crashes"] where Files.exists("\(folder.path)/\(name)") {
+      try copy("\(folder.path)/\(name)", "\(target)/\(name)")
+    }
+  }
+}

@@ -1,0 +1,202 @@
+import EngineTypes
+import OSSupport
+import SimBase
+import SwarmNode
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Opens a lab's folder: makes a new world, or brings back the one that it holds.
+///
+/// | What the folder holds | How the lab comes back |
+/// |---|---|
+/// | nothing, or a start that never came to its end | new |
+/// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
+/// | one whose server was killed, and that has not done much since its last start | its history is repeated, and it goes on as if nothing had happened |
+/// | one whose server was killed, and that has done more, has real containers, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
+/// | one whose server crashed, or whose files are damaged | see `LabOpening+Recovery` |
+/// | a folder of format 1 | its history is repeated, to the byte or, where this build does otherwise, as requests |
+package struct LabOpening {
+  /// A lab that is ready to be served.
+  package struct Opened {
+    package let world: WorldHandle
+    package let store: LabStore
+    /// The highest request number that the epoch has used.
+    package var lastRequest: UInt64 = 0
+    /// Requests whose clients are gone.
+    package var orphans: [RequestID] = []
+    /// Whether all its machines have just started from their disks.
+    package var isWaking = false
+  }
+
+  package let folder: LabFolder
+  package let plan: LabPlan
+  /// Told how a long start goes on.
+  private let progress: (String) -> Void
+  /// Told what a person should know of how the lab came back.
+  package let remark: (String) -> Void
+  private let bodies: Bodies
+  let blobs: Bodies
+
+  /// What a history may have cost, in nanoseconds of processor time, to be repeated rather than left behind.
+  private static let repeatLimit: Int64 = 500_000_000
+
+  package init(
+    _ folder: LabFolder, _ plan: LabPlan, progress: @escaping (String) -> Void, remark: @escaping (String) -> Void
+  ) {
+    self.folder = folder
+    self.plan = plan
+    self.progress = progress
+    self.remark = remark
+    bodies = Bodies(folder.bodiesPath)
+    blobs = Bodies(folder.blobsPath, comeAgain: true)
+  }
+
+  /// Opens it.
+  package func open() throws(LabError) -> Opened {
+    let holdsData = (folder.historyPaths + [folder.formedPath]).contains(where: Files.exists)
+    if Files.exists(folder.unfinishedPath) || !holdsData { return try makeNew() }
+    try restoreSmallFiles()
+    if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1() }
+    if let lab = try recoverFromCrashes() { return lab }
+    let state = try readState(folder.disksPath)
+    if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
+    let serverState = state.serverState
+    if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < LabOpening.repeatLimit,
+      folder.crashes.isEmpty
+    {
+      // A quick build may have to repeat what an optimised one did.
+      CrashReporter.watchForHang(cpuSeconds: 10)
+      defer { CrashReporter.watchForHang(cpuSeconds: 0) }
+      if let lab = try? repeatEpoch(state) { return lab }
+    }
+    compareWithJournal(serverState)
+    if !serverState.isStopped, folder.crashes.isEmpty {
+      remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
+    }
+    // A start replaces these files or appends to them, so links preserve what they hold.
+    try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
+    return try startFromDisks(state.world(plan, folder.disksPath), serverState)
+  }
+
+  private func makeNew() throws(LabError) -> Opened {
+    // What is left of a start that never came to its end.
+    try Files.write([], to: folder.unfinishedPath, synced: false)
+    for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
+    let world = WorldHandle(plan)
+    let header = JournalHeader(build: Build.identity, seed: plan.seed)
+    let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
+    var serverState = ServerState()
+    serverState.speed = plan.speed
+    return Opened(world: world, store: store(world, journal, StateFile(folder.disksPath, bodies: blobs), serverState))
+  }
+
+  // MARK: From the history
+
+  /// Repeats the present epoch, to the byte; throws where that cannot be.
+  func repeatEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
+    let past = try PastEpoch(folder.path, plan)
+    var serverState = state.serverState
+    // A damaged state may end before this epoch began.
+    let isCovered =
+      past.number == serverState.epoch ? past.journal.end >= serverState.journalEnd : past.number > serverState.epoch
+    if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
+    // Only the next record's hash shows whether another build has answered a change alike.
+    if state.damage == nil, past.journal.header.build != Build.identity,
+      past.journal.records.last?.input.isChange == true,
+      past.journal.end == serverState.journalEnd
+    {
+      throw .refused("the journal is of another build.")
+    }
+    (serverState.isStopped, serverState.hasGap) = (false, false)
+    let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
+    let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
+      .run(past.journal.records, to: reached)
+    serverState.epoch = past.number
+    let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
+    return Opened(
+      world: past.world,
+      store: store(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState, past.startBodies),
+      lastRequest: outcome.lastRequest, orphans: outcome.open)
+  }
+
+  /// A folder that has a history and no state. Where this build does otherwise than the one that wrote it, what was asked of
+  /// the lab is asked again.
+  private func openFormat1() throws(LabError) -> Opened {
+    let past = try PastEpoch(folder.path, plan)
+    let (records, end) = (past.journal.records, past.journal.end)
+    if past.journal.isDamaged {
+      throw .refused(
+        "\(folder.journalPath) is damaged at byte \(end), behind input \(records.count): nothing was changed. Put the file "
+          + "back from a copy, if there is one.")
+    }
+    if past.journal.mended > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }
+    let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
+      .run(records, to: folder.reachedInFormat1, parting: .accepted)
+    if let parted = outcome.partedAt {
+      remark(
+        "the lab was made by an older swarmlab (\(past.journal.header.build)); from input \(parted + 1) of \(records.count) on "
+          + "its history could not be repeated to the byte, and what was asked then has been asked again.")
+    }
+    let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
+    var serverState = ServerState()
+    serverState.speed = plan.speed
+    let store = store(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState)
+    if outcome.partedAt != nil { store.noteGap() }
+    return Opened(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
+  }
+
+  // MARK: From the disks
+
+  /// Begins a new epoch with what the machines have on their disks.
+  func startFromDisks(_ kept: KeptWorld, _ serverState: ServerState) throws(LabError) -> Opened {
+    // A damaged journal is not cut at once: the epoch begins behind it, and the next one replaces both.
+    let start =
+      Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
+    if start > 0 {
+      remark("\(Files.absolute(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
+    }
+    var serverState = serverState
+    serverState.epoch += 1
+    // Until the new journal is there, a kill must not lead to a replay of the old one.
+    (serverState.journalStart, serverState.journalEnd, serverState.work, serverState.hasGap, serverState.isStopped) = (
+      start, start, 0, true, false
+    )
+    let state = StateFile(folder.disksPath, bodies: blobs)
+    let whole = kept.whole
+    try state.begin(serverState, whole)
+    try Files.write(Files.read(folder.disksPath), to: folder.startPath)
+    let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: serverState.epoch)
+    let journal =
+      try start > 0
+      ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)
+      : Journal(creating: folder.journalPath, bodies: bodies, header)
+    serverState.hasGap = false
+    for store in [bodies, blobs] { store.removeUnused() }
+    CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
+    let world = WorldHandle(plan, from: kept, epoch: serverState.epoch)
+    return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isWaking: true)
+  }
+
+  private func store(
+    _ world: WorldHandle, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
+    _ startBodies: Set<[UInt8]> = []
+  ) -> LabStore {
+    LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
+  }
+}
+
+extension StateFile.Content {
+  /// The world's part of it.
+  package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> KeptWorld {
+    var kept = KeptWorld(nodes: plan.nodes.count)
+    for change in changes where !change.isEmpty && (change.contains([]) || !kept.take(change)) {
+      throw .damaged(path, why: "a record makes no sense")
+    }
+    return kept
+  }
+}

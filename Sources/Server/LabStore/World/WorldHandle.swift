@@ -1,0 +1,268 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import GuestCLI
+import Personas
+import RealContainers
+import SimBase
+import SimKernel
+import SimSockets
+import Simulation
+import SwarmNode
+import Timeline
+import World
+
+/// What may change a world from outside, as the server journals it: a fault is still its words, so that the journal's form
+/// does not grow with the faults there are.
+package enum JournalInput: Sendable, Equatable {
+  /// A whole request to a node's engine.
+  case request(RequestID, node: Int, EngineRequest)
+  /// Bytes from the client of a hijacked connection.
+  case bytes(RequestID, [UInt8])
+  /// The client will write no more.
+  case closeWriting(RequestID)
+  /// The client is gone.
+  case hangUp(RequestID)
+  /// A fault, as its command line: `kill node1`.
+  case fault([String])
+  /// Somebody outside connects to a port of a node; `bytes`, `closeWriting` and `hangUp` go on with it.
+  case connect(RequestID, LabPort)
+  /// Somebody runs a network command on a node, or with nil on a machine beside them.
+  case run(RequestID, node: Int?, [String])
+  /// What has happened at the real engine that runs containers for a node.
+  case real(node: Int, RealReport)
+
+  /// Whether it asks for a change.
+  var isChange: Bool {
+    switch self {
+    case .request(_, _, let request): request.method != "GET" && request.method != "HEAD"
+    case .fault: true
+    case .bytes, .closeWriting, .hangUp, .connect, .run, .real: false
+    }
+  }
+
+  /// The request that it begins with; nil for one that goes on, and for a fault.
+  var opened: RequestID? {
+    switch self {
+    case .request(let id, _, _), .connect(let id, _), .run(let id, _, _): id
+    case .bytes, .closeWriting, .hangUp, .fault, .real: nil
+    }
+  }
+}
+
+/// A port of a node, as somebody outside the lab means it.
+package struct LabPort: Sendable, Hashable {
+  /// The node.
+  package var node = 0
+  /// The port's number.
+  package var number: UInt16 = 0
+  /// Whether it takes datagrams instead of connections.
+  package var isUDP = false
+  /// Whether it is open on the node's own 127.0.0.1 alone, so that one has to ask there.
+  package var isWithin = false
+
+  package init() {}
+
+  package init(node: Int, number: UInt16, isUDP: Bool = false, isWithin: Bool = false) {
+    (self.node, self.number, self.isUDP, self.isWithin) = (node, number, isUDP, isWithin)
+  }
+}
+
+/// What a fault's words come to.
+package enum FaultVerdict: Equatable {
+  /// They are no fault, in whatever world.
+  case misspoken(String)
+  /// They are one, but not here and now: there is no such node.
+  case impossible(String)
+  /// What they are to break is broken already.
+  case moot
+  /// They break or mend something, or see to it that nothing is broken.
+  case effective
+}
+
+/// The server's hold on a world: the calls that it makes, and nothing else.
+///
+/// Calls, and no type: a test hands in a world of its own, and what the server needs of one is read off here.
+public struct WorldHandle {
+  /// The world's clock.
+  package var now: () -> Instant
+  /// When the next event is due; nil in a world where nothing will ever happen by itself.
+  package var nextEventAt: () -> Instant?
+  /// Takes an input in, at `now`.
+  package var accept: (JournalInput) -> Void
+  /// Handles due events, at most so many, and says how many; with fewer than that, `now` is the given instant.
+  package var run: (_ until: Instant, _ atMost: Int) -> Int
+  /// Takes the outputs that have gathered, oldest first.
+  package var drainOutputs: () -> [EngineOutput]
+  /// The hash of the whole history.
+  package var traceHash: () -> UInt64
+  /// Whether a node's engine runs.
+  package var isUp: (_ node: Int) -> Bool
+  /// What these words come to as a fault, if they are accepted now.
+  package var verdict: (_ fault: [String]) -> FaultVerdict
+  /// The faults that last, a row each under a head.
+  package var faults: () -> [[String]]
+  /// Another number as soon as a node may have opened or closed a port for a container.
+  package var portsMark: () -> UInt64
+  /// Begins to look at the ports that lead to containers; what it returns gives those of a node.
+  package var surveyPorts: () -> (_ node: Int) -> [LabPort]
+  /// The service or container that a port leads to, by name.
+  package var destination: (LabPort) -> String?
+  /// Whether something that somebody outside has sent has yet to arrive.
+  package var isOnItsWay: (_ from: RequestID) -> Bool
+  /// What swarmlab's own parts wanted to do to tasks and had no right to, oldest first: faults of swarmlab's.
+  package var refusedMoves: () -> [String]
+  /// What has changed since this or `wholeState` was last called, of all that outlives a stop.
+  var stateChanges: () -> [[UInt8]]
+  /// All that outlives a stop.
+  var wholeState: () -> [[UInt8]]
+  /// Lets all machines go down in good order.
+  package var shutDown: () -> Void
+  /// The machines by number, those of the plan first.
+  package var machines: () -> [LabMachine] = { [] }
+  /// Another number as soon as one has come or gone, or was switched on or off.
+  package var machinesMark: () -> Int = { 0 }
+  /// The paths of the laptop that containers on its own Docker have mounted.
+  package var mountedPaths: () -> [String] = { [] }
+  /// What concerns its real containers.
+  package var real = RealHandle()
+  /// What concerns those who watch it; nil for a world that has nothing to show.
+  package var timeline: TimelineHandle?
+}
+
+extension WorldHandle {
+  /// A hold on this world; nobody else has it. `kept` is the state of it that is written down already.
+  public init(_ world: World, kept: KeptWorld? = nil) {
+    self.init(Box(world, kept ?? KeptWorld(nodes: world.hosts.count)))
+  }
+
+  /// Where a world lies that is held.
+  package final class Box {
+    package var world: World
+    package var kept: KeptWorld
+    /// Only while somebody watches.
+    var recorder: TimelineRecorder?
+    package init(_ world: World, _ kept: KeptWorld) { (self.world, self.kept) = (world, kept) }
+  }
+
+  /// A hold on the world in this box.
+  package init(_ box: Box) {
+    self.init(
+      now: { box.world.now }, nextEventAt: { box.world.nextEventAt },
+      accept: { input in
+        CrashReporter.note(input)
+        for input in WorldHandle.inputs(input, in: box.world) {
+          box.recorder?.accept(input, into: &box.world) ?? box.world.accept(input)
+        }
+      },
+      run: { box.recorder?.run(&box.world, until: $0, atMost: $1) ?? box.world.run(until: $0, atMost: $1) },
+      drainOutputs: { box.world.drainOutputs() },
+      traceHash: { box.world.traceHash },
+      isUp: { node in
+        let host = HostID(node)
+        // The laptop's own Docker is there for whoever asks it.
+        return host == box.world.laptop && !box.world.hasLaptop ? true : box.world.node(host).isUp
+      },
+      verdict: { words in
+        do throws(FaultParser.Trouble) {
+          let orders = try FaultParser.orders(words, in: box.world)
+          return !orders.isEmpty && orders.allSatisfy { box.world.isMoot($0.fault) } ? .moot : .effective
+        } catch {
+          return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
+        }
+      },
+      faults: { [FaultParser.listingHead] + FaultParser.listing(of: box.world) },
+      portsMark: { box.world.portsMark },
+      surveyPorts: {
+        var survey = PortSurvey(of: box.world)
+        return { node in
+          if node >= box.world.plan.nodes.count { return [] }
+          return survey.ports(of: HostID(node), in: &box.world).compactMap { LabPort($0, of: node, in: box.world) }
+        }
+      },
+      destination: { port in
+        let address = port.address(in: box.world)
+        return box.world.destination(of: address, over: port.transport, at: HostID(port.node))
+      },
+      isOnItsWay: { box.world.isOnItsWay(from: $0) },
+      refusedMoves: { WorldHandle.refusedMoves(in: box.world) },
+      stateChanges: { box.kept.changes(in: &box.world) },
+      wholeState: {
+        let (kept, bytes) = KeptWorld.whole(of: &box.world)
+        box.kept = kept
+        return bytes
+      },
+      shutDown: { box.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
+      machinesMark: { box.world.fleetMark },
+      mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] },
+      real: RealHandle(box), timeline: TimelineHandle(box: box))
+  }
+
+  private static func machines(in world: World) -> [LabMachine] {
+    let planned = world.plan.nodes.prefix(world.laptop.index).map(\.name)
+    return world.plan.nodes.enumerated().map { number, node in
+      let host = HostID(number)
+      let isLaptop = host == world.laptop
+      return LabMachine(
+        name: isLaptop ? LabSockets.laptopName(besides: planned) : node.name, address: node.ip, isLaptop: isLaptop,
+        isThere: world.isThere(host))
+    }
+  }
+
+  private static func refusedMoves(in world: World) -> [String] {
+    world.hosts.flatMap { host in world[host].refusedMoves.map { "\(world[host].hostname): \($0)" } }
+  }
+
+  /// A world of the plan's nodes, just switched on: new ones, or those that were kept. Each epoch has a seed of its own, so
+  /// that it draws no ID twice.
+  public init(_ plan: LabPlan, from kept: KeptWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
+    let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
+    var dice = Dice(seed: plan.seed, label: "epoch/\(epoch)")
+    var whole = WorldPlan(seed: epoch == 0 ? plan.seed : dice.next(), nodes: nodes)
+    whole.authority = plan.authority
+    whole.engine = plan.shelf.engine
+    whole.engine.behavesAsInFormat1 = isFormat1
+    if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
+    whole.engine.commands = .docker
+    whole.engine.real = plan.real?.choice
+    self.init(World(whole, from: kept), kept: kept)
+  }
+
+  /// What the world accepts for an input of the server's. A fault's targets are found in the world as it is at that instant,
+  /// and a replay finds the same.
+  private static func inputs(_ input: JournalInput, in world: World) -> [Input] {
+    switch input {
+    case .request(let id, let node, let request): [.request(id, node: HostID(node), request)]
+    case .bytes(let id, let bytes): [.bytes(id, bytes)]
+    case .closeWriting(let id): [.closeWriting(id)]
+    case .hangUp(let id): [.hangUp(id)]
+    case .real(let node, let report): [.real(HostID(node), report)]
+    case .fault(let words):
+      ((try? FaultParser.orders(words, in: world)) ?? []).map { .fault($0.fault, for: $0.span) }
+    case .connect(let id, let port):
+      [
+        .connect(
+          id, from: port.isWithin ? .node(HostID(port.node)) : .outside, to: port.address(in: world),
+          over: port.transport)
+      ]
+    case .run(let id, let node, let words): [.run(id, at: node.map { .node(HostID($0)) } ?? .outside, words)]
+    }
+  }
+}
+
+extension LabPort {
+  fileprivate var transport: Transport { isUDP ? .udp : .tcp }
+
+  /// Where it is in the lab.
+  fileprivate func address(in world: World) -> SocketAddress {
+    let node = isWithin ? nil : IPv4Address(world.plan.nodes[self.node].ip)
+    return SocketAddress(node ?? .loopback, number)
+  }
+
+  /// An open port; nil for one that nobody outside the lab can use.
+  fileprivate init?(_ port: NodePort, of node: Int, in world: World) {
+    let isOpenToAll = port.address == .any || port.address == IPv4Address(world.plan.nodes[node].ip)
+    guard port.transport != .sctp, isOpenToAll || port.address.isLoopback else { return nil }
+    self.init(node: node, number: port.number, isUDP: port.transport == .udp, isWithin: !isOpenToAll)
+  }
+}

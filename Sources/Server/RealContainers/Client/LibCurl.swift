@@ -1,0 +1,151 @@
+import EngineTypes
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The system's libcurl, opened at first use. Every call blocks.
+///
+/// Its variadic functions are called as plain ones with a word each, which is the same on the Linux of x86-64 and ARM64.
+/// Source of the numbers: curl/curl `include/curl/curl.h`.
+struct LibCurl: Sendable {
+  private typealias Handle = OpaquePointer?
+  private typealias Callback = @convention(c) (UnsafeRawPointer, Int, Int, UnsafeRawPointer) -> Int
+
+  private enum Option: Int32 {
+    case timeout = 13, noBody = 44, connectTimeout = 78, noSignal = 99, connectOnly = 141, pathAsIs = 234
+    case bodyData = 10_001, url = 10_002, proxy = 10_004, body = 10_015, headers = 10_023, headData = 10_029
+    case method = 10_036, unixSocket = 10_231, bodyFunction = 20_011, headFunction = 20_079, bodySize = 30_120
+  }
+  private static let activeSocket: Int32 = 0x50_0000 + 44
+
+  private let make: @Sendable @convention(c) () -> Handle
+  private let setWord: @Sendable @convention(c) (Handle, Int32, Int) -> Int32
+  private let perform: @Sendable @convention(c) (Handle) -> Int32
+  private let ask: @Sendable @convention(c) (Handle, Int32, UnsafeMutablePointer<Int32>) -> Int32
+  private let free: @Sendable @convention(c) (Handle) -> Void
+  private let words: @Sendable @convention(c) (Int32) -> UnsafePointer<CChar>
+  private let append: @Sendable @convention(c) (Int, UnsafePointer<CChar>) -> Int
+  private let freeList: @Sendable @convention(c) (Int) -> Void
+
+  static let shared = Result { try LibCurl() }
+
+  private init() throws {
+    // Before libcurl brings thirty more.
+    _ = PlugImage.libraries
+    let missing = RealEngineError("real containers need Linux and its libcurl: `apt-get install libcurl4`, or the like")
+    guard let library = dlopen("libcurl.so.4", RTLD_NOW) ?? dlopen("libcurl-gnutls.so.4", RTLD_NOW) else {
+      throw missing
+    }
+    func find<Function>(_ name: String) throws -> Function {
+      guard let found = dlsym(library, "curl_" + name) else { throw missing }
+      return unsafeBitCast(found, to: Function.self)
+    }
+    make = try find("easy_init")
+    setWord = try find("easy_setopt")
+    perform = try find("easy_perform")
+    ask = try find("easy_getinfo")
+    free = try find("easy_cleanup")
+    words = try find("easy_strerror")
+    append = try find("slist_append")
+    freeList = try find("slist_free_all")
+    // The first handle sets the library up, which two threads must not do at once.
+    free(make())
+  }
+
+  private final class Listener {
+    let hear: ([UInt8]) -> Bool
+    init(_ hear: @escaping ([UInt8]) -> Bool) { self.hear = hear }
+  }
+
+  /// Sends a request, and hands on the answer as it comes, for as long as that is wanted. A patience of 0 never ends.
+  func transfer(
+    _ request: EngineRequest, to host: String, patienceSeconds: Int, head: @escaping (EngineResponse) -> Bool,
+    body: @escaping ([UInt8]) -> Bool
+  ) throws {
+    let handle = open(host, request.target)
+    var headers = append(0, "Expect:")
+    for header in request.headers { headers = append(headers, "\(header.name): \(header.value)") }
+    var lines: [UInt8] = []
+    let headListener = Listener { line in
+      lines += line
+      return line.count > 2 || head(EngineResponse(head: lines))
+    }
+    let bodyListener = Listener(body)
+    defer {
+      withExtendedLifetime((headListener, bodyListener)) { free(handle) }
+      freeList(headers)
+    }
+    let callback: Callback = { bytes, _, count, listener in
+      let listener = Unmanaged<Listener>.fromOpaque(listener).takeUnretainedValue()
+      return listener.hear(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
+    }
+    for option in [Option.headFunction, .bodyFunction] { set(handle, option, unsafeBitCast(callback, to: Int.self)) }
+    set(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
+    set(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
+    set(handle, .headers, headers)
+    set(handle, .timeout, patienceSeconds)
+    set(handle, .method, request.method)
+    if request.method == "HEAD" { set(handle, .noBody, 1) }
+    try request.body.withUnsafeBytes { bytes in
+      if ["POST", "PUT"].contains(request.method) {
+        set(handle, .bodySize, bytes.count)
+        set(handle, .body, Int(bitPattern: bytes.baseAddress))
+      }
+      try run(handle, host)
+    }
+  }
+
+  /// A connected socket, which is the caller's to close.
+  func connect(to host: String) throws -> Int32 {
+    let handle = open(host, "/")
+    defer { free(handle) }
+    set(handle, .connectOnly, 1)
+    try run(handle, host)
+    var socket: Int32 = -1
+    _ = ask(handle, LibCurl.activeSocket, &socket)
+    let own = dup(socket)
+    if own < 0 { throw RealEngineError("the lab may open no more connections: raise `ulimit -n`") }
+    return own
+  }
+
+  private func open(_ host: String, _ target: String) -> Handle {
+    let handle = make()
+    let isUnix = host.hasPrefix("unix://")
+    if isUnix { set(handle, .unixSocket, String(host.dropFirst("unix://".count))) }
+    set(handle, .url, "http://\(isUnix ? "docker" : host.dropFirst("tcp://".count))\(target)")
+    set(handle, .proxy, "")
+    set(handle, .noSignal, 1)
+    set(handle, .pathAsIs, 1)
+    set(handle, .connectTimeout, 10)
+    return handle
+  }
+
+  private func run(_ handle: Handle, _ host: String) throws {
+    let code = perform(handle)
+    if code == 0 { return }
+    throw RealEngineError(
+      "the real engine at \(host) does not answer (\(String(cString: words(code)))): see that it runs and that you may use it"
+    )
+  }
+
+  private func set(_ handle: Handle, _ option: Option, _ word: Int) { _ = setWord(handle, option.rawValue, word) }
+  private func set(_ handle: Handle, _ option: Option, _ text: String) {
+    text.withCString { set(handle, option, Int(bitPattern: $0)) }
+  }
+}
+
+extension EngineResponse {
+  /// An answer's status and headers, from their bytes.
+  init(head: [UInt8]) {
+    let lines = String(decoding: head, as: UTF8.self).split(whereSeparator: \.isNewline)
+    self.init(status: lines.first?.split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 502)
+    for line in lines.dropFirst() {
+      let name = line.prefix { $0 != ":" }
+      headers.append(HTTPHeader(String(name), line.dropFirst(name.count + 1).trimmed()))
+    }
+  }
+}

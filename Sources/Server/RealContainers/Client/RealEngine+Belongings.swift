@@ -1,0 +1,73 @@
+import EngineTypes
+
+/// What a lab has on the real engine. All of it carries the lab's labels, and nothing else is listed, stopped or removed.
+extension RealEngine {
+  static let ownerLabel = "swarmlab.owner"
+  /// The label with a container's ID in the lab.
+  static let containerLabel = "swarmlab.container"
+
+  var labels: JSON { ["swarmlab.lab": .string(lab), RealEngine.ownerLabel: .string(owner)] }
+
+  /// What something of a node is called there.
+  func name(_ own: String, on node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(own)" }
+
+  private var filter: String {
+    let filters: JSON = ["label": JSON(texts: ["\(RealEngine.ownerLabel)=\(owner)"])]
+    return "filters=" + DateRewriting.percentEncoded(filters.text)
+  }
+
+  func ownContainers() async throws -> [JSON] { try await ask("GET", "/containers/json?all=1&" + filter).array ?? [] }
+  func ownImages() async throws -> [JSON] { try await ask("GET", "/images/json?" + filter).array ?? [] }
+  func ownVolumes() async throws -> [String] {
+    try await ask("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
+  }
+
+  func remove(containers: [JSON]) async throws {
+    // Podman refuses to remove a container whose network another one uses.
+    for plugs in [false, true] {
+      let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
+      try await askEach(group, "DELETE", "?force=1&v=1")
+    }
+  }
+
+  /// Asks the same about each of these containers, side by side.
+  func askEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
+        if count >= 64 { try await group.next() }
+        group.addTask { _ = try await askIfThere(method, "/containers/\(id)\(tail)") }
+      }
+      try await group.waitForAll()
+    }
+  }
+
+  /// Makes sure that the engine answers, and can run this program as the plug of its containers.
+  public func check() throws(RealEngineError) {
+    try waitFor {
+      let version = try await ask("GET", "/version", patienceSeconds: 20)
+      let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
+      if platform == PlugImage.platform { return }
+      throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(PlugImage.platform)")
+    }
+  }
+
+  /// Removes all that the lab has there.
+  public func clear() throws(RealEngineError) {
+    try waitFor {
+      // What a killed server had asked for may still be under way.
+      for _ in 0..<20 {
+        do { return try await removeAll() } catch let trouble as RealEngineError where trouble.status == 409 {
+          await rest(milliseconds: 500)
+        }
+      }
+      try await removeAll()
+    }
+  }
+
+  private func removeAll() async throws {
+    try await remove(containers: ownContainers())
+    for name in try await ownVolumes() { try await askIfThere("DELETE", "/volumes/" + name) }
+    try await removeAliases(andHolds: true)
+    for id in try await ownImages().compactMap({ $0["Id"].string }) { try await askIfThere("DELETE", "/images/" + id) }
+  }
+}

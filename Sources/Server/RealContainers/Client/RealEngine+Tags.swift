@@ -1,0 +1,63 @@
+import Crypto
+import EngineTypes
+import SimBase
+
+/// The lab's own tags on the real engine. `down` removes them all.
+///
+/// A *hold* keeps an image that the lab uses: the containerd store drops an image with its last name. An *alias* is a
+/// name from `docker tag` in the lab, which the real engine has while it builds or saves. A marker tag records each alias,
+/// so that it is found again after a kill.
+extension RealEngine {
+  private static let tagPrefix: String = "swarmlab-held-"
+  private var ownRepository: String { Self.tagPrefix + SHA256.hex(owner).prefix(12) }
+
+  /// The names of an image in the engine's list, without any lab's holds and aliases.
+  static func userNames(of image: JSON) -> [String] {
+    let all = tags(of: image)
+    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + marker(of: name)) } }
+  }
+
+  /// Does nothing where the engine has no such image.
+  func hold(_ image: String) async throws {
+    guard let id = try await askIfThere("GET", "/images/\(image)/json")?["Id"].string else { return }
+    try await tag(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
+  }
+
+  /// Adds the names that the engine lacks. Returns those that mean another image there, which are left alone.
+  func addAliases(_ idsByName: [String: String]) async throws -> [String] {
+    let images = try await allImages()
+    var conflicts: [String] = []
+    for (name, id) in idsByName.sorted(by: <) {
+      if let present = images.first(where: { Self.tags(of: $0).contains(name) }) {
+        if present["Id"].string != id { conflicts.append(name) }
+      } else if images.contains(where: { $0["Id"].string == id }) {
+        try await hold(id)
+        try await tag(id, as: "\(ownRepository):\(Self.marker(of: name))")
+        try await tag(id, as: name)
+      }
+    }
+    return conflicts
+  }
+
+  func removeAliases(andHolds: Bool = false) async throws {
+    for names in try await allImages().map(Self.tags) {
+      let aliases = names.filter { names.contains("\(ownRepository):\(Self.marker(of: $0))") }
+      let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
+      for name in aliases + own { try await askIfThere("DELETE", "/images/\(name)?force=1&noprune=1") }
+    }
+  }
+
+  func allImages() async throws -> [JSON] { try await ask("GET", "/images/json", patienceSeconds: 10).array ?? [] }
+
+  private static func marker(of alias: String) -> String { "alias-" + SHA256.hex(alias).prefix(16) }
+
+  /// Podman writes names in full.
+  private static func tags(of image: JSON) -> [String] {
+    (image["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0).familiar } }
+  }
+
+  private func tag(_ id: String, as name: String) async throws {
+    let reference = try ImageReference(name)
+    try await ask("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
+  }
+}

@@ -1,0 +1,117 @@
+import Archives
+import EngineTypes
+import NIOCore
+import NIOPosix
+import SimBase
+
+/// What the real engine has refused, or why it was not asked.
+public struct RealEngineError: Error, CustomStringConvertible {
+  /// The sentence.
+  public let description: String
+  /// The status of its answer; nil where there was none.
+  var status: Int?
+
+  init(_ description: String, status: Int? = nil) { (self.description, self.status) = (description, status) }
+}
+
+/// The real engine, as one lab uses it. Requests name no version of the API, so each engine takes its own.
+public struct RealEngine: Sendable {
+  let settings: RealSettings
+  let lab: String
+  var owner: String { settings.owner }
+
+  /// The engine of a lab.
+  public init(_ settings: RealSettings, lab: String) { (self.settings, self.lab) = (settings, lab) }
+
+  /// Sends a request, and reads the JSON of a good answer.
+  @discardableResult
+  func ask(_ method: String, _ target: String, _ body: JSON = .null, patienceSeconds: Int = 120) async throws -> JSON {
+    let answer = try await send(EngineRequest(method, target, json: body), patienceSeconds: patienceSeconds)
+    return (try? JSON.parse(answer)) ?? .null
+  }
+
+  /// Asks about something that need not be there.
+  @discardableResult
+  func askIfThere(_ method: String, _ target: String) async throws -> JSON? {
+    do { return try await ask(method, target) } catch let trouble as RealEngineError where trouble.status == 404 {
+      return nil
+    }
+  }
+
+  /// Sends a request that is answered with lines of progress, and gives the last.
+  @discardableResult
+  func follow(_ request: EngineRequest) async throws -> JSON {
+    let answer = try await send(request, patienceSeconds: 0)
+    let last = answer.suffix(16_384).split(separator: 0x0A).last.flatMap { try? JSON.parse(Array($0)) } ?? .null
+    if let why = last["errorDetail"]["message"].string { throw RealEngineError(why, status: 500) }
+    return last
+  }
+
+  @discardableResult
+  func send(_ request: EngineRequest, patienceSeconds: Int = 120) async throws -> [UInt8] {
+    try await onThread {
+      var answer = EngineResponse(status: 502)
+      try LibCurl.shared.get().transfer(request, to: settings.host, patienceSeconds: patienceSeconds) { head in
+        answer = head
+        return true
+      } body: { bytes in
+        answer.body += bytes
+        return true
+      }
+      if answer.status >= 400 { throw answer.trouble }
+      return answer.body
+    }
+  }
+
+  /// Sends a request whose connection then carries bytes both ways.
+  @RealActor func upgrade(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop) async throws
+    -> DuplexStream
+  {
+    let socket = try await onThread { try LibCurl.shared.get().connect(to: settings.host) }
+    let duct = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
+    var text = "\(request.method) \(request.target) HTTP/1.1\r\nHost: docker\r\n"
+    for header in request.headers { text += "\(header.name): \(header.value)\r\n" }
+    text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\nContent-Length: \(request.body.count)\r\n\r\n"
+    duct.write(Array(text.utf8) + request.body)
+    var bytes: [UInt8] = []
+    var answer = EngineResponse(status: 502)
+    while let more = await duct.read() {
+      bytes += more
+      guard let gap = bytes.indices.first(where: { bytes[$0...].starts(with: "\r\n\r\n".utf8) }) else { continue }
+      answer = EngineResponse(head: Array(bytes[..<gap]))
+      answer.body = Array(bytes[(gap + 4)...])
+      break
+    }
+    guard answer.status < 300 else {
+      duct.close()
+      throw answer.trouble
+    }
+    duct.unread = answer.body
+    return duct
+  }
+}
+
+extension EngineRequest {
+  init(_ method: String, _ target: String, json: JSON) {
+    let headers = [HTTPHeader("Content-Type", "application/json")]
+    self.init(method, target, headers: headers, body: json.isNull ? [] : Array(json.text.utf8))
+  }
+
+  init(_ method: String, _ target: String, archive: TarArchive) {
+    self.init(method, target, headers: [HTTPHeader("Content-Type", "application/x-tar")], body: archive.bytes)
+  }
+}
+
+extension EngineResponse {
+  fileprivate var trouble: RealEngineError {
+    let words = (try? JSON.parse(body))?["message"].string
+    return RealEngineError(words ?? "the real engine has answered with status \(status)", status: status)
+  }
+}
+
+extension JSON {
+  init(texts: [String]?) { self = texts.map { .array($0.map(JSON.string)) } ?? .null }
+
+  /// An object with these fields besides.
+  func adding(_ more: JSON) -> JSON { .object((fields ?? []) + (more.fields ?? [])) }
+}

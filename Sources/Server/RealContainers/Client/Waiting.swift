@@ -1,0 +1,76 @@
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Where all that concerns real containers takes its turns, apart from the thread that has the world.
+@globalActor public actor RealActor {
+  /// The only one.
+  public static let shared = RealActor()
+}
+
+/// Work that is done one piece after the other, in the order in which it came.
+@RealActor final class WorkLine {
+  private var last: Task<Void, Never>?
+
+  func add(_ work: @escaping @RealActor () async -> Void) {
+    last = Task { [before = last] in
+      await before?.value
+      await work()
+    }
+  }
+
+  /// Waits for its turn, and for what comes of it.
+  func inTurn<Value: Sendable>(_ work: @escaping @RealActor () async throws -> Value) async throws -> Value {
+    try await withCheckedThrowingContinuation { caller in
+      add {
+        do { caller.resume(returning: try await work()) } catch { caller.resume(throwing: error) }
+      }
+    }
+  }
+}
+
+private final class ThreadWork {
+  let run: () -> Void
+  init(_ run: @escaping () -> Void) { self.run = run }
+}
+
+/// Does something that blocks on a thread of its own.
+func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
+  try await withCheckedThrowingContinuation { caller in
+    let box = Unmanaged.passRetained(ThreadWork { caller.resume(with: Result { try work() }) })
+    #if canImport(Darwin)
+      var thread: pthread_t?
+    #else
+      var thread = pthread_t()
+    #endif
+    let failure = pthread_create(
+      &thread, nil,
+      { (box: UnsafeMutableRawPointer?) in
+        pthread_detach(pthread_self())
+        if let box { Unmanaged<ThreadWork>.fromOpaque(box).takeRetainedValue().run() }
+        return nil
+      }, box.toOpaque())
+    if failure == 0 { return }
+    box.release()
+    caller.resume(throwing: RealEngineError("the lab may start no more threads: run fewer real containers"))
+  }
+}
+
+func rest(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
+
+/// Waits for asynchronous work, on a thread that has nothing else to do.
+func waitFor(_ work: @escaping @RealActor () async throws -> Void) throws(RealEngineError) {
+  var ends: [Int32] = [0, 0]
+  guard pipe(&ends) == 0 else { throw RealEngineError("no more files may be opened") }
+  defer { close(ends[0]) }
+  Task { [out = ends[1]] in
+    do { try await work() } catch { write(out, "\(error)", "\(error)".utf8.count) }
+    close(out)
+  }
+  var words = [UInt8](repeating: 0, count: 4_096)
+  var count = 0
+  repeat { count = read(ends[0], &words, words.count) } while count < 0 && errno == EINTR
+  if count > 0 { throw RealEngineError(String(decoding: words[..<count], as: UTF8.self)) }
+}

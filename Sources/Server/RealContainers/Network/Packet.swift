@@ -1,0 +1,96 @@
+import SimBase
+import SimSockets
+
+/// An IPv4 packet. Source: RFC 791, 792, 768, 9293; the checksum, RFC 1071.
+struct Packet {
+  enum Kind: UInt8 {
+    case icmp = 1, tcp = 6, udp = 17
+  }
+
+  var kind: Kind
+  var source: IPv4Address
+  var target: IPv4Address
+  /// All behind the header of IP.
+  var body: [UInt8]
+
+  /// The devices' MTU: so large that nothing comes in fragments.
+  static let largest = 65_535
+
+  /// Its bytes, with both checksums.
+  var bytes: [UInt8] {
+    let ends = source.octets + target.octets
+    var head: [UInt8] = [0x45, 0] + UInt16(20 + body.count).wire
+    head += [0, 0, 0x40, 0, 64, kind.rawValue, 0, 0] + ends
+    head.replaceSubrange(10..<12, with: Packet.checksum(head))
+    let pseudo = kind == .icmp ? [] : ends + UInt16(kind.rawValue).wire + UInt16(body.count).wire
+    let place = kind == .tcp ? 16 : kind == .udp ? 6 : 2
+    var body = body
+    body.replaceSubrange(place..<place + 2, with: Packet.checksum(pseudo + body))
+    return head + body
+  }
+
+  private static func checksum(_ bytes: [UInt8]) -> [UInt8] {
+    var sum: UInt64 = 0
+    (bytes + [0, 0, 0, 0, 0, 0, 0]).withUnsafeBytes { padded in
+      guard var word = padded.baseAddress?.assumingMemoryBound(to: UInt64.self) else { return }
+      let end = word + padded.count / 8
+      while word < end {
+        sum &+= word.pointee
+        if sum < word.pointee { sum += 1 }
+        word += 1
+      }
+    }
+    while sum > 0xFFFF { sum = sum & 0xFFFF + sum >> 16 }
+    return withUnsafeBytes(of: ~UInt16(sum)) { Array($0) }
+  }
+}
+
+extension Packet {
+  /// Nil for another protocol, a fragment, or one that is too short for its kind.
+  init?(_ bytes: [UInt8]) {
+    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.short(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
+      case let start = Int(bytes[0] & 15) * 4, bytes.count >= start + (kind == .tcp ? 20 : 8)
+    else { return nil }
+    self.init(
+      kind: kind, source: IPv4Address(raw: bytes.long(at: 12)), target: IPv4Address(raw: bytes.long(at: 16)),
+      body: Array(bytes[start...]))
+  }
+}
+
+/// What a packet of TCP says behind its ports.
+struct Segment: Equatable {
+  struct Flags: OptionSet {
+    let rawValue: UInt8
+    static let fin = Flags(rawValue: 1)
+    static let syn = Flags(rawValue: 2)
+    static let reset = Flags(rawValue: 4)
+    static let push = Flags(rawValue: 8)
+    static let ack = Flags(rawValue: 16)
+  }
+
+  var flags: Flags
+  var number: UInt32
+  var acknowledged: UInt32
+  var window = UInt16.max
+  var data: [UInt8] = []
+
+  /// How much data one may have.
+  static let mostData = 16_000
+
+  var bytes: [UInt8] {
+    let options: [UInt8] = flags.contains(.syn) ? [2, 4] + UInt16(Segment.mostData).wire : []
+    let size = UInt8(20 + options.count) << 2
+    var bytes = number.wire + acknowledged.wire
+    for part in [[size, flags.rawValue], window.wire, [0, 0, 0, 0], options, data] { bytes += part }
+    return bytes
+  }
+}
+
+extension Segment {
+  init(_ packet: Packet) {
+    let body = packet.body
+    self.init(
+      flags: Flags(rawValue: body[13]), number: body.long(at: 4), acknowledged: body.long(at: 8),
+      window: body.short(at: 14), data: Array(body.dropFirst(Int(body[12] >> 4) * 4)))
+  }
+}

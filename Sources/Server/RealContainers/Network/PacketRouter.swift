@@ -1,0 +1,174 @@
+import Engine
+import SimBase
+import SimSockets
+
+/// Lets a real container speak as simulated programs do: its packets become `NetOrder`s, and `NetEvent`s its packets.
+/// So names, virtual addresses, the routing mesh and every fault are the world's, the same for both kinds.
+final class PacketRouter {
+  /// What tells a connection from the others.
+  private struct Ends: Hashable {
+    var kind: Packet.Kind
+    var near: SocketAddress
+    var far: SocketAddress
+  }
+
+  private struct Connection {
+    let ends: Ends
+    /// Nil for datagrams.
+    var tcp: TCPEnd?
+    /// The beginning of the packet that opened it, which an error of ICMP quotes.
+    var opening: [UInt8] = []
+    var quietTicks = 0
+  }
+
+  static let tickMilliseconds = 250
+  /// After a minute without datagrams their sender is forgotten.
+  private static let mostQuietTicks = 60_000 / tickMilliseconds
+  private static let mostPings = 256
+
+  /// The container's addresses; the last one is its way out.
+  var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
+  private let toPlug: (PlugFrame, [UInt8]) -> Void
+  private let order: (NetOrder) -> Void
+  private var connections: [SocketNumber: Connection] = [:]
+  private var sockets: [Ends: SocketNumber] = [:]
+  private var questions: [NameQuestion: [(asker: [UInt8], query: NameQuery)]] = [:]
+  private var pings: [Int: Packet] = [:]
+  private var (lastSocket, lastPing) = (0, 0)
+
+  init(toPlug: @escaping (PlugFrame, [UInt8]) -> Void, order: @escaping (NetOrder) -> Void) {
+    (self.toPlug, self.order) = (toPlug, order)
+  }
+
+  /// How much the container has yet to take on a connection.
+  func backlog(of socket: SocketNumber) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
+
+  // MARK: From the container
+
+  func take(question bytes: [UInt8]) {
+    guard let query = NameQuery(Array(bytes.dropFirst(PlugFrame.askerSize))) else { return }
+    questions[query.question, default: []].append((Array(bytes[..<PlugFrame.askerSize]), query))
+    order(.resolve(query.question))
+  }
+
+  func take(packet bytes: [UInt8]) {
+    guard let packet = Packet(bytes) else { return }
+    let ends = Ends(
+      kind: packet.kind, near: SocketAddress(packet.source, packet.body.short(at: 0)),
+      far: SocketAddress(packet.target, packet.body.short(at: 2)))
+    switch packet.kind {
+    case .icmp:
+      guard packet.body[0] == 8 else { return }
+      lastPing += 1
+      (pings[lastPing], pings[lastPing - PacketRouter.mostPings]) = (packet, nil)
+      order(.echo(lastPing, to: packet.target))
+    case .udp:
+      let socket = sockets[ends] ?? dial(ends, by: bytes, nil)
+      connections[socket]?.quietTicks = 0
+      order(.send(socket, Array(packet.body[8...])))
+    case .tcp:
+      let segment = Segment(packet)
+      if let socket = sockets[ends] {
+        step(socket) { $0.take(segment) }
+      } else if segment.flags.intersection([.syn, .ack]) == .syn {
+        _ = dial(ends, by: bytes, segment)
+      } else if !segment.flags.contains(.reset) {
+        send(Segment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
+      }
+    }
+  }
+
+  private func dial(_ ends: Ends, by packet: [UInt8], _ syn: Segment?) -> SocketNumber {
+    lastSocket += 1
+    let socket = SocketNumber.own(lastSocket)
+    sockets[ends] = socket
+    connections[socket] = Connection(
+      ends: ends, tcp: syn.map { TCPEnd(socket, calledBy: $0) }, opening: Array(packet[..<28]))
+    order(.dial(socket, to: ends.far, over: syn == nil ? .udp : .tcp))
+    return socket
+  }
+
+  // MARK: From the world
+
+  func hear(_ event: NetEvent) {
+    switch event {
+    case .resolved(let question, let answer):
+      for (asker, query) in questions.removeValue(forKey: question) ?? [] {
+        if let reply = query.reply(answer) { toPlug(.name, asker + reply) }
+      }
+    case .echoed(let number, let address, _, _):
+      guard let ping = pings.removeValue(forKey: number) else { return }
+      toPlug(
+        .packet, Packet(kind: .icmp, source: address, target: ping.source, body: [0, 0, 0, 0] + ping.body[4...]).bytes)
+    case .failed(let socket, let failure): fail(socket, failure)
+    case .connected(let socket), .received(let socket, _), .finished(let socket), .reset(let socket):
+      guard let ends = connections[socket]?.ends else { return }
+      if ends.kind == .tcp { return step(socket) { $0.hear(event) } }
+      if case .reset = event { forget(socket) }
+      guard case .received(_, let bytes) = event, bytes.count <= Packet.largest - 28 else { return }
+      connections[socket]?.quietTicks = 0
+      send(UInt16(8 + bytes.count).wire + [0, 0] + bytes, on: ends)
+    case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
+    }
+  }
+
+  /// Somebody calls the container.
+  func accept(_ offer: RealOffer) {
+    let (socket, caller, port, transport) = (offer.socket, offer.caller, offer.port.number, offer.port.transport)
+    guard let near = interfaces.first(where: { $0.subnet.contains(caller.ip) }) ?? interfaces.last else {
+      return order(.reset(socket))
+    }
+    // The kernel takes no packet from a device that claims to be from the machine itself.
+    let far = caller.ip.isLoopback || caller.ip == near.address ? near.subnet.address(at: 1) : caller.ip
+    let ends = Ends(
+      kind: transport == .udp ? .udp : .tcp, near: SocketAddress(near.address, port),
+      far: SocketAddress(far, caller.port))
+    if sockets[ends] != nil { return order(.reset(socket)) }
+    sockets[ends] = socket
+    connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEnd(socket, calledBy: nil))
+    step(socket) { _ in }
+  }
+
+  /// A refused connection is reset; ICMP tells of a closed port of UDP, and of an address that nobody has.
+  private func fail(_ socket: SocketNumber, _ failure: ConnectFailure) {
+    guard let connection = connections[socket], case let ends = connection.ends else { return }
+    if failure == .refused, ends.kind == .tcp { return step(socket) { $0.hear(.failed(socket, failure)) } }
+    forget(socket)
+    if failure == .timedOut { return }
+    let head: [UInt8] = [3, failure == .refused ? 3 : 1, 0, 0, 0, 0, 0, 0]
+    toPlug(
+      .packet, Packet(kind: .icmp, source: ends.far.ip, target: ends.near.ip, body: head + connection.opening).bytes)
+  }
+
+  // MARK: Connections
+
+  func tick() {
+    for socket in Array(connections.keys) {
+      step(socket) { $0.tick() }
+      guard connections[socket]?.ends.kind == .udp else { continue }
+      connections[socket]?.quietTicks += 1
+      if connections[socket]?.quietTicks != PacketRouter.mostQuietTicks { continue }
+      forget(socket)
+      order(.close(socket))
+    }
+  }
+
+  private func step(_ socket: SocketNumber, _ change: (inout TCPEnd) -> Void) {
+    // It is taken out, so that what waits in it is not copied.
+    guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
+    change(&tcp)
+    for segment in tcp.segments { send(segment.bytes, on: ends) }
+    tcp.orders.forEach(order)
+    (tcp.segments, tcp.orders) = ([], [])
+    if tcp.isOver { forget(socket) } else { connections[socket]?.tcp = tcp }
+  }
+
+  private func forget(_ socket: SocketNumber) {
+    if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
+  }
+
+  private func send(_ behindPorts: [UInt8], on ends: Ends) {
+    let body = ends.far.port.wire + ends.near.port.wire + behindPorts
+    toPlug(.packet, Packet(kind: ends.kind, source: ends.far.ip, target: ends.near.ip, body: body).bytes)
+  }
+}

@@ -1,0 +1,85 @@
+import Archives
+import EngineTypes
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The image of a lab's plugs: this very program and the libraries that it runs on, so nothing has to be pulled.
+@RealActor final class PlugImage {
+  private let engine: RealEngine
+  private let build: String
+  private lazy var line = WorkLine()
+  private var known: String?
+
+  #if arch(arm64)
+    nonisolated static let platform = "linux/arm64"
+  #else
+    nonisolated static let platform = "linux/amd64"
+  #endif
+
+  /// The paths of the libraries that are loaded, the loader among them.
+  ///
+  /// Source: glibc `elf/link.h`. A handle is a `link_map`: an address, a name, a section, the next one.
+  nonisolated static let libraries: [String] = {
+    var paths: [String] = []
+    #if os(Linux)
+      var link = dlopen(nil, RTLD_NOW)
+      while let fields = link?.assumingMemoryBound(to: UnsafeMutableRawPointer?.self) {
+        if let name = fields[1] { paths.append(String(cString: name.assumingMemoryBound(to: CChar.self))) }
+        link = fields[3]
+      }
+    #endif
+    return paths.filter { $0.hasPrefix("/") }
+  }()
+
+  /// The variable by which the loader finds them.
+  nonisolated static let libraryPath =
+    "LD_LIBRARY_PATH=" + libraries.map { $0[..<($0.lastIndex(of: "/") ?? $0.endIndex)] }.joined(separator: ":")
+
+  nonisolated init(_ engine: RealEngine, build: String) { (self.engine, self.build) = (engine, build) }
+
+  /// Its ID. It is made where the engine lacks it, also after a `docker image prune` there.
+  func id() async throws -> String {
+    try await line.inTurn { [self] in
+      if let known, try await engine.askIfThere("GET", "/images/\(known)/json") != nil { return known }
+      known = try await engine.ownImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
+      if known == nil { known = try await make() }
+      return known ?? ""
+    }
+  }
+
+  private func make() async throws -> String? {
+    let labels = engine.labels.adding(["swarmlab.build": .string(build)]).fields ?? []
+    let change = "LABEL " + labels.map { "\($0.key)=\($0.value.text)" }.joined(separator: " ")
+    let request = try await onThread {
+      var archive = TarArchive()
+      // Docker 20.10, rootless or on vfs, gives the folders that an archive leaves out mode 0600.
+      let folders = (PlugImage.libraries + [PlugProgram.path]).flatMap { path in
+        path.indices.dropFirst().filter { path[$0] == "/" }.map { String(path[..<$0].dropFirst()) }
+      }
+      for path in Set(folders).sorted() { archive.add(TarArchive.Item(path: path, kind: .directory, mode: 0o755)) }
+      for (source, path) in [("/proc/self/exe", PlugProgram.path)] + PlugImage.libraries.map({ ($0, $0) }) {
+        archive.add(
+          TarArchive.Item(path: String(path.dropFirst()), kind: .file(try PlugImage.read(source)), mode: 0o755))
+      }
+      let target = "/images/create?fromSrc=-&changes=" + DateRewriting.percentEncoded(change)
+      return EngineRequest("POST", target, archive: archive)
+    }
+    return try await engine.follow(request)["status"].string
+  }
+
+  private nonisolated static func read(_ path: String) throws -> [UInt8] {
+    guard let file = fopen(path, "r") else { throw RealEngineError("\(path), a part of swarmlab, cannot be read") }
+    defer { fclose(file) }
+    fseek(file, 0, SEEK_END)
+    let size = ftell(file)
+    rewind(file)
+    return [UInt8](unsafeUninitializedCapacity: size) { bytes, count in
+      if let start = bytes.baseAddress { count = fread(start, 1, size, file) }
+    }
+  }
+}

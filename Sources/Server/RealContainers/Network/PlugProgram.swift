@@ -1,0 +1,137 @@
+import EngineTypes
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// What the lab and a plug say to each other, in `StreamFrames`.
+enum PlugFrame: UInt8 {
+  /// An IP packet.
+  case packet
+  /// Who has asked, as a `sockaddr_in`, and a message of the DNS.
+  case name
+  /// The addresses and files that the container is to have; back, why it cannot, or nothing.
+  case setUp
+
+  static let askerSize = 16
+}
+
+/// swarmlab as the first program in a real container's network. It gives that a TUN device for each address that the
+/// container has in the lab, and Docker's name server at 127.0.0.11, and copies what passes there to its standard output
+/// and from its standard input. It decides nothing.
+///
+/// Source of the numbers and layouts: Linux `include/uapi/linux/{if,if_tun,route,sockios}.h`.
+public struct PlugProgram {
+  /// What swarmlab is called as, to be this.
+  public static let path = "/swarmlab-plug"
+  static let device = "/dev/net/tun"
+
+  private enum Control: UInt {
+    case addRoute = 0x890B, removeRoute = 0x890C, flags = 0x8914, address = 0x8916, mask = 0x891C, size = 0x8922
+    case attach = 0x4004_54CA
+  }
+
+  private let names = socket(AF_INET, 2, 0)
+  private var devices: [UInt32: (file: Int32, name: [UInt8])] = [:]
+
+  /// Runs until its input ends.
+  public static func run() -> Never {
+    var plug = PlugProgram()
+    _ = withAddress(socketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
+    var frames = StreamFrames()
+    var buffer = [UInt8](repeating: 0, count: 1 << 16)
+    while true {
+      // Its input comes last, since that may close devices.
+      let files = plug.devices.values.map(\.file) + [plug.names, 0]
+      var waits = files.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+      poll(&waits, nfds_t(waits.count), -1)
+      for wait in waits where wait.revents != 0 {
+        var (asker, size) = (sockaddr(), socklen_t(PlugFrame.askerSize))
+        let count =
+          wait.fd == plug.names
+          ? recvfrom(wait.fd, &buffer, 1 << 16, 0, &asker, &size) : read(wait.fd, &buffer, 1 << 16)
+        if count <= 0, wait.fd != plug.names { exit(0) }
+        let bytes = Array(buffer[..<max(0, count)])
+        switch wait.fd {
+        case 0: for frame in frames.take(bytes) { plug.take(frame.bytes, as: PlugFrame(rawValue: frame.kind)) }
+        case plug.names: say(.name, native(asker) + bytes)
+        default: say(.packet, bytes)
+        }
+      }
+    }
+  }
+
+  private mutating func take(_ bytes: [UInt8], as kind: PlugFrame?) {
+    switch kind {
+    case .packet: if let device = devices[bytes.long(at: 16)] { write(device.file, bytes, bytes.count) }
+    case .name:
+      let message = Array(bytes[PlugFrame.askerSize...])
+      _ = withAddress(bytes) { sendto(names, message, message.count, 0, $0, $1) }
+    case .setUp:
+      do {
+        try setUp(JSON.parse(bytes))
+        say(.setUp, [])
+      } catch { say(.setUp, Array("\(error)".utf8)) }
+    case nil: break
+    }
+  }
+
+  private mutating func setUp(_ wish: JSON) throws {
+    let wanted = (wish["addresses"].array ?? []).compactMap { $0.string.flatMap(IPv4Subnet.parse) }
+    for (address, device) in devices where !wanted.contains(where: { $0.address.raw == address }) {
+      close(device.file)
+      devices[address] = nil
+    }
+    for (address, subnet) in wanted where devices[address.raw] == nil { try add(address, in: subnet) }
+    // To everywhere, by no gateway, and up; the device's name follows at byte 88.
+    let route = padded(padded([], to: 8) + (0..<3).flatMap { _ in socketAddress(0) } + native(UInt16(1)), to: 88)
+    _ = try? control(.removeRoute, route)
+    if wish["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
+      _ = try name.withUnsafeBytes { try control(.addRoute, route + native($0.baseAddress)) }
+    }
+    for field in wish["files"].fields ?? [] {
+      guard let file = fopen(field.key, "w") else { throw RealEngineError("\(field.key) cannot be written") }
+      fputs(field.value.string ?? "", file)
+      fclose(file)
+    }
+  }
+
+  private mutating func add(_ address: IPv4Address, in subnet: IPv4Subnet) throws {
+    let file = open(PlugProgram.device, O_RDWR)
+    let barePackets: UInt16 = 0x1001
+    let name = Array(try control(.attach, padded(Array("eth%d".utf8), to: 16) + native(barePackets), on: file)[..<16])
+    devices[address.raw] = (file, name)
+    try control(.address, name + socketAddress(address.raw))
+    try control(.mask, name + socketAddress(~UInt32(subnet.count - 1)))
+    try control(.size, name + native(Int32(Packet.largest)))
+    try control(.flags, name + native(UInt16(1)))
+  }
+
+  @discardableResult
+  private func control(_ control: Control, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
+    var request = padded(request, to: 128)
+    let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
+    if outcome != 0 { throw RealEngineError("\(PlugProgram.device), \(control): \(String(cString: strerror(errno)))") }
+    return request
+  }
+}
+
+private func say(_ kind: PlugFrame, _ bytes: [UInt8]) {
+  let frame = StreamFrames.frame(kind.rawValue, bytes)
+  if write(1, frame, frame.count) != frame.count { exit(1) }
+}
+
+private func native<Value>(_ value: Value) -> [UInt8] { withUnsafeBytes(of: value) { Array($0) } }
+private func padded(_ bytes: [UInt8], to size: Int) -> [UInt8] { bytes + repeatElement(0, count: size - bytes.count) }
+
+private func socketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
+  padded(native(UInt16(AF_INET)) + port.wire + address.wire, to: PlugFrame.askerSize)
+}
+
+private func withAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
+  var address = bytes.withUnsafeBytes { $0.loadUnaligned(as: sockaddr.self) }
+  return body(&address, socklen_t(PlugFrame.askerSize))
+}

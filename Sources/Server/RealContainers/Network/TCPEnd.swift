@@ -1,0 +1,133 @@
+import SimSockets
+
+/// The far end of one TCP connection of a real container: segments on one side, the world's bytes on the other.
+///
+/// The line to the container keeps order and loses only what a full queue drops, so it takes segments in order alone, and
+/// sends all again that a whole tick has left unanswered. Delay and loss between nodes are the world's business.
+///
+/// Source: RFC 9293 §3.10.
+struct TCPEnd {
+  private enum Phase {
+    /// The container has called, and the world has yet to say what comes of it.
+    case asked
+    /// The container is called.
+    case calling
+    case open
+    case over
+  }
+
+  /// What is to go to the container, and to the world; its driver takes them out.
+  var segments: [Segment] = []
+  var orders: [NetOrder] = []
+
+  private let socket: SocketNumber
+  private var phase: Phase
+  /// What the container has not acknowledged, the number of its first byte, and how much of it is under way, a FIN included.
+  private var waiting: ArraySlice<UInt8> = []
+  private var first: UInt32 = 1
+  private var sent = 0
+  private var window = 0
+  private var expected: UInt32 = 0
+  private var (isFinishing, hasFinished, hasHeardFinish) = (false, false, false)
+  private var hasMoved = true
+
+  /// The world knows no windows, so what a container does not read gathers here. Beyond this it is reset.
+  private static let mostWaiting = 256 << 20
+
+  var isOver: Bool { phase == .over }
+  var backlog: Int { waiting.count }
+
+  /// The end that a container calls with this segment, or without one, that calls it.
+  init(_ socket: SocketNumber, calledBy syn: Segment?) {
+    (self.socket, phase) = (socket, syn == nil ? .calling : .asked)
+    if let syn { (expected, window) = (syn.number &+ 1, Int(syn.window)) } else { post(.syn, at: 0) }
+  }
+
+  mutating func hear(_ event: NetEvent) {
+    switch event {
+    case .connected:
+      phase = .open
+      post([.syn, .ack], at: 0)
+    case .received(_, let bytes):
+      waiting += bytes
+      if waiting.count > TCPEnd.mostWaiting {
+        orders.append(.reset(socket))
+        hear(.reset(socket))
+      }
+    case .finished: isFinishing = true
+    case .reset, .failed:
+      post([.reset, .ack])
+      phase = .over
+    default: break
+    }
+    send(upTo: window)
+  }
+
+  mutating func take(_ segment: Segment) {
+    if segment.flags.contains(.reset) { return end(.reset(socket)) }
+    switch phase {
+    case .asked, .over: return
+    case .calling:
+      // It still remembers an earlier connection of these ports.
+      guard segment.flags.contains([.syn, .ack]) else { return post(.reset, at: segment.acknowledged) }
+      (phase, expected, window) = (.open, segment.number &+ 1, Int(segment.window))
+      post(.ack)
+      orders.append(.send(socket, []))
+    case .open:
+      if segment.flags.contains(.ack) { takeAcknowledgement(segment) }
+      takeData(segment)
+      if hasFinished && hasHeardFinish { end(.close(socket)) }
+    }
+    send(upTo: window)
+  }
+
+  mutating func tick() {
+    defer { hasMoved = false }
+    if hasMoved { return }
+    if phase == .calling { post(.syn, at: 0) }
+    sent = 0
+    send(upTo: max(window, 1))
+  }
+
+  private mutating func takeAcknowledgement(_ segment: Segment) {
+    let count = Int(segment.acknowledged &- first)
+    guard count <= waiting.count + (isFinishing ? 1 : 0) else { return }
+    if count > waiting.count { (isFinishing, hasFinished) = (false, true) }
+    if count > 0 { hasMoved = true }
+    waiting = count < waiting.count ? waiting.dropFirst(count) : []
+    (first, sent, window) = (segment.acknowledged, max(0, sent - count), Int(segment.window))
+  }
+
+  private mutating func takeData(_ segment: Segment) {
+    let known = Int(expected &- segment.number)
+    guard known <= segment.data.count else { return post(.ack) }
+    if known < segment.data.count { orders.append(.send(socket, Array(segment.data[known...]))) }
+    expected &+= UInt32(segment.data.count - known)
+    if segment.flags.contains(.fin) {
+      (expected, hasHeardFinish) = (expected &+ 1, true)
+      orders.append(.finish(socket))
+    }
+    if expected != segment.number { post(.ack) }
+  }
+
+  private mutating func send(upTo room: Int) {
+    guard phase == .open else { return }
+    while case let count = min(min(waiting.count, room) - sent, Segment.mostData), count > 0 {
+      post([.ack, .push], Array(waiting.dropFirst(sent).prefix(count)))
+      sent += count
+    }
+    if isFinishing, sent == waiting.count {
+      post([.fin, .ack])
+      sent += 1
+    }
+  }
+
+  private mutating func post(_ flags: Segment.Flags, at number: UInt32? = nil, _ data: [UInt8] = []) {
+    segments.append(Segment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
+  }
+
+  private mutating func end(_ order: NetOrder) {
+    phase = .over
+    orders.append(order)
+  }
+}

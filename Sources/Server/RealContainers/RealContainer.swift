@@ -1,0 +1,147 @@
+import Engine
+import EngineTypes
+import SimBase
+
+/// A container of the lab on the real engine, and beside it the plug whose network it has.
+///
+/// Both are made when they are first needed, and stay until the lab's container is removed.
+@RealActor final class RealContainer {
+  let id: ContainerID
+  /// What is asked of the engine about it, in order.
+  let line = WorkLine()
+  unowned let runtime: RealRuntime
+  private let nodeNumber: Int
+  private(set) var plan: RealPlan
+  private(set) var plug: Plug?
+  /// The real engine's IDs.
+  private(set) var realID: String?
+  private var plugID: String?
+  private var isRunning = false
+  private var isPaused = false
+  private var limits: JSON?
+
+  var node: RealNode { runtime.nodes[nodeNumber] }
+  var name: String { engine.name(id.short, on: node.name) }
+  private var engine: RealEngine { runtime.engine }
+
+  init(_ plan: RealPlan, on node: Int, _ runtime: RealRuntime) {
+    (id, self.plan, nodeNumber, self.runtime) = (plan.container.id, plan, node, runtime)
+  }
+
+  func report(_ report: RealReport) { runtime.report(nodeNumber, report) }
+
+  // MARK: What lasts
+
+  /// Takes what it is to be like now.
+  func follow(_ plan: RealPlan) {
+    self.plan = plan
+    plug?.follow(plan)
+    if plan.run != nil { line.add { await self.adjust() } }
+  }
+
+  private func adjust() async {
+    guard isRunning, let realID else { return }
+    do {
+      if isPaused != (node.isHalted || plan.container.state.status == .paused) {
+        try await engine.ask("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
+        isPaused.toggle()
+      }
+      if limits != plan.limits {
+        limits = plan.limits
+        try await engine.ask("POST", "/containers/\(realID)/update", plan.limits)
+      }
+    } catch {
+      runtime.log("the real container \(name) is not as \(plan.container.name) is to be: \(error)")
+    }
+  }
+
+  // MARK: A run
+
+  /// Plugs it in and starts it; what comes back carries its input and output.
+  func start(as run: RealProcessID) async throws -> DuplexStream {
+    let realID = try await made()
+    if let plugID {
+      let plug = Plug(try await attachAndStart(plugID), of: self, run: run)
+      self.plug = plug
+      try await plug.setUp(plan)
+    }
+    if !plan.files.isEmpty {
+      try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.handedFiles))
+    }
+    let duct = try await attachAndStart(realID)
+    isRunning = true
+    report(.started(run))
+    plug?.carry()
+    await adjust()
+    return duct
+  }
+
+  private func attachAndStart(_ id: String) async throws -> DuplexStream {
+    let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
+    let duct = try await engine.upgrade(attach, on: runtime.loop)
+    do { try await engine.ask("POST", "/containers/\(id)/start") } catch {
+      duct.close()
+      throw error
+    }
+    return duct
+  }
+
+  /// Ends whatever runs of it. The next start looks for it anew: the engine may have lost it meanwhile.
+  func halt() async {
+    plug?.close()
+    for id in [realID, plugID].compactMap(\.self) { await kill(id) }
+    (plug, realID, plugID, isRunning, isPaused) = (nil, nil, nil, false, false)
+  }
+
+  /// Ends a part of it that runs on from before.
+  func killUnlessWanted(_ id: String) { line.add { if !self.isRunning { await self.kill(id) } } }
+
+  private func kill(_ id: String) async {
+    do { try await engine.ask("POST", "/containers/\(id)/kill") } catch {
+      // Where the engine has answered, it had ended already.
+      if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
+    }
+  }
+
+  // MARK: Making it
+
+  /// Its ID on the real engine, where it is made if it is not there.
+  func made() async throws -> String {
+    if let realID { return realID }
+    if let objection = plan.objection(engine.settings, on: node) { throw RealEngineError(objection) }
+    if plan.namespace == id {
+      plugID = try await findOrMake(name + "-plug") { plan.plugRequest(image: try await runtime.plugImage.id()) }
+    }
+    guard let network = runtime.containers[plan.namespace]?.plugID else {
+      throw RealEngineError(
+        "a real container can share the network of a real one only: put both on one network instead")
+    }
+    let made = try await findOrMake(name) {
+      if plan.image.hasPrefix("sha256:") {
+        try await runtime.images.hold(plan.image)
+      } else {
+        _ = try await runtime.images.fetch(ImageReference(plan.image), login: "")
+      }
+      limits = plan.limits
+      return plan.request(to: engine, on: node, network: network)
+    }
+    realID = made
+    return made
+  }
+
+  private func findOrMake(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
+    // If somebody else's has the name, the engine refuses the new one.
+    if let found = try await engine.askIfThere("GET", "/containers/\(name)/json"), let id = found["Id"].string,
+      found["Config"]["Labels"][RealEngine.ownerLabel].string == engine.owner
+    {
+      if found["State"]["Running"] == true { await kill(id) }
+      return id
+    }
+    let labels = engine.labels.adding([
+      RealEngine.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
+      "swarmlab.name": .string(plan.container.name),
+    ])
+    let made = try await engine.ask("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
+    return made["Id"].string ?? name
+  }
+}

@@ -1,0 +1,95 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import Workloads
+
+/// The real engine's images, as nodes come to know them. Their layers never leave that engine.
+@RealActor final class RealImages {
+  private let engine: RealEngine
+  private var known: [String: Image] = [:]
+  /// The ID that each node was last told for a name. An image without a name stands under its ID.
+  private var told: [Int: [String: String]] = [:]
+  private var held: Set<String> = []
+  private var aliasUsers: Int = 0
+  private lazy var aliasLine: WorkLine = WorkLine()
+  /// What the lab's clock counts from.
+  var epoch = Epoch.fixed
+
+  init(_ engine: RealEngine) { self.engine = engine }
+
+  /// An image, which is pulled if the engine lacks it. Where no digest is asked for, its ID serves as one.
+  func fetch(_ reference: ImageReference, login: String) async throws -> Image {
+    let image = try await findOrPull(reference, login: login)
+    try await hold("sha256:\(image.id)")
+    return image
+  }
+
+  /// Keeps an image on the real engine until `down`, whatever becomes of its names.
+  func hold(_ id: String) async throws {
+    if held.contains(id) { return }
+    try await engine.hold(id)
+    held.insert(id)
+  }
+
+  /// These names are being built or loaded for a node: it hears of them again, even if it has removed them.
+  func expect(_ names: [String], on node: Int) {
+    let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
+    told[node] = told[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
+  }
+
+  /// Runs a build or a save while the real engine has a node's own names. `body` gets the names that it cannot have.
+  func withAliases(
+    _ idsByName: [String: String], _ body: @RealActor (_ conflicts: [String]) async throws -> Void
+  ) async throws {
+    aliasUsers += 1
+    var failure: (any Error)?
+    do { try await body(aliasLine.inTurn { [engine] in try await engine.addAliases(idsByName) }) } catch {
+      failure = error
+    }
+    aliasUsers -= 1
+    try await aliasLine.inTurn { [self] in if aliasUsers == 0 { try await engine.removeAliases() } }
+    if let failure { throw failure }
+  }
+
+  private func findOrPull(_ reference: ImageReference, login: String) async throws -> Image {
+    let name = reference.digest.map { "\(reference.familiarName)@\($0)" } ?? reference.withDefaultTag.familiar
+    for key in [reference.digest, name].compactMap(\.self) {
+      if let image = try await look(at: key, digest: reference.digest) { return image }
+    }
+    let target = "/images/create?fromImage=" + DateRewriting.percentEncoded(name)
+    try await engine.follow(EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
+    guard let image = try await look(at: name, digest: reference.digest) else {
+      throw RealEngineError("the real engine has pulled \(name), and shows no such image")
+    }
+    return image
+  }
+
+  /// Tells nodes of the names that are new, or have another image by now.
+  func tell(_ nodes: [Int], _ report: @Sendable (Int, RealReport) -> Void) async throws {
+    let choice = engine.settings.choice
+    for row in try await engine.allImages() where row["Labels"][RealEngine.ownerLabel].isNull {
+      guard let id = row["Id"].string else { continue }
+      let names = RealEngine.userNames(of: row)
+      let wanted = names.filter { (try? ImageReference($0)).map { choice.includes($0) } == true }
+      for name in names.isEmpty && choice == .all ? [""] : wanted {
+        if known[id] == nil { known[id] = try await look(at: id, digest: nil) }
+        guard let image = known[id] else { continue }
+        for node in nodes where told[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id {
+          report(node, .image(image, name: name))
+        }
+      }
+    }
+  }
+
+  private func look(at key: String, digest: String?) async throws -> Image? {
+    guard let shown = try await engine.askIfThere("GET", "/images/\(key)/json"), let text = shown["Id"].string,
+      let id = ImageID(String(text.dropFirst("sha256:".count)))
+    else { return nil }
+    // Reproducible builds are dated to the year 1 or 1970.
+    let date = shown["Created"].string.flatMap { $0.hasPrefix("20") ? Timestamp(rfc3339: $0) : nil }
+    return Image(
+      real: id, digest: digest ?? text, config: ImageConfig(shown: shown["Config"]) ?? ImageConfig(),
+      size: UInt64(clamping: shown["Size"].int ?? 0), created: epoch.instant(date ?? Timestamp(unixNanoseconds: 0)))
+  }
+}

@@ -1,0 +1,131 @@
+import Archives
+import Engine
+import EngineTypes
+import SimBase
+
+/// What the real engine is asked to make. Only what is named here gets there: a stack file that was written for a
+/// throwaway node must not be given the laptop.
+extension RealPlan {
+  /// Capabilities whose reach ends at the container: Docker's usual ones and three more.
+  private static let harmless = [
+    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
+    "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",
+  ]
+
+  static func refusal(of option: String) -> String {
+    "a real container of a lab cannot have \(option): leave that out, or keep its image simulated"
+  }
+
+  /// Why it cannot be real; nil if it can.
+  func objection(_ settings: RealSettings, on node: RealNode) -> String? {
+    let host = container.host.value
+    if let bind = container.mounts.first(where: { $0.kind == .bind && !settings.shares($0.source) }) {
+      return
+        "a real container may bind only what is shared with its lab, and \(bind.source) is not: use a volume, or make "
+        + "the lab with `--share FOLDER`"
+    }
+    let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
+    let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
+    let capability = added.first { !RealPlan.harmless.contains($0) }
+    let volumes = node.volumes.filter { volume in container.mounts.contains { $0.source == volume.name } }
+    let options: [(isAsked: Bool, words: String)] = [
+      (host.isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
+      (host.devices?.isEmpty == false, "--device"), (modes.contains("host"), "a namespace of its node"),
+      (!host.pidMode.isEmpty || host.ipcMode.contains(":"), "the processes or the IPC of another"),
+      ((host.securityOptions ?? []).contains { !$0.hasPrefix("no-new-privileges") }, "--security-opt"),
+      (container.mounts.contains { $0.kind == .image }, "an image as a mount"),
+      (volumes.contains { $0.options?.isEmpty == false }, "a volume with options for its driver"),
+      (host.isReadOnly && !files.isEmpty, "secrets or configs together with --read-only"),
+    ]
+    return options.first(where: \.isAsked).map { RealPlan.refusal(of: $0.words) }
+  }
+
+  /// The container itself. Logs, health checks and restarts are its node's business.
+  func request(to engine: RealEngine, on node: RealNode, network: String) -> JSON {
+    let (config, host) = (container.config.value, container.host.value)
+    let ulimits: [JSON] = (host.limits ?? []).map {
+      ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
+    }
+    let memory = container.mounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
+    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.request(to: engine, on: node) }
+    let machine: JSON = [
+      "NetworkMode": .string("container:" + network), "LogConfig": ["Type": "none"], "Mounts": .array(mounts),
+      "Tmpfs": .object(memory), "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
+      "CapAdd": JSON(texts: host.capAdd), "CapDrop": JSON(texts: host.capDrop), "GroupAdd": JSON(texts: host.groupAdd),
+      "SecurityOpt": JSON(texts: host.securityOptions), "ShmSize": .int(host.shmSize), "Ulimits": .array(ulimits),
+      "Sysctls": .object(host.sysctls.map { JSON.Field($0.key, .string($0.value)) }),
+      "ConsoleSize": .array(host.consoleSize.map { .int(Int64($0)) }),
+    ]
+    // The node has filled in what a real image says; no entry point then means none.
+    let entrypoint = config.entrypoint ?? (image.hasPrefix("sha256:") ? [""] : nil)
+    return [
+      "Image": .string(image), "Entrypoint": JSON(texts: entrypoint), "Cmd": JSON(texts: config.command),
+      "Env": JSON(texts: config.env), "User": .string(config.user), "WorkingDir": .string(config.workingDirectory),
+      "Tty": .bool(config.tty), "OpenStdin": .bool(config.openStdin), "StdinOnce": .bool(config.stdinOnce),
+      "StopSignal": .string(config.stopSignal ?? ""), "Healthcheck": ["Test": ["NONE"]],
+      "HostConfig": machine.adding(limits),
+    ]
+  }
+
+  /// What `docker update` may change.
+  var limits: JSON {
+    let host = container.host.value
+    return [
+      "Memory": .int(host.memory), "MemorySwap": .int(host.memorySwap),
+      "MemoryReservation": .int(host.memoryReservation),
+      "NanoCpus": .int(host.nanoCPUs), "CpuShares": .int(host.cpuShares), "CpuPeriod": .int(host.cpuPeriod),
+      "CpuQuota": .int(host.cpuQuota), "CpusetCpus": .string(host.cpusetCpus), "PidsLimit": .int(host.pidsLimit ?? 0),
+    ]
+  }
+
+  /// Its plug, which is on no network of the real engine and ends when the lab hangs up.
+  func plugRequest(image: String) -> JSON {
+    let path = JSON.string(PlugProgram.device)
+    let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
+    let machine: JSON = [
+      "NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"],
+      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device],
+    ]
+    return [
+      "Image": .string(image), "Cmd": [.string(PlugProgram.path)], "Env": [.string(PlugImage.libraryPath)],
+      "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
+      "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
+    ]
+  }
+
+  /// Its secrets and configs, at their targets.
+  var handedFiles: TarArchive {
+    var archive = TarArchive()
+    for file in files {
+      var item = TarArchive.Item(path: String(file.path.drop { $0 == "/" }), kind: .file(file.bytes), mode: file.mode)
+      (item.user, item.group) = (file.user, file.group)
+      archive.add(item)
+    }
+    return archive
+  }
+}
+
+extension Mount {
+  fileprivate func request(to engine: RealEngine, on node: RealNode) -> JSON {
+    let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
+    if kind == .bind { return mount.adding(["Source": .string(source)]) }
+    let name = node.volumes.first { $0.name == source }.map { engine.name(of: $0, on: node.name) }
+    let options: JSON = ["Labels": engine.labels, "NoCopy": .bool(isNotFilled), "Subpath": .string(details.subpath)]
+    return mount.adding(["Source": .string(name ?? ""), "VolumeOptions": options])
+  }
+
+  fileprivate var tmpfsOptions: String {
+    var options = details.memoryOptions
+    if isReadOnly { options.append("ro") }
+    if let memorySize, memorySize > 0 { options.append("size=\(memorySize)") }
+    if memoryMode != 0 { options.append("mode=" + String(memoryMode, radix: 8)) }
+    return options.joined(separator: ",")
+  }
+}
+
+extension RealEngine {
+  /// What a node's volume is called there. One that is removed and made again is another.
+  func name(of volume: Volume, on node: String) -> String {
+    name("\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", on: node)
+  }
+}

@@ -1,0 +1,98 @@
+import Engine
+import EngineTypes
+import SimBase
+import Workloads
+
+/// One run of a real container, or a command in it: begins it, hands it its input, reports its output and its end.
+@RealActor final class RealProcess {
+  let container: RealContainer
+  private let id: RealProcessID
+  private let exec: ExecSpec?
+  private var duct: DuplexStream?
+  /// Where the real engine has it: `/containers/…` or `/exec/…`; nil until it runs.
+  private(set) var path: String?
+  private var isOver = false
+
+  /// All output is written into the lab's journal, so a container that prints without end is held to this pace.
+  private static let loggedBytesPerMillisecond = 1_000
+
+  private var engine: RealEngine { container.runtime.engine }
+  private var hasTerminal: Bool { exec?.tty ?? container.plan.container.config.value.tty }
+
+  init(_ id: RealProcessID, in container: RealContainer, exec: ExecSpec?) {
+    (self.id, self.container, self.exec) = (id, container, exec)
+    container.line.add { [self] in
+      if isOver { return }
+      do { try await begin() } catch { return container.report(.failed(id, "\(error)")) }
+      Task { await follow() }
+    }
+  }
+
+  private func begin() async throws {
+    guard let exec else {
+      duct = try await container.runtime.admit { try await container.start(as: id) }
+      path = container.realID.map { "/containers/" + $0 }
+      return
+    }
+    let request: JSON = [
+      "Cmd": JSON(texts: exec.command), "Env": JSON(texts: exec.env), "User": .string(exec.user),
+      "WorkingDir": .string(exec.workingDirectory), "Tty": .bool(exec.tty), "AttachStdin": .bool(exec.attachStdin),
+      "AttachStdout": true, "AttachStderr": true,
+    ]
+    if exec.isPrivileged { throw RealEngineError(RealPlan.refusal(of: "--privileged")) }
+    let made = try await engine.ask("POST", "/containers/\(container.made())/exec", request)
+    let path = "/exec/\(made["Id"].string ?? "")"
+    let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
+    duct = try await engine.upgrade(start, on: container.runtime.loop)
+    self.path = path
+  }
+
+  func take(_ input: ProcessInput) {
+    container.line.add { [self] in
+      switch input {
+      case .bytes(let bytes): duct?.write(bytes)
+      case .endOfInput:
+        // Elsewhere the engine would take it for a client that leaves, and send no more output.
+        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { duct?.finish() }
+      case .signal(let signal):
+        // It may have ended by itself just now.
+        if let path { _ = try? await engine.ask("POST", "\(path)/kill?signal=\(signal.number)") }
+      case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
+      }
+    }
+  }
+
+  /// The lab is done with it.
+  func end() {
+    isOver = true
+    container.line.add { [self] in
+      duct?.close()
+      if exec == nil { await container.halt() }
+    }
+  }
+
+  private func follow() async {
+    var frames = StreamFrames()
+    while let bytes = await duct?.read(), !isOver {
+      for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.take(bytes) {
+        container.report(.wrote(id, kind == 1 ? .output : .error, piece))
+      }
+      if exec == nil { await rest(milliseconds: bytes.count / RealProcess.loggedBytesPerMillisecond) }
+    }
+    do { try await reportEnd() } catch { container.report(.failed(id, "\(error)")) }
+  }
+
+  /// A process may close its output long before it ends.
+  private func reportEnd() async throws {
+    var pauseMilliseconds = 5
+    while let path, !isOver {
+      let shown = try await engine.ask("GET", path + "/json")
+      let state = exec == nil ? shown["State"] : shown
+      if state["Running"] == false, let code = state["ExitCode"].int {
+        return container.report(.exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
+      }
+      await rest(milliseconds: pauseMilliseconds)
+      pauseMilliseconds = min(500, pauseMilliseconds * 2)
+    }
+  }
+}

@@ -1,0 +1,236 @@
+import BuildKit
+import Engine
+import EngineAPI
+import EngineTypes
+import NIOCore
+import SimBase
+
+/// A client's request to a node that only the real engine can answer: it is about files, figures or a build. It changes
+/// nothing in the world, and so is no part of the history.
+public struct RealRequest: Sendable {
+  /// What is to become of a request.
+  public enum Verdict {
+    /// The real engine answers.
+    case pass(RealRequest)
+    /// The node answers.
+    case simulate
+    /// The node answers, once this image is held on the real engine.
+    case hold(String)
+    /// Neither can.
+    case refuse(String)
+  }
+
+  /// A piece of the answer.
+  public enum Piece: Sendable {
+    /// Its head.
+    case head(EngineResponse)
+    /// Some of its body.
+    case bytes([UInt8])
+    /// Its end.
+    case end
+    /// Why there is none, or no more of it.
+    case failure(String)
+  }
+
+  fileprivate enum Subject {
+    case engine
+    case container(ContainerID)
+    case exec(ExecID)
+  }
+
+  fileprivate let subject: Subject
+  /// Its target begins behind the subject.
+  fileprivate let request: EngineRequest
+  fileprivate let upgrade: String?
+  /// The names of the node's real images that the request may use, with their IDs.
+  fileprivate var idsByName: [String: String] = [:]
+  /// The names of the images that it makes; nil if it makes none, or does not say so in its query.
+  fileprivate var madeNames: [String]?
+
+  /// What is to become of a request to a node; nil where it is the node's business alone. The verdict on a request
+  /// about images holds only once the node knows the real engine's.
+  public static func verdict(on request: EngineRequest, at engine: Engine) -> Verdict? {
+    guard let choice = engine.config.real else { return nil }
+    let parts = request.target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.map(String.init)
+    let tail = String(request.target.drop { $0 != "?" })
+    let query = Query(String(tail.dropFirst()))
+    let (key, verb) = (parts.dropFirst().dropLast().joined(separator: "/"), parts.last ?? "")
+    func pass(_ subject: Subject, _ path: String, using names: [String] = [], making made: [String]? = nil) -> Verdict {
+      let passed = EngineRequest(
+        request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
+      var real = RealRequest(subject: subject, request: passed, upgrade: request.header("Upgrade"), madeNames: made)
+      for name in names { real.idsByName[name] = realImage(name) }
+      return .pass(real)
+    }
+    func realImage(_ name: String) -> String? {
+      (try? engine.image(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
+    }
+    var allNames: [String] { engine.images.flatMap { engine.names(of: $0.id).tags } }
+    func real(_ key: String) -> ContainerID? {
+      (try? engine.container(.typed(key)).id).flatMap { engine.isReal($0) ? $0 : nil }
+    }
+    let path = parts.joined(separator: "/")
+    let makesImage =
+      ["build", "grpc", "session", "images/load"].contains(path)
+      || path == "images/create" && query["fromImage"].isEmpty
+    if makesImage, request.method == "POST", choice == .all {
+      return pass(
+        .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [],
+        making: path == "build" ? query.all("t") : nil)
+    }
+    switch (request.method, parts.first, verb) {
+    case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
+      ("GET", "containers", "export"), ("POST", "containers", "resize"), ("GET", "containers", "archive"),
+      ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
+      return real(key).map { pass(.container($0), verb) }
+    case ("POST", "exec", "resize"):
+      guard let exec = try? engine.exec(key), engine.isReal(exec.container) else { return nil }
+      return pass(.exec(exec.id), verb)
+    case ("POST", "commit", _) where real(query["container"]) != nil:
+      return .refuse(
+        "a lab makes no image of a real container: use `docker build`, or `docker export` and `docker import`")
+    case ("GET", "images", "history"): return realImage(key).map { pass(.engine, "images/\($0)/history") } ?? .simulate
+    case ("GET", "images", "get"):
+      let asked = key.isEmpty ? query.all("names") : [key]
+      let familiar = asked.compactMap { try? ImageReference($0).familiar }
+      let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
+      return (asked + names).contains { realImage($0) != nil } ? pass(.engine, path, using: names) : .simulate
+    case ("POST", "images", "tag"): return realImage(key).map(Verdict.hold) ?? .simulate
+    case ("POST", "images", "push"):
+      return realImage(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(Verdict.hold) ?? .simulate
+    case (_, "images", _), (_, "distribution", _), ("POST", "containers", "create"), ("POST", "services", _):
+      return .simulate
+    default: return nil
+    }
+  }
+}
+
+extension RealRuntime {
+  /// Gives a client a piece of an answer; false once he is gone.
+  public typealias Client = @Sendable (RealRequest.Piece) -> EventLoopFuture<Bool>
+
+  /// Reports the images that nodes have yet to hear of, and goes on. Without the real engine they keep what they know.
+  public nonisolated func showImages(dated epoch: Epoch, then goOn: @escaping @Sendable () -> Void) {
+    post { [self] in
+      images.epoch = epoch
+      Task {
+        try? await images.tell(nodes.indices.filter { nodes[$0].isUp }, report)
+        goOn()
+      }
+    }
+  }
+
+  /// Holds an image on the real engine, and goes on.
+  public nonisolated func hold(_ image: String, then goOn: @escaping @Sendable () -> Void) {
+    post { [self] in
+      Task {
+        do { try await images.hold(image) } catch {
+          log("image \(image) could not be held on the real engine: \(error)")
+        }
+        goOn()
+      }
+    }
+  }
+
+  /// Has the real engine answer a client. `input` is what he sends after an upgrade.
+  public nonisolated func pass(
+    _ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
+  ) {
+    post { [self] in
+      Task {
+        do {
+          if passed.idsByName.isEmpty {
+            try await answer(passed, of: node, input, client)
+          } else {
+            try await images.withAliases(passed.idsByName) { conflicts in
+              try checkNames(conflicts, for: passed.request)
+              try await answer(passed, of: node, input, client)
+            }
+          }
+          if let names = passed.madeNames { images.expect(names, on: node) }
+          _ = client(.end)
+        } catch { _ = client(.failure("\(error)")) }
+      }
+    }
+  }
+
+  /// A name that means another image on the real engine would be used for the wrong one.
+  private func checkNames(_ conflicts: [String], for request: EngineRequest) throws {
+    for name in conflicts {
+      let words =
+        "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
+      // Which names a build uses shows only once it runs.
+      if request.method == "GET" { throw RealEngineError(words) } else { log(words) }
+    }
+  }
+
+  private func answer(_ passed: RealRequest, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client)
+    async throws
+  {
+    var request = passed.request
+    var renamed: [(real: String, own: String)] = []
+    switch passed.subject {
+    case .engine: if let kind = passed.upgrade { return try await join(request, as: kind, of: node, input, client) }
+    case .container(let id):
+      guard let container = containers[id] else { throw RealEngineError("No such container: \(id)") }
+      let real = try await container.line.inTurn { try await container.made() }
+      request.target = "/containers/" + real + request.target
+      renamed = [(real, id.description), (container.name, container.plan.container.name)]
+    case .exec(let id):
+      guard let process = processes[id], let path = try await process.container.line.inTurn({ process.path }) else {
+        throw RealEngineError("exec \(id) is not running")
+      }
+      request.target = path + request.target
+    }
+    try await onThread { [self, request, renamed, engine] in
+      var hasNames = false
+      try LibCurl.shared.get().transfer(request, to: engine.settings.host, patienceSeconds: 0) { head in
+        hasNames = !renamed.isEmpty && (head.status >= 400 || passed.request.target.hasPrefix("/stats"))
+        return (try? client(.head(EngineResponse(status: head.status, headers: head.headers.endToEnd))).wait()) ?? false
+      } body: { bytes in
+        if request.target.hasPrefix("/images/load") {
+          let lines = JSON.parseStream(bytes).compactMap { $0["stream"].string }
+          let names = lines.compactMap { $0.split(whereSeparator: \.isWhitespace).last.map(String.init) }
+          if !names.isEmpty { self.post { self.images.expect(names, on: node) } }
+        }
+        var bytes = bytes
+        for name in renamed where hasNames {
+          bytes = Array(String(decoding: bytes, as: UTF8.self).replacing(name.real, with: name.own).utf8)
+        }
+        return (try? client(.bytes(bytes)).wait()) ?? false
+      }
+    }
+  }
+
+  private func join(
+    _ request: EngineRequest, as kind: String, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
+  )
+    async throws
+  {
+    let duct = try await engine.upgrade(request, to: kind, on: loop)
+    _ = client(.head(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", kind)])))
+    Task {
+      let filter = request.target.hasPrefix("/grpc") ? CallFilter() : nil
+      reading: for await bytes in input {
+        switch filter?.take(bytes) ?? .pass(building: []) {
+        case .pass(let names):
+          if !names.isEmpty { images.expect(names, on: node) }
+          duct.write(bytes)
+        case .refuse(let answer):
+          _ = client(.bytes(answer))
+          break reading
+        }
+      }
+      duct.close()
+    }
+    while let bytes = await duct.read(), try await client(.bytes(bytes)).get() {}
+  }
+}
+
+extension [HTTPHeader] {
+  /// Without those that each hop writes for itself.
+  fileprivate var endToEnd: [HTTPHeader] {
+    let own = ["host", "connection", "upgrade", "content-length", "transfer-encoding", "expect", "date"]
+    return filter { !own.contains($0.name.lowercased()) }
+  }
+}

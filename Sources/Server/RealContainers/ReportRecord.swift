@@ -1,0 +1,93 @@
+import Engine
+import SimBase
+import SimSockets
+import Workloads
+
+/// A report as the journal keeps it: the number of its kind, which is for ever, and those of these fields that it has.
+public struct ReportRecord: Archivable {
+  private var kind = 0
+  private var process = RealProcessID()
+  private var numbers: [Int] = []
+  private var text = ""
+  private var bytes: [UInt8] = []
+
+  private static let questions: [NameQuestion.Kind] = [.host, .a, .aaaa, .pointer]
+
+  /// A blank one.
+  public init() {}
+
+  /// The record of a report.
+  public init(_ report: RealReport) {
+    switch report {
+    case .image(let image, let name): (kind, bytes, text) = (1, image.archived(), name)
+    case .fetched(let call, let image): (kind, numbers, bytes) = (2, [call], image.archived())
+    case .notFetched(let call, let why): (kind, numbers, text) = (3, [call], why)
+    case .started(let id): (kind, process) = (4, id)
+    case .failed(let id, let why): (kind, process, text) = (5, id, why)
+    case .wrote(let id, let stream, let piece): (kind, process, numbers, bytes) = (6, id, [Int(stream.rawValue)], piece)
+    case .exited(let id, let code, let isOutOfMemory):
+      (kind, process, numbers) = (7, id, [Int(code), isOutOfMemory ? 1 : 0])
+    case .talked(let id, let order):
+      process = id
+      note(order)
+    }
+  }
+
+  private mutating func note(_ order: NetOrder) {
+    switch order {
+    case .resolve(let question):
+      (kind, text, numbers) = (8, question.name, [ReportRecord.questions.firstIndex(of: question.kind) ?? 0])
+    case .dial(let socket, let target, let transport):
+      (kind, numbers) = (9, [socket.signed, Int(target.ip.raw), Int(target.port), Int(transport.rawValue)])
+    case .send(let socket, let piece): (kind, numbers, bytes) = (10, [socket.signed], piece)
+    case .finish(let socket): (kind, numbers) = (11, [socket.signed])
+    case .close(let socket): (kind, numbers) = (12, [socket.signed])
+    case .reset(let socket): (kind, numbers) = (13, [socket.signed])
+    case .echo(let number, let address, let hops): (kind, numbers) = (14, [number, Int(address.raw), hops])
+    case .ask, .readInput, .write, .save, .exit: preconditionFailure("no packet leads to \(order)")
+    }
+  }
+
+  /// The report; nil where the record makes no sense.
+  public var report: RealReport? {
+    let numbers = numbers + [0, 0, 0, 0]
+    let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .own(numbers[0])
+    let target = SocketAddress(IPv4Address(raw: UInt32(clamping: numbers[1])), UInt16(clamping: numbers[2]))
+    switch kind {
+    case 1: return Image(archived: bytes).map { .image($0, name: text) }
+    case 2: return Image(archived: bytes).map { .fetched(call: numbers[0], $0) }
+    case 3: return .notFetched(call: numbers[0], text)
+    case 4: return .started(process)
+    case 5: return .failed(process, text)
+    case 6: return .wrote(process, numbers[0] == 1 ? .output : .error, bytes)
+    case 7: return .exited(process, code: Int32(clamping: numbers[0]), isOutOfMemory: numbers[1] == 1)
+    case 8 where ReportRecord.questions.indices.contains(numbers[0]):
+      return .talked(process, .resolve(NameQuestion(text, ReportRecord.questions[numbers[0]])))
+    case 9: return .talked(process, .dial(socket, to: target, over: numbers[3] == 0 ? .tcp : .udp))
+    case 10: return .talked(process, .send(socket, bytes))
+    case 11: return .talked(process, .finish(socket))
+    case 12: return .talked(process, .close(socket))
+    case 13: return .talked(process, .reset(socket))
+    case 14: return .talked(process, .echo(numbers[0], to: target.ip, hops: numbers[2]))
+    default: return nil
+    }
+  }
+
+  /// All fields.
+  public mutating func archive(_ a: inout Archive) {
+    a.field(&kind)
+    a.field(&process)
+    a.list(&numbers, 0) { $0.field(&$1) }
+    a.field(&text)
+    a.field(&bytes)
+  }
+}
+
+extension SocketNumber {
+  fileprivate var signed: Int {
+    switch self {
+    case .own(let number): number
+    case .accepted(let number): ~number
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import Engine
+import SimBase
+import SimKernel
+import Simulation
+import SwarmNode
+import World
+
+/// Those who use a storm's services: they ask for pages and names while it rages, and must get them when it is over.
+extension Storm {
+  /// Somebody asks a node for a page, or a container for a name. What comes of it is the watch's business.
+  mutating func visit(_ dice: inout Dice) {
+    for visit in visits where lab.hasEnded(visit) { lab.close(visit) }
+    visits.removeAll(where: lab.hasEnded)
+    let up = lab.world.hosts.filter { lab.world[$0].isUp }
+    guard let host = dice.pick(up) else { return }
+    if dice.chance(1, in: 2) {
+      visits.append(lab.start(Storm.ask(lab.world[host].ip, 8080), at: .outside))
+      return
+    }
+    let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
+    guard let container = dice.pick(containers), let name = dice.pick(["api", "tasks.api", "web"]) else { return }
+    visits.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
+  }
+
+  /// Once all is well, every node answers for every service that has a port and somebody who listens behind it.
+  mutating func lostRequests() -> [String] {
+    var lost: [String] = []
+    for host in lab.world.hosts where lab.world[host].isUp && lab.isServed(8080, at: host) {
+      let report = lab.run(Storm.ask(lab.world[host].ip, 8080), at: .outside)
+      if report.status != 0 {
+        lost.append("\(lab.world[host].hostname):8080 is not answered: curl ends with \(report.status ?? -1)")
+      }
+    }
+    return lost
+  }
+
+  private static func ask(_ ip: String, _ port: Int) -> [String] {
+    ["curl", "-s", "-m", "5", "-o", "/dev/null", "http://\(ip):\(port)/"]
+  }
+}

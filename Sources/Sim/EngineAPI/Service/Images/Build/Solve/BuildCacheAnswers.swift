@@ -1,0 +1,58 @@
+import Crypto
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+// Source: moby/moby `builder/builder-next/builder.go` (`DiskUsage`, `Prune`).
+
+extension JSONWriter {
+  /// The records of the cache, as `GET /system/df` lists them.
+  mutating func buildCache(_ cache: BuildCache) {
+    array(cache.records) { writer, entry in
+      let record = entry.value
+      writer.object { writer in
+        writer.field("ID", BuildCache.id(of: entry.key))
+        writer.field("Type", record.type)
+        writer.field("Description", record.description)
+        writer.field("InUse", false)
+        writer.field("Shared", false)
+        writer.field("Size", record.size)
+        writer.field("CreatedAt", record.created)
+        writer.field("LastUsedAt", record.lastUsed)
+        writer.field("UsageCount", record.useCount)
+      }
+    }
+  }
+}
+
+extension EngineAnswer {
+  /// `POST /build/prune`.
+  static func prunedBuilds(
+    _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
+  ) throws(APIError) -> EngineAnswer {
+    let until = try filters.until(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
+    let doomed = node.engine.buildCache.records.filter { key, record in
+      let facts = [("id", BuildCache.id(of: key)), ("type", record.type), ("description", record.description)]
+      return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
+    }
+    node.tellEngine(at: now) { engine, _ in for entry in doomed { engine.buildCache.remove(entry.key) } }
+    let ids = doomed.map { BuildCache.id(of: $0.key) }
+    return .json { writer in
+      writer.object { writer in
+        if ids.isEmpty { writer.null("CachesDeleted") } else { writer.field("CachesDeleted", ids) }
+        writer.field("SpaceReclaimed", doomed.reduce(UInt64(0)) { $0 + $1.value.size })
+      }
+    }
+  }
+}
+
+extension BuildCache {
+  fileprivate static func id(of key: String) -> String {
+    base36Text(Array(SHA256.digest(key.utf8).prefix(16)), width: 25)
+  }
+}
+
+extension BuildCache.Record {
+  fileprivate var type: String { if case .folder = content { "exec.cachemount" } else { "regular" } }
+}

@@ -1,0 +1,165 @@
+import Archives
+import Builder
+import Crypto
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import SwarmNode
+import Workloads
+
+/// A `RUN` as BuildKit does it.
+///
+/// The command runs in a container of an image that is there for it alone: the stage, and a layer with what is mounted.
+/// Its result is what it has changed outside of the mounts.
+///
+/// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`), `convert_runmount.go`.
+struct SolveRun: Sendable {
+  /// What the image's history says of it.
+  let history: String
+
+  private let stage: SolveStage
+  private let words: [String]
+  private let network: String?
+  private var environment: [String]
+  /// All that the result depends on. Secrets and caches are not among it.
+  private var facts: [String]
+  /// What the command finds.
+  private var files: FileTree
+  private var mounts: [(path: String, mount: RunMount)] = []
+  private var image: ImageID?
+  private var container: ContainerID?
+  private var exitCode: Int32?
+  private var printedBytes = 0
+
+  private static let outputLimitBytes = 2 << 20
+
+  init(
+    _ command: Instruction.Command, of instruction: Instruction, on stage: SolveStage, _ arguments: BuildArguments,
+    at now: Instant
+  ) {
+    func entries(_ pairs: [Instruction.Pair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
+    let (launch, config) = (stage.change.launch(command, of: instruction), stage.change.config)
+    let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
+    let counted = entries(arguments.counted(given))
+    (self.stage, files, words) = (stage, stage.files, launch.words)
+    network = instruction.values(of: "network").first { $0 != "default" }
+    environment = config.env + entries(given)
+    history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
+      .joined(separator: " ")
+    facts = [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
+    if let (path, text) = launch.file {
+      try? files.put(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o755), under: "", at: now)
+    }
+  }
+
+  /// What the cache knows it by.
+  var key: String { stage.key(after: facts) }
+
+  /// Puts files, or a secret, where the command will see them.
+  mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveFault) {
+    var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
+    copy.keepsOwners = true
+    var origin = mount.kind == .bind ? FileTree.normal("/" + mount.source) : "/"
+    if mount.kind == .secret {
+      if secret == nil, mount.isRequired { throw SolveFault("secret \(mount.id): not found") }
+      guard let secret else { return }
+      if let name = mount.variable { environment.append(name + "=" + String(decoding: secret, as: UTF8.self)) }
+      origin = "/secret"
+      try? copy.source.write(origin, secret, mode: 0o400, at: now)
+    }
+    if mount.target.isEmpty { return }
+    let target = stage.change.directory(mount.target)
+    if target == "/" { throw SolveFault("invalid mount target \"/\"") }
+    try? files.remove(files.realPath(target) ?? target, recursive: true)
+    let digest = try copy.copy(origin, to: target, into: &files, at: now)
+    mounts.append((files.realPath(target) ?? target, mount))
+    if mount.kind == .bind { return facts.append(digest) }
+    try? files.setOwner(target, user: mount.owner.user, group: mount.owner.group)
+    if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
+  }
+
+  mutating func start(_ options: Table<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveFault) {
+    var workplace = stage
+    workplace.change.config.volumes = []
+    workplace.add(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)
+    let image = workplace.image
+    self.image = image.id
+    let hosts = (options["add-hosts"] ?? "").split(separator: ",").map { $0.replacing("=", with: ":") as String }
+    let spec = EngineContainerSpec(
+      step: words, on: image, environment, network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
+      hostname: "buildkitsandbox")
+    do throws(APIError) {
+      let container = try node.ask(at: now) { engine, out throws(EngineError) in
+        engine.keep(image)
+        return try engine.createBuildStep(spec, at: now, into: &out)
+      }
+      self.container = container
+      try node.ask(at: now) { engine, out throws(EngineError) in
+        _ = try engine.attach(.id(container), at: now, into: &out)
+        try engine.start(.id(container), at: now, into: &out)
+      }
+    } catch {
+      throw failure(error.message)
+    }
+  }
+
+  /// Hears of the engine; whether the command has ended with that.
+  mutating func hear(_ notice: EngineNotice, _ turn: inout OperationTurn) -> Bool {
+    switch notice {
+    case .output(let id, _, let bytes) where id == container && printedBytes < SolveRun.outputLimitBytes:
+      turn.tell(.output(String(decoding: bytes, as: UTF8.self)))
+      printedBytes += bytes.count
+      if printedBytes >= SolveRun.outputLimitBytes {
+        turn.tell(.output("\n[output clipped, log limit 2MiB reached]\n"))
+      }
+    case .died(let id, let code) where id == container: exitCode = code
+    default: break
+    }
+    return exitCode != nil
+  }
+
+  /// What it has changed; nil while it runs. What it has left in caches goes to the engine.
+  func result(at now: Instant, on node: inout SwarmNode) throws(SolveFault) -> Image.Layer? {
+    guard let exitCode, let container else { return nil }
+    if exitCode != 0 { throw failure("exit code: \(exitCode)") }
+    let left = node.changeEngine(at: now) { engine, _ in
+      try? (layer: engine.layer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
+    }
+    guard let left else { throw failure("its container was removed") }
+    for (path, mount) in mounts where mount.kind == .cache {
+      var copy = FileCopy(from: left.files, isFromContext: false, isAddition: false, owner: nil)
+      copy.keepsOwners = true
+      var kept = FileTree()
+      _ = try? copy.copy(path, to: "/", into: &kept, at: now)
+      node.tellEngine(at: now) { engine, _ in
+        engine.buildCache.keep(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
+      }
+    }
+    if mounts.isEmpty { return left.layer }
+    var outside = TarArchive()
+    for var item in left.layer.content.flatMap({ TarArchive($0.bytes) })?.items ?? [] {
+      if mounts.contains(where: { (item.path + "/").hasPrefix($0.path + "/") }) { continue }
+      item.path.removeFirst()
+      outside.add(item)
+    }
+    return Image.Layer(outside)
+  }
+
+  /// Removes its container and its image.
+  func clearAway(at now: Instant, on node: inout SwarmNode) {
+    node.tellEngine(at: now) { engine, out in
+      if let container { try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out) }
+      if let image { _ = try? engine.removeImage(image.description, at: now, into: &out) }
+    }
+  }
+
+  private func failure(_ reason: String) -> SolveFault {
+    SolveFault("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
+  }
+}
+
+extension RunMount {
+  /// What the engine's cache knows the folder by.
+  var cacheKey: String { SHA256.hex("cache mount \(id)") }
+}

@@ -1,0 +1,83 @@
+import Archives
+import Builder
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import SwarmNode
+
+/// All that the steps of a build take files from: images, some of them still on their way, stages, the client's folders.
+struct SolveSources: Sendable {
+  /// The stages that are done, by number.
+  var stages = Table<Int, SolveStage>()
+  private(set) var folders = Table<String, FileTree>()
+  private var pulls = Table<String, PullID>()
+  /// Why images did not come.
+  private var refusals = Table<String, String>()
+
+  init(_ archives: Table<String, TarArchive>) {
+    for (name, archive) in archives {
+      var files = FileTree()
+      for item in archive.items { try? files.put(item, under: "", at: item.modified) }
+      folders[name] = files
+    }
+  }
+
+  /// Sends for an image, unless it is here and that will do.
+  mutating func ask(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
+    if !anew, (try? node.engine.image(reference.familiar)) != nil { return }
+    pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
+  }
+
+  /// Hears of the engine; whether it was about one of its images.
+  mutating func hear(_ notice: EngineNotice) -> Bool {
+    if case .pullProgressed(let pull) = notice { return pulls.values.contains(pull) }
+    guard case .pulled(let pull, let error) = notice, let name = pulls.first(where: { $0.value == pull })?.key else {
+      return false
+    }
+    pulls[name] = nil
+    refusals[name] = error.map { APIError($0).message }
+    return true
+  }
+
+  /// Whether an image has yet to come.
+  func isOnItsWay(_ reference: ImageReference) throws(SolveFault) -> Bool {
+    guard let reason = refusals[reference.familiar] else { return pulls.contains(reference.familiar) }
+    throw SolveFault("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
+  }
+
+  /// How far it has come.
+  func pull(of reference: ImageReference, _ engine: Engine) -> Pull? { pulls[reference.familiar].flatMap(engine.pull) }
+
+  func cancelPulls(at now: Instant, on node: inout SwarmNode) {
+    for pull in pulls.values { node.tellEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
+  }
+
+  /// A stage that begins with a source.
+  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveFault) -> SolveStage {
+    switch source {
+    case .scratch: return SolveStage(on: .scratch(at: .zero))
+    case .stage(let number):
+      if let stage = stages[number] { return stage }
+      throw SolveFault(
+        "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
+    case .image(let reference):
+      if let image = try? engine.image(reference.familiar) { return SolveStage(on: engine.base(image)) }
+      throw SolveFault("No such image: \(reference.familiar)")
+    case .result(let id):
+      if case .image(let image)? = engine.buildCache.records[id]?.content { return SolveStage(on: image) }
+      if let image = try? engine.image(id) { return SolveStage(on: image) }
+      throw SolveFault("No such image: \(id)")
+    case .folder(let name):
+      var stage = SolveStage(on: .scratch(at: .zero))
+      stage.add(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
+      return stage
+    }
+  }
+
+  /// The files of a source, in which these paths will be looked for.
+  func files(of source: StageGraph.Source, with paths: [String], _ engine: Engine) throws(SolveFault) -> FileTree {
+    if case .folder(let name) = source { return folders[name] ?? FileTree() }
+    return try stage(source, engine).files(with: paths)
+  }
+}

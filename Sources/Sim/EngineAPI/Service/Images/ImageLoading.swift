@@ -1,0 +1,114 @@
+import Archives
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import Workloads
+
+/// `docker load`: the images of an archive, saved here or by another engine.
+///
+/// **Differs from Docker:** no program of a loaded image is run. An image that another engine has made behaves as the
+/// one whose name it bears, where that is known, else by what its files look like: an Alpine, a busybox, a Debian.
+///
+/// Source: moby/moby `image/tarexport/load.go`.
+struct ImageLoading {
+  /// Why an archive holds no images.
+  struct Fault: Error {
+    var sentence: String
+  }
+
+  /// What was found: images, their names, and whether they are images of a registry, which go by its digests.
+  private(set) var images: [(image: Image, names: [ImageReference])] = []
+  private let files: Table<String, [UInt8]>
+  private let packed: [UInt8]
+
+  init(_ bytes: [UInt8], for engine: Engine) throws(Fault) {
+    packed = bytes
+    let archive: TarArchive
+    do { archive = try TarArchive.unpack(bytes).archive } catch { throw Fault(sentence: error.message) }
+    var files = Table<String, [UInt8]>()
+    for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
+    // A layer that several images have is there once, and linked to.
+    for item in archive.items {
+      switch item.kind {
+      case .link(let target):
+        files[item.path] = files[FileTree.absolute(target, from: FileTree.directory(of: item.path))]
+      case .hardLink(let target): files[item.path] = files[FileTree.normal(target)]
+      case .file, .directory: break
+      }
+    }
+    self.files = files
+    // Without a list it can only be an archive of long ago.
+    guard let manifest = files["/manifest.json"] else { throw missing("repositories") }
+    let list: JSON
+    do { list = try JSON.parse(manifest) } catch { throw Fault(sentence: error.message) }
+    for entry in list.array ?? [] { images.append(try read(entry, engine)) }
+  }
+
+  private func missing(_ name: String) -> Fault {
+    let folder = "/var/lib/docker/tmp/docker-import-\(FNV.hash(packed) % 4_000_000_000)"
+    return Fault(sentence: "open \(folder)/\(name): no such file or directory")
+  }
+
+  private func read(_ entry: JSON, _ engine: Engine) throws(Fault) -> (Image, [ImageReference]) {
+    let name = entry["Config"].string ?? ""
+    guard let bytes = files["/" + name] else { throw missing(name) }
+    let document: JSON
+    do { document = try JSON.parse(bytes) } catch { throw Fault(sentence: error.message) }
+    let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
+    let mark = ImageDocument.Mark(document)
+    if let mark, let digest = mark.digest,
+      let image = engine.image(ofPersona: mark.persona, tag: mark.tag, digest: digest)
+    {
+      return (image, names)
+    }
+    let layers = try self.layers(entry, document, mark)
+    var config: ImageConfig
+    do throws(DecodingFault) { config = try ImageConfig(document["config"]) } catch {
+      throw Fault(sentence: "invalid config")
+    }
+    if config.labels.isEmpty { config.labels = [] }
+    var persona = (name: mark?.persona ?? "", tag: mark?.tag)
+    if mark == nil { persona = engine.persona(ofNames: names, files: FileTree(layers)) }
+    var image = Image(
+      persona: persona.name, tag: persona.tag, config: config, layers: layers,
+      history: ImageDocument.history(document), author: document["author"].string ?? "",
+      dockerVersion: document["docker_version"].string ?? "", created: ImageDocument.instant(document["created"]))
+    image.seal(with: bytes)
+    return (image, names)
+  }
+
+  private func layers(
+    _ entry: JSON, _ document: JSON, _ mark: ImageDocument.Mark?
+  ) throws(Fault) -> [Image.Layer] {
+    let names = (entry["Layers"].array ?? []).compactMap(\.string)
+    let digests = ImageDocument.layers(document)
+    if names.count != digests.count {
+      throw Fault(sentence: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
+    }
+    var layers: [Image.Layer] = []
+    var size = 0
+    for (name, digest) in zip(names, digests) {
+      guard let bytes = files["/" + name] else { throw missing(name) }
+      let (archive, plain): (TarArchive, [UInt8])
+      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw Fault(sentence: error.message) }
+      size += plain.count
+      if size > InputLimits.archiveBytes {
+        throw Fault(sentence: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
+      }
+      let content = LayerContent(plain)
+      if content.digest != digest {
+        throw Fault(
+          sentence: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "
+            + "\"sha256:\(content.digest)\"")
+      }
+      var layer = Image.Layer(content, unpacked: archive)
+      if let known = mark?.layers, layers.count < known.count {
+        let own = known[layers.count]
+        (layer.digest, layer.size, layer.downloadSize) = (own.digest, own.size, own.wire)
+      }
+      layers.append(layer)
+    }
+    return layers
+  }
+}

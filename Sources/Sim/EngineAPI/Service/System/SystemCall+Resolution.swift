@@ -1,0 +1,71 @@
+import Archives
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+extension SystemCall {
+  /// Carries the call out, or finds the operation that does.
+  ///
+  /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
+  func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> Resolution {
+    switch self {
+    case .events(let query): return .operation(EventsOperation(query))
+    case .diskUsage(let kinds): return .answer(.diskUsage(kinds, node.engine, at: now, for: version))
+    case .login(let user, let password, let server): return .operation(LoginOperation(user, password, at: server))
+    case .showFiles(let path, let archive):
+      guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
+        throw APIError(.notFound, "page not found")
+      }
+      node.changeEngine(at: now) { engine, _ in engine.showFiles(archive, at: path, now) }
+      return .answer(.empty())
+    case .pruneBuilds(let filters): return .answer(try .prunedBuilds(filters, on: &node, at: now))
+    }
+  }
+}
+
+extension EngineAnswer {
+  /// What is on the engine's disk, of these kinds.
+  static func diskUsage(
+    _ kinds: [DiskUsageKind], _ engine: Engine, at now: Instant, for version: APIVersion
+  ) -> EngineAnswer {
+    let usage = engine.diskUsage
+    return .json { writer in
+      writer.object { writer in
+        if kinds.contains(.image) { writer.imageUsage(usage, engine, version) }
+        if kinds.contains(.container) {
+          writer.field("Containers") { writer in
+            writer.array(usage.containers) { writer, entry in
+              let view = ContainerView(container: entry.container, engine: engine, now: now)
+              writer.containerSummary(view, sizes: (entry.own, entry.own + entry.image))
+            }
+          }
+        }
+        if kinds.contains(.volume) {
+          writer.list("Volumes", usage.volumes) { writer, entry in
+            writer.volume(entry.volume)
+            writer.object("UsageData") { writer in
+              writer.field("RefCount", entry.users)
+              writer.field("Size", entry.size)
+            }
+          }
+        }
+        if kinds.contains(.buildCache) { writer.field("BuildCache") { $0.buildCache(engine.buildCache) } }
+      }
+    }
+  }
+}
+
+extension JSONWriter {
+  fileprivate mutating func imageUsage(_ usage: DiskUsage, _ engine: Engine, _ version: APIVersion) {
+    field("LayersSize", usage.layers)
+    let newestFirst = usage.images.sorted { a, b in
+      (b.image.created, a.image.id) < (a.image.created, b.image.id)
+    }
+    field("Images") { writer in
+      writer.array(newestFirst) { writer, entry in
+        writer.imageSummary(ImageView(entry.image, engine), sharedSize: Int64(entry.shared), version)
+      }
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import EngineTypes
+import SimBase
+
+/// Why a swarm could not be formed.
+public struct FormingFailure: Error, Sendable, Equatable {
+  /// In words.
+  public var reason: String
+}
+
+/// What a swarm is formed through: a lab in process, or one that is served.
+public protocol FormingClient {
+  /// Asks a node's engine and lets time pass until it answers; nil if it does not.
+  mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse?
+  /// Asks several at once, and lets time pass until the last has answered.
+  mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?]
+  /// Lets time pass until it is worth while to ask again.
+  mutating func pause()
+}
+
+/// Forms a swarm of nodes, the first of them managers, by the requests that a person's commands would send: init, join,
+/// wait until all are Ready.
+///
+/// Managers join one after another, since each is a change of the Raft group; workers all at once.
+public struct Forming {
+  let nodes: [(name: String, address: String)]
+  let managers: Int
+
+  /// A swarm of these nodes. Precondition: there is a manager.
+  public init(_ nodes: [(name: String, address: String)], managers: Int) {
+    precondition(managers > 0 && managers <= nodes.count, "a swarm has a manager at least")
+    self.nodes = nodes
+    self.managers = managers
+  }
+
+  /// Forms it.
+  public func run(through client: inout some FormingClient) throws(FormingFailure) {
+    let creation: JSON = [
+      "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
+    ]
+    try expect(client.ask(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
+    let swarm = try expect(client.ask(0, Simulation.request("GET", "/swarm")), "the join tokens")
+    let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
+    for node in 1..<managers {
+      try expect(client.ask(node, join(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
+    }
+    let workers = Array(managers..<nodes.count)
+    let answers = client.askAll(workers.map { ($0, join($0, tokens["Worker"])) })
+    for (node, answer) in zip(workers, answers) { try expect(answer, "swarm join of \(nodes[node].name)") }
+    try awaitReady(through: &client)
+  }
+
+  private func awaitReady(through client: inout some FormingClient) throws(FormingFailure) {
+    var ready = 0
+    for _ in 0..<1200 {
+      if let answer = client.ask(0, Simulation.request("GET", "/nodes")), answer.status == 200,
+        let seen = (try? JSON.parse(answer.body))?.array
+      {
+        ready = seen.count { $0["Status"]["State"].string == "ready" }
+        let reachable = seen.count { $0["ManagerStatus"]["Reachability"].string == "reachable" }
+        if ready == nodes.count && reachable == managers { return }
+      }
+      client.pause()
+    }
+    throw FormingFailure(reason: "only \(ready) of \(nodes.count) nodes became Ready in time")
+  }
+
+  private func join(_ node: Int, _ token: JSON) -> EngineRequest {
+    Simulation.request(
+      "POST", "/swarm/join",
+      [
+        "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[node].address),
+        "RemoteAddrs": [.string("\(nodes[0].address):2377")], "JoinToken": token,
+      ])
+  }
+
+  @discardableResult
+  private func expect(_ answer: EngineResponse?, _ what: String) throws(FormingFailure) -> EngineResponse {
+    guard let answer else { throw FormingFailure(reason: "\(what): no answer") }
+    if answer.status < 300 { return answer }
+    let message = (try? JSON.parse(answer.body))?["message"].string
+    throw FormingFailure(reason: "\(what): \(message ?? "status \(answer.status)")")
+  }
+}

@@ -1,0 +1,56 @@
+import Engine
+import EngineTypes
+import Invariants
+import SimBase
+import SimKernel
+import SwarmNode
+import World
+
+extension Simulation {
+  /// A lab of `manager1…` and `worker1…`, in one swarm, all Ready. Addresses count up from 192.168.99.100 by default;
+  /// `daemons` says by node what engines are started with.
+  public static func formed(
+    managers: Int, workers: Int, seed: UInt64, firstIP: IPv4Address? = nil, daemons: Table<String, DaemonFlags> = [:],
+    engine: EngineConfig = EngineConfig(), checker: InvariantChecker? = InvariantChecker(.traps),
+    recorder: Recorder? = nil
+  ) throws(FormingFailure) -> Simulation {
+    precondition(managers > 0 && workers >= 0, "a swarm has a manager at least")
+    let first = firstIP ?? IPv4Address("192.168.99.100") ?? .any
+    let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
+    let nodes = names.enumerated().map { place, name in
+      WorldPlan.NodePlan(
+        name: name, ip: IPv4Address(raw: first.raw + UInt32(place)).description,
+        daemon: daemons[name] ?? DaemonFlags())
+    }
+    var plan = WorldPlan(seed: seed, nodes: nodes)
+    plan.engine = engine
+    var lab = Simulation(plan, checker: checker)
+    lab.recorder = recorder
+    try lab.form(managers: managers)
+    return lab
+  }
+
+  /// Forms a swarm of all nodes: the first `managers` become managers, the first of them makes it.
+  public mutating func form(managers: Int) throws(FormingFailure) {
+    try Forming(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers).run(through: &self)
+  }
+}
+
+extension Simulation: FormingClient {
+  /// Asks a node's engine, and runs the world until it answers.
+  public mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
+    try? send(request, to: HostID(node))
+  }
+
+  /// Asks several at once.
+  public mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
+    let open = requests.map { self.open($0.request, at: HostID($0.node)) }
+    return open.map { request in
+      defer { close(request) }
+      return head(of: request, by: now + Simulation.patience)
+    }
+  }
+
+  /// Runs the world for a while.
+  public mutating func pause() { advance(by: .milliseconds(50)) }
+}

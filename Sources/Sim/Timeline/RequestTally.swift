@@ -1,0 +1,108 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// The way that requests took, and how they ended. What is not known is empty.
+struct Route: Sendable, Comparable {
+  /// Who asked and who was asked: a service, a container, a node, `outside`, or an address.
+  var from = "outside"
+  var to = ""
+  var network = ""
+  /// The nodes on the way: the caller's, the one whose port was asked, and the answerer's.
+  var fromNode = ""
+  var via = ""
+  var toNode = ""
+  var outcome = ""
+
+  private var parts: [String] { [from, to, network, fromNode, via, toNode, outcome] }
+
+  static func < (a: Route, b: Route) -> Bool { a.parts.lexicographicallyPrecedes(b.parts) }
+
+  func json(count: Int) -> JSON {
+    [
+      "from": .of(from), "to": .of(to), "network": .of(network), "fromNode": .of(fromNode), "via": .of(via),
+      "toNode": .of(toNode), "outcome": .of(outcome), "count": .of(count),
+    ]
+  }
+}
+
+/// Counts requests by their route, and tells when they begin to fail.
+struct RequestTally: Sendable {
+  private var counts: [Route: Int] = [:]
+  private var lastFailures = Table<String, Instant>()
+
+  /// Failures that follow each other more closely than this are one piece of news.
+  private static let spell = Duration.seconds(30)
+
+  /// The counts since this was last asked.
+  mutating func take() -> Table<Route, Int> {
+    defer { counts = [:] }
+    return Table(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
+  }
+
+  /// Counts a request.
+  mutating func count(_ exchange: Exchange, in world: World, stores: [Store]) -> [TimelineEvent] {
+    let route = Route(exchange, in: world, stores)
+    counts[route, default: 0] += 1
+    guard let words = exchange.outcome.complaint else { return [] }
+    defer { lastFailures[route.to] = world.now }
+    if let last = lastFailures[route.to], world.now - last < RequestTally.spell { return [] }
+    let node = route.toNode.isEmpty ? route.via : route.toNode
+    let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
+    let causes = world.host(named: node).map { world.troubles(of: $0, on: [4789, exchange.target.port]) }
+    let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(words)."
+    return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
+  }
+}
+
+extension Route: Hashable {
+  fileprivate init(_ exchange: Exchange, in world: World, _ stores: [Store]) {
+    func name(_ id: ContainerID, on host: HostID) -> String? {
+      world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
+    }
+    let target = exchange.target
+    self.init(via: world.host(at: target.ip).map(world.name) ?? "", outcome: exchange.outcome.rawValue)
+    switch exchange.origin {
+    case .outside: break
+    case .node(let host):
+      (from, fromNode) = (world.name(of: host), world.name(of: host))
+      if target.ip.isLoopback { via = fromNode }
+    case .container(let host, let id):
+      (from, fromNode) = (name(id, on: host) ?? "a container", world.name(of: host))
+      network = world[host].engine.networks.first { $0.subnet?.contains(target.ip) ?? false }?.name ?? ""
+    }
+    var asked: String?
+    for store in stores {
+      for (_, service) in store.services {
+        guard let endpoint = service.value.endpoint else { continue }
+        let port = via.isEmpty ? nil : endpoint.ports.first { $0.publishedPort == target.port }
+        if port?.mode == .ingress { network = store.ingressNetwork?.value.spec.annotations.name ?? "" }
+        if port != nil || exchange.answerer == nil && endpoint.has(target.ip) { asked = service.value.name }
+      }
+    }
+    toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
+    to = exchange.answerer.flatMap { name($0.container, on: $0.host) } ?? asked ?? "\(target.ip):\(target.port)"
+  }
+}
+
+extension SwarmModel.Endpoint {
+  fileprivate func has(_ address: IPv4Address) -> Bool { virtualIPs.contains { $0.addr.hasPrefix("\(address)/") } }
+}
+
+extension Exchange.Outcome {
+  fileprivate var complaint: String? {
+    switch self {
+    case .answered: nil
+    case .error: "the server answers with an error"
+    case .refused: "nobody listens"
+    case .reset: "the connection breaks"
+    case .unanswered: "no answer comes"
+    }
+  }
+}

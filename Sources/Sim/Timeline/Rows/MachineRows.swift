@@ -1,0 +1,68 @@
+import Engine
+import EngineTypes
+import Raft
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// The truth about machines and cables, whatever the swarm thinks of them.
+struct MachineRows {
+  let world: World
+  let roster: Roster
+
+  func row(of host: HostID) -> JSON {
+    let node = world.node(host)
+    let running = node.isUp ? node.engine.containers.filter(\.state.isRunning) : []
+    return [
+      "number": .of(host.index), "address": .of(world.plan.nodes[host.index].ip), "up": .bool(node.isUp),
+      "frozen": .bool(world.isFrozen(host)), "swarm": .of(node.localState.word),
+      "member": .of(node.nodeID?.description),
+      "raft": raft(of: node), "containers": .array(running.map(row)),
+    ]
+  }
+
+  private func row(of container: Container) -> JSON {
+    [
+      "name": .of(container.name), "task": .of(container.task?.value.taskID),
+      "health": .of(container.health?.status.text),
+    ]
+  }
+
+  private func raft(of node: SwarmNode) -> JSON {
+    guard let status = node.raftStatus, let store = node.store else { return .null }
+    let members = node.raftMembers
+    func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+    let role =
+      switch status.role {
+      case .follower: "follower"
+      case .candidate: "candidate"
+      case .leader: "leader"
+      }
+    return [
+      "role": .of(role), "term": .of(status.term), "applied": .of(status.applied),
+      "leader": .of(members.first { $0.id == status.leader }.map { name($0.node) }),
+      "managers": .of(members.map { name($0.node) }.sorted()),
+      "unreachable": .of(members.filter { !$0.isReachable }.map { name($0.node) }.sorted()),
+    ]
+  }
+
+  var faults: Table<String, JSON> {
+    Table(
+      world.faults.active.map { active in
+        let sides: [[HostID]] =
+          switch active.fault {
+          case .partition(let some, let others): [some, others]
+          case .block(let one, let other): [[one], [other]]
+          default: [active.fault.hosts]
+          }
+        let row: JSON = [
+          "words": .of(FaultParser.words(for: active.fault, in: world)),
+          "sides": .array(sides.map { .of($0.map(world.name)) }),
+        ]
+        return (active.id.description, row)
+      })
+  }
+}

@@ -1,0 +1,125 @@
+import Crypto
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// What a store says, as rows. Secrets, configs, tokens and environments stay out: rows end up on walls and in mails.
+struct SwarmRows {
+  let store: Store
+  let world: World
+  let roster: Roster
+
+  /// Hands out the rows of what differs from another store; nil for what is only there.
+  func changes(since other: Store, _ set: (Scene.Kind, String, JSON?) -> Void) {
+    func compare<Key, Object: StoreObject>(
+      _ kind: Scene.Kind, _ table: (Store) -> Table<Key, Shared<Object>>, _ row: (Object) -> JSON?
+    ) {
+      for (old, new) in table(store).differences(from: table(other)) {
+        if let id = (new ?? old)?.id { set(kind, "\(id)", new.flatMap(row)) }
+      }
+    }
+    compare(.members, \.nodes, row)
+    compare(.services, \.services, row)
+    compare(.tasks, \.tasks, row)
+    compare(.networks, \.networks, row)
+  }
+
+  /// Adds what a manager has otherwise in its own store.
+  func addBeliefs(of host: HostID, to beliefs: inout Table<String, JSON>) {
+    guard let own = world[host].store else { return }
+    let manager = world.name(of: host)
+    SwarmRows(store: own, world: world, roster: roster).changes(since: store) { kind, id, row in
+      beliefs["\(manager)/\(id)"] = [
+        "manager": .of(manager), "kind": .of(kind.rawValue), "of": .of(id), "row": row ?? .null,
+      ]
+    }
+  }
+
+  func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+
+  private func row(_ node: Node) -> JSON? {
+    [
+      "node": .of(name(node.id)), "hostname": .of(node.hostname), "role": .of(node.role.word),
+      "status": .of(node.status.state.word),
+      "availability": .of(node.spec.availability.word), "labels": .of(node.spec.annotations.labels),
+      "resources": row(node.description?.resources), "created": .of(node.meta.createdAt),
+    ]
+  }
+
+  private func row(_ service: Service) -> JSON? {
+    let spec = service.spec.value
+    let ports = service.endpoint?.ports.map { port -> JSON in
+      [
+        "published": .of(port.publishedPort), "target": .of(port.targetPort), "protocol": .of(port.protocol.word),
+        "mode": .of(port.mode.word),
+      ]
+    }
+    let update = service.updateStatus.map { status -> JSON in
+      ["state": .of(status.state.word), "message": .of(status.message)]
+    }
+    let ingress = spec.publishesByMesh ? store.ingressNetwork?.value.id.description : nil
+    return [
+      "name": .of(service.name), "image": .of(spec.task.image), "mode": .of(spec.mode.word),
+      "replicas": spec.replicas.map { .of($0) } ?? .null, "template": .of(spec.task.fingerprint),
+      "update": update ?? .null,
+      "ports": .array(ports ?? []), "networks": .of(spec.joinedNetworks.map(\.target) + [ingress].compactMap { $0 }),
+      "labels": .of(spec.annotations.labels), "created": .of(service.meta.createdAt),
+    ]
+  }
+
+  private func row(_ task: SwarmTask) -> JSON? {
+    guard let service = task.serviceID else { return nil }
+    let node = task.nodeID.map(name)
+    return [
+      "name": .of(task.label(on: node)), "service": .of(service.description), "node": .of(node),
+      "state": .of(task.status.state.word), "desired": .of(task.desiredState.word), "error": .of(task.status.error),
+      "image": .of(task.spec.image), "template": .of(task.spec.fingerprint),
+      "reserved": row(task.spec.resources?.reservations), "created": .of(task.meta.createdAt),
+    ]
+  }
+
+  private func row(_ network: Network) -> JSON? {
+    if network.isPredefined { return nil }
+    return [
+      "name": .of(network.spec.annotations.name), "ingress": .bool(network.spec.isIngress),
+      "subnets": .of(network.ipam?.configs.map(\.subnet) ?? []),
+    ]
+  }
+
+  private func row(_ resources: Resources?) -> JSON {
+    resources.map { ["cpus": .double(Double($0.nanoCPUs) / 1e9), "memory": .of($0.memoryBytes)] } ?? .null
+  }
+}
+
+extension ServiceSpec {
+  /// How many tasks are to run or to complete; nil where that is one on each node.
+  var replicas: UInt64? {
+    switch mode {
+    case .replicated(let count), .replicatedJob(_, let count): count
+    case .global, .globalJob: nil
+    }
+  }
+}
+
+extension TaskSpec {
+  /// The image without its digest.
+  var image: String { String((container?.image ?? "").prefix { $0 != "@" }) }
+
+  /// The same for two specs whose containers are alike. It is short, so that no password can be guessed from it.
+  var fingerprint: String {
+    var spec = self
+    spec.placement = nil
+    return hexText(SHA256.digest(spec.archived()).prefix(2))
+  }
+}
+
+extension SwarmTask {
+  /// `web.2`; of a global service, `agent.worker1`.
+  func label(on node: String?) -> String {
+    "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
+  }
+}

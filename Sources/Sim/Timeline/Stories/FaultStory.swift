@@ -1,0 +1,76 @@
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+import World
+
+/// Tells of faults as they begin and end.
+struct FaultStory {
+  let world: World
+
+  func tell(since before: [ActiveFault]) -> [TimelineEvent] {
+    let now = world.faults.active
+    let ended = before.filter { !now.contains($0) }.map { active in
+      TimelineEvent(.repair, end(of: active.fault), about: names(active.fault.hosts))
+    }
+    let begun = now.filter { !before.contains($0) }.map { active in
+      let off = active.fault.hosts.filter { [.kill($0), .powerCut($0), .wipe($0)].contains(active.fault) }
+      return TimelineEvent(
+        .failure, beginning(of: active.fault), about: names(active.fault.hosts),
+        keys: [.init(.fault, active.id)] + names(off).map { .init(.off, $0) })
+    }
+    return ended + begun
+  }
+
+  private func names(_ hosts: [HostID]) -> [String] { hosts.map(world.name) }
+
+  private func beginning(of fault: Fault) -> String {
+    let nodes = names(fault.hosts).inWords
+    return switch fault {
+    case .kill: "\(nodes) is killed, and its containers with it."
+    case .powerCut: "\(nodes) loses power, without a word to anybody."
+    case .wipe: "\(nodes) dies and loses its disk."
+    case .freeze: "\(nodes) freezes: its connections stay, but it answers nothing."
+    case .cut: "The cable of \(nodes) is pulled. Its containers go on running."
+    case .block: "Nothing passes between \(nodes) any more."
+    case .partition(let some, let others):
+      "The network splits: \(names(some).inWords) on one side, \(names(others).inWords) on the other."
+    case .blockPort(_, let port, let transport):
+      "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
+    case .slow(_, let delay): "The cable of \(nodes) becomes slow: \(delay) more each way."
+    case .lossy(_, let percent): "The cable of \(nodes) begins to lose \(percent)% of its packets."
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: preconditionFailure("\(fault) does not last")
+    }
+  }
+
+  private func end(of fault: Fault) -> String {
+    let nodes = names(fault.hosts).inWords
+    return switch fault {
+    case .kill(let host), .powerCut(let host), .wipe(let host):
+      world.isThere(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
+    case .freeze: "\(nodes) is frozen no longer."
+    case .cut: "The cable of \(nodes) is plugged in again."
+    case .partition: "The partition is healed."
+    default: "Healed: \(FaultParser.words(for: fault, in: world))."
+    }
+  }
+}
+
+extension World {
+  /// What may keep a machine from being heard on these ports now. A machine that is down or cut off needs no other excuse.
+  func troubles(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
+    func gravity(_ fault: Fault) -> Int {
+      switch fault {
+      case .kill, .powerCut, .wipe, .freeze, .cut: 3
+      case .block, .partition: 2
+      case .blockPort(_, let port, _): ports.contains(port) ? 2 : 0
+      default: 1
+      }
+    }
+    let own = faults.active.filter { $0.fault.hosts.contains(host) }
+    let worst = own.reduce(1) { max($0, gravity($1.fault)) }
+    let isAway = !self[host].isUp || self[host].localState == .inactive
+    if isAway, !faults.keepsDown(host) { return [.init(.off, name(of: host))] }
+    return own.filter { gravity($0.fault) == worst }.map { .init(.fault, $0.id) }
+  }
+}

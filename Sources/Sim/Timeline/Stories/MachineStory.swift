@@ -1,0 +1,66 @@
+import Raft
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// Tells what a machine does by itself: it goes off, leaves its swarm, stands for election.
+struct MachineStory {
+  let host: HostID
+  let world: World
+  let roster: Roster
+
+  private var name: String { world.name(of: host) }
+
+  func tell(from old: Pulse, to new: Pulse) -> [TimelineEvent] {
+    var told: [TimelineEvent] = []
+    if old.isUp, !new.isUp, !world.faults.keepsDown(host) {
+      told.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
+    }
+    if old.state == .active, new.state == .inactive, new.isUp {
+      told.append(TimelineEvent(.news, "\(name) leaves the swarm.", keys: [.init(.off, name)]))
+    }
+    if old.state != .locked, new.state == .locked {
+      told.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
+    }
+    if let raft = new.raft, let election = election(from: old.raft, to: raft) { told.append(election) }
+    return told.about([name])
+  }
+
+  private func election(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {
+    if old?.role == new.role && old?.leader == new.leader { return nil }
+    guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
+    let members = world[host].raftMembers
+    let majority = "\(members.count / 2 + 1) of \(members.count)"
+    func troubles(_ others: [NodeID]) -> [TimelineEvent.Key] {
+      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap { world.troubles(of: $0) }
+    }
+    switch new.role {
+    case .leader where members.count <= 1:
+      return TimelineEvent(.election, "\(name) leads: it is the only manager.", keys: [.init(.leader, cluster)])
+    case .leader:
+      return TimelineEvent(
+        .election, "\(name) wins the election of term \(new.term), and leads.", keys: [.init(.leader, cluster)],
+        because: [.init(.candidacy, name)])
+    case .candidate where members.count > 1:
+      return TimelineEvent(
+        .news, "\(name) has no leader and asks for votes. It needs \(majority).", keys: [.init(.candidacy, name)],
+        because: troubles(members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
+    case .follower where old?.role == .leader && old?.term == new.term:
+      return TimelineEvent(
+        .election, "\(name) steps down: a leader must hear from \(majority) managers, itself included.",
+        because: troubles(members.map(\.node)))
+    case .follower where old?.role == .leader:
+      return TimelineEvent(.election, "\(name) steps down: another manager has begun term \(new.term).")
+    case .follower:
+      return members.first { $0.id == new.leader }.map {
+        TimelineEvent(
+          .detail, "\(name) follows \(roster.name(of: $0.node, in: store, world)) in term \(new.term).",
+          because: [.init(.leader, cluster)])
+      }
+    case .candidate: return nil
+    }
+  }
+}

@@ -1,0 +1,121 @@
+import Engine
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// The life of a task: why it was made, where it went, how it ended.
+extension SwarmStory {
+  private typealias Reason = (words: String, causes: [TimelineEvent.Key])
+
+  func tell(tasks changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
+    let changes = changes.compactMap { was, task in task.map { (was: was, task: $0) } }
+      .filter { $0.task.serviceID != nil }.sorted { $0.task.slot < $1.task.slot }
+    let made = changes.filter { $0.was == nil }.map(\.task)
+    let holders = holders(ofSlotsLike: made)
+    let steps = changes.flatMap { was, task in (was.map { self.steps(of: task, from: $0) } ?? []).about(["\(task.id)"])
+    }
+    return steps + made.flatMap { [birth(of: $0, after: holders[label($0)])].about(["\($0.id)"]) }
+  }
+
+  private func label(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(name)) }
+
+  /// The tasks that had the slots of these services until now, by label.
+  private func holders(ofSlotsLike made: [SwarmTask]) -> Table<String, SwarmTask> {
+    var holders = Table<String, SwarmTask>()
+    for service in Set(made.compactMap(\.serviceID)).sorted() {
+      let wanted = old.tasks(of: service).map(\.value).filter { $0.desiredState <= .complete }
+      for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[label(task)] = task }
+    }
+    return holders
+  }
+
+  private func birth(of task: SwarmTask, after holder: SwarmTask?) -> TimelineEvent {
+    guard let holder else {
+      let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
+      return TimelineEvent(
+        .detail, "The orchestrator makes the task \(label(task)): the service \(words).",
+        because: task.serviceID.map { [.init(.size, $0)] } ?? [])
+    }
+    let reason = reason(toReplace: new.tasks[holder.id]?.value ?? holder)
+    return TimelineEvent(
+      .news, "The orchestrator makes a new \(label(task)), because \(reason.words).", because: reason.causes)
+  }
+
+  private func reason(toReplace task: SwarmTask) -> Reason {
+    if task.status.state.isTerminal { return ("the last one has ended", [.init(.end, task.id)]) }
+    guard let id = task.serviceID else { return ("it is not needed", []) }
+    guard let service = new.services[id]?.value else { return ("its service is gone", [.init(.size, id)]) }
+    if let member = task.nodeID {
+      let (node, name) = (new.nodes[member]?.value, name(member))
+      if node?.spec.availability == .drain { return ("\(name) is drained", [.init(.availability, name)]) }
+      if node?.isInvalid ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
+    }
+    if task.desiredState == .remove { return ("the service has more tasks than it wants", [.init(.size, id)]) }
+    if task.specVersion != service.specVersion { return ("the service has changed", [.init(.spec, id)]) }
+    return ("the service does not need it there", [])
+  }
+
+  private func steps(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
+    let node = task.nodeID.map(name) ?? ""
+    var told: [TimelineEvent] = []
+    if was.nodeID == nil, task.nodeID != nil {
+      let preferences = task.spec.placement?.preferences ?? []
+      let rule = preferences.isEmpty ? "" : "spreads over \(preferences.inWords), and then "
+      told.append(
+        TimelineEvent(
+          .detail,
+          "The scheduler places \(label(task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
+            + "fewest tasks of the service."))
+    }
+    if task.isStuck, task.status.error != was.status.error {
+      told.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
+    }
+    if task.status.state != was.status.state, let step = step(of: task, from: was, on: node) { told.append(step) }
+    if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
+      let reason = reason(toReplace: task)
+      let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
+      told.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
+    }
+    return told
+  }
+
+  private func step(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
+    let (label, end) = (label(task), [TimelineEvent.Key(.end, task.id)])
+    let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
+    let restart = outage && was.status.state >= .starting ? [TimelineEvent.Key(.off, node)] : []
+    switch task.status.state {
+    case .preparing:
+      return TimelineEvent(.detail, "\(node) fetches \(task.spec.image) and makes a container for \(label).")
+    case .ready where task.desiredState == .ready:
+      return TimelineEvent(.detail, "\(label) is ready. It waits for the old task to stop, and for any restart delay.")
+    case .starting:
+      return TimelineEvent(.detail, "\(node) starts \(label), and waits for its health check if it has one.")
+    case .running: return TimelineEvent(.news, "\(label) runs on \(node).", about: [node])
+    case .complete:
+      return TimelineEvent(.news, "\(label) on \(node) ends with exit code 0.", keys: end, because: restart)
+    case .shutdown: return TimelineEvent(.detail, "\(label) has stopped.", keys: end)
+    case .orphaned: return TimelineEvent(.detail, "\(label) is given up: \(node) is not expected back.", keys: end)
+    case .failed, .rejected:
+      let verb = task.status.state == .failed ? "fails" : "is rejected"
+      let isUnfit = task.status.error == "assigned node no longer meets constraints"
+      return TimelineEvent(
+        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastWords(of: task))",
+        about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
+        because: isUnfit ? [.init(.labels, node)] : restart)
+    case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
+    }
+  }
+
+  private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world) } }
+
+  private func lastWords(of task: SwarmTask) -> String {
+    guard let host = host(of: task),
+      let log = world[host].container(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
+      let line = log.elements(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
+    else { return "" }
+    return " Its log ends with “\(line.prefix(200))”."
+  }
+}

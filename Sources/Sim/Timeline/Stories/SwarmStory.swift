@@ -1,0 +1,150 @@
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// Tells what a swarm has decided between two states of its store.
+///
+/// A store does not say why. The reasons are read off the two states, by the rules that the swarm's parts go by.
+struct SwarmStory {
+  let old: Store
+  let new: Store
+  let world: World
+  let roster: Roster
+
+  /// Causes come before what follows from them.
+  func tell() -> [TimelineEvent] {
+    new.nodes.differences(from: old.nodes).flatMap { tell($0.old, $0.new) }
+      + new.services.differences(from: old.services).flatMap { tell($0.old, $0.new) }
+      + tell(tasks: new.tasks.differences(from: old.tasks))
+  }
+
+  func name(_ member: NodeID) -> String { roster.name(of: member, in: new.nodes.contains(member) ? new : old, world) }
+
+  // MARK: Nodes
+
+  private func tell(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
+    // A node that has not described itself yet has no name to be told by.
+    guard let known = node ?? was, known.description != nil else { return [] }
+    let name = name(known.id)
+    guard let node else {
+      return [TimelineEvent(.news, "\(name) is removed from the swarm.", about: [name], keys: [.init(.down, name)])]
+    }
+    guard let was, was.description != nil else {
+      return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.word).", about: [name])]
+    }
+    var told = was.status.state == node.status.state ? [] : [status(of: node, name, was: was.status.state)]
+    if was.role != node.role {
+      told.append(TimelineEvent(.news, "\(name) becomes a \(node.role.word).", keys: [.init(.labels, name)]))
+    }
+    if was.spec.availability != node.spec.availability {
+      let text = "\(name) is set to \(node.spec.availability.word): \(node.spec.availability.meaning)."
+      told.append(TimelineEvent(.deploy, text, keys: [.init(.availability, name)]))
+    }
+    if was.spec.annotations.labels != node.spec.annotations.labels {
+      let labels = node.spec.annotations.labels.map { "\($0.key)=\($0.value)" }
+      let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.inWords)."
+      told.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
+    }
+    return told.about([name])
+  }
+
+  private func status(of node: Node, _ name: String, was: NodeState) -> TimelineEvent {
+    let election = new.cluster.map { [TimelineEvent.Key(.leader, $0.value.id)] } ?? []
+    switch node.status.state {
+    case .down:
+      let troubles = roster.host(of: node.id, in: new, world).map { world.troubles(of: $0) }
+      return TimelineEvent(
+        .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
+        because: (troubles ?? []) + (was == .unknown ? election : []))
+    case .ready where was == .down: return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
+    case .ready: return TimelineEvent(.detail, "\(name) reports to the leader, and is Ready.")
+    case .unknown:
+      return TimelineEvent(.detail, "The new leader calls \(name) Unknown until it reports.", because: election)
+    case .disconnected: return TimelineEvent(.detail, "\(name) has lost its session with the leader.")
+    }
+  }
+
+  // MARK: Services
+
+  private func tell(_ was: Service?, _ service: Service?) -> [TimelineEvent] {
+    guard let id = (service ?? was)?.id, let name = (service ?? was)?.name else { return [] }
+    let (size, spec) = (TimelineEvent.Key(.size, id), TimelineEvent.Key(.spec, id))
+    guard let service else {
+      return [TimelineEvent(.deploy, "Service \(name) is removed.", about: ["\(id)"], keys: [size])]
+    }
+    let after = service.spec.value
+    guard let was else {
+      let count = after.replicas.map { $0 == 1 ? "1 task" : "\($0) tasks" } ?? "on each node a task"
+      let text = "Service \(name) is created: \(count) of \(after.task.image)."
+      return [TimelineEvent(.deploy, text, about: ["\(id)"], keys: [size, spec])]
+    }
+    let before = was.spec.value
+    var told: [TimelineEvent] = []
+    if let from = before.replicas, let to = after.replicas, from != to {
+      told.append(TimelineEvent(.deploy, "Service \(name) is scaled from \(from) to \(to).", keys: [size]))
+    }
+    let status = service.updateStatus?.state == was.updateStatus?.state ? nil : service.updateStatus
+    let changes = after.changes(from: before)
+    if !changes.isEmpty {
+      let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
+      told.append(
+        TimelineEvent(
+          .deploy, "Service \(name) \(verb): \(changes.inWords).", keys: [spec], because: status?.culprit ?? [])
+      )
+    }
+    if let status, let news = progress(status, of: service) { told.append(news) }
+    return told.about(["\(id)"])
+  }
+
+  private func progress(_ status: UpdateStatus, of service: Service) -> TimelineEvent? {
+    let what = "The \(status.state.word.hasPrefix("rollback") ? "rollback" : "update") of \(service.name)"
+    switch status.state {
+    case .updating:
+      let config = service.spec.value.update ?? UpdateConfig()
+      let pace = config.parallelism == 0 ? "all tasks at once" : "\(config.parallelism) at a time"
+      return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.word).")
+    case .paused, .rollbackPaused:
+      return TimelineEvent(.failure, "\(what) is paused, because a new task has failed.", because: status.culprit)
+    case .completed, .rollbackCompleted: return TimelineEvent(.deploy, "\(what) is complete.")
+    case .unknown, .rollbackStarted: return nil
+    }
+  }
+}
+
+extension Availability {
+  fileprivate var meaning: String {
+    switch self {
+    case .active: "it takes new tasks, but none moves to it for that"
+    case .pause: "it keeps its tasks and takes no new ones"
+    case .drain: "its tasks have to leave"
+    }
+  }
+}
+
+extension UpdateStatus {
+  /// The end of the task that has stopped an update: Docker's message closes with its ID.
+  fileprivate var culprit: [TimelineEvent.Key] {
+    message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
+  }
+}
+
+extension ServiceSpec {
+  /// What differs for its tasks, in words.
+  fileprivate func changes(from old: ServiceSpec) -> [String] {
+    let (was, now) = (old.task.container, task.container)
+    let parts: [(isChanged: Bool, words: String)] = [
+      (was?.image != now?.image, "image \(task.image)"), (was?.env != now?.env, "its environment"),
+      (was?.command != now?.command || was?.args != now?.args, "its command"),
+      (was?.secrets != now?.secrets, "its secrets"), (was?.configs != now?.configs, "its configs"),
+      (was?.mounts != now?.mounts, "its mounts"), (was?.healthcheck != now?.healthcheck, "its health check"),
+      (old.task.placement?.constraints ?? [] != task.placement?.constraints ?? [], "its constraints"),
+      (old.task.resources != task.resources, "its resources"), (old.joinedNetworks != joinedNetworks, "its networks"),
+      (old.endpoint != endpoint, "its ports"), (old.task.forceUpdate != task.forceUpdate, "a forced restart"),
+    ]
+    let named = parts.filter(\.isChanged).map(\.words)
+    return named.isEmpty && old.task != task ? ["the settings of its tasks"] : named
+  }
+}

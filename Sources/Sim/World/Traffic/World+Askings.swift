@@ -1,0 +1,132 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// What a program in the lab asks of its machine's own Docker: `docker ps` on a node, a container with the engine's socket.
+struct Asking: Sendable {
+  let speaker: Delivery.Recipient
+  let socket: SocketNumber
+  let streams: Bool
+  /// What is on its way to the engine, oldest first.
+  var underWay: [Input]
+  /// What has come of an answer that is wanted as a whole.
+  var head: EngineResponse?
+  var body: [UInt8] = []
+}
+
+extension RequestID {
+  /// Numbers of requests that programs in the lab make; those that come from outside are far smaller.
+  fileprivate static let firstWithin: UInt64 = 1 << 62
+  /// Whether a program in the lab has made it.
+  var isWithin: Bool { number >= RequestID.firstWithin }
+}
+
+extension World {
+  /// The way through a machine's own socket.
+  private static let socketTime = Duration.microseconds(20)
+
+  /// A program asks something.
+  mutating func ask(
+    _ request: EngineRequest, streams: Bool, for speaker: Delivery.Recipient, on socket: SocketNumber,
+    from origin: Origin
+  ) {
+    guard let host = engineHost(of: origin) else {
+      return traffic.deliver(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
+    }
+    traffic.lastAsking += 1
+    let id = RequestID(RequestID.firstWithin + traffic.lastAsking)
+    let input = Input.request(id, node: host, DateRewriting.rewrite(request, with: .fixed))
+    traffic.askings[id] = Asking(speaker: speaker, socket: socket, streams: streams, underWay: [input])
+    traffic.schedule.append((.asked(id), now + World.socketTime))
+  }
+
+  /// Whose Docker answers there: a machine's own, in a container the one whose socket it was given.
+  private func engineHost(of origin: Origin) -> HostID? {
+    switch standing(origin) {
+    case .node(let host): return host
+    case .container(let host, let id):
+      let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false
+      return hasSocket ? host : nil
+    case .outside: return nil
+    }
+  }
+
+  /// Takes what a program says on a connection to its Docker; false where it means another connection.
+  mutating func take(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
+    if traffic.askings.isEmpty { return false }
+    func find(_ socket: SocketNumber) -> RequestID? {
+      traffic.askings.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key
+    }
+    switch order {
+    case .send(let socket, let bytes): return say(find(socket)) { .bytes($0, bytes) }
+    case .finish(let socket): return say(find(socket)) { .closeWriting($0) }
+    case .close(let socket), .reset(let socket): return say(find(socket)) { .hangUp($0) }
+    default: return false
+    }
+  }
+
+  private mutating func say(_ id: RequestID?, _ input: (RequestID) -> Input) -> Bool {
+    guard let id else { return false }
+    traffic.askings.update(id) { $0.underWay.append(input(id)) }
+    traffic.schedule.append((.asked(id), now + World.socketTime))
+    return true
+  }
+
+  /// A program has ended, and with it what it had asked.
+  mutating func endAskings(of speaker: Delivery.Recipient) {
+    for (id, asking) in traffic.askings where asking.speaker == speaker { _ = say(id) { .hangUp($0) } }
+  }
+
+  /// Something that was under way to an engine has arrived.
+  mutating func asked(_ id: RequestID) {
+    guard let input = traffic.askings[id]?.underWay.first else { return }
+    traffic.askings.update(id) { $0.underWay.removeFirst() }
+    perform(input)
+    if case .hangUp = input { traffic.askings[id] = nil }
+  }
+
+  /// Tells a program what its Docker says.
+  mutating func answerWithin(_ output: EngineOutput) {
+    let id = output.request
+    guard let asking = traffic.askings[id] else { return }
+    if output.isLast { traffic.askings[id] = nil }
+    if asking.streams { return tell(asking, output) }
+    switch output {
+    case .answer(_, var response, let bytes):
+      response.body = bytes.rendered(with: .fixed)
+      tell(asking, .answered(asking.socket, response))
+    case .head(_, let head): traffic.askings.update(id) { $0.head = head }
+    case .bytes(_, let bytes): traffic.askings.update(id) { $0.body += bytes.rendered(with: .fixed) }
+    case .end:
+      var response = asking.head
+      response?.body = asking.body
+      tell(asking, .answered(asking.socket, response))
+    case .closed: tell(asking, .answered(asking.socket, nil))
+    case .wrote, .exited: break
+    }
+  }
+
+  private mutating func tell(_ asking: Asking, _ output: EngineOutput) {
+    switch output {
+    case .answer(_, let head, let bytes):
+      tell(asking, .answered(asking.socket, head))
+      tell(asking, .received(asking.socket, bytes.rendered(with: .fixed)))
+      tell(asking, .finished(asking.socket))
+    case .head(let id, let head):
+      traffic.askings.update(id) { $0.head = head }
+      tell(asking, .answered(asking.socket, head))
+    case .bytes(_, let bytes): tell(asking, .received(asking.socket, bytes.rendered(with: .fixed)))
+    case .end: tell(asking, .finished(asking.socket))
+    case .closed: tell(asking, asking.head == nil ? .answered(asking.socket, nil) : .finished(asking.socket))
+    case .wrote, .exited: break
+    }
+  }
+
+  private mutating func tell(_ asking: Asking, _ event: NetEvent) {
+    traffic.deliver(Delivery(to: asking.speaker, event: event), at: now + World.socketTime)
+  }
+}

@@ -1,0 +1,151 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import NetTools
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+import Workloads
+
+/// A program that somebody runs on a machine itself: `curl` in a node's own shell, or beside the nodes.
+struct Errand: Sendable {
+  let origin: Origin
+  var machine: any NetProgram
+  /// When the next wake in the queue comes.
+  var armed: Instant?
+}
+
+/// What people do with the network from outside the containers: programs that the world runs for them, and connections whose
+/// bytes they send themselves.
+extension World {
+  /// Runs a network command on a machine; what it writes and its exit code are outputs.
+  mutating func run(_ words: [String], for id: RequestID, at origin: Origin) {
+    let machine: any NetProgram
+    if words.first == "load" {
+      do throws(LoadPlan.Trouble) { machine = LoadRun(try LoadPlan(Array(words.dropFirst()))) } catch {
+        return refuse(id, "load: \(error.reason)", code: 64)
+      }
+    } else if let tool = NetTool.program(for: words, flavor: .debian, isTerminal: true) {
+      machine = tool
+    } else {
+      return refuse(id, "\(words.first ?? ""): command not found", code: 127)
+    }
+    traffic.errands[id] = Errand(origin: origin, machine: machine)
+    stepErrand(id, .started)
+  }
+
+  private mutating func refuse(_ id: RequestID, _ reason: String, code: Int32) {
+    post(.wrote(id, .error, Array((reason + "\n").utf8)))
+    post(.exited(id, code))
+  }
+
+  /// Tells a load who has taken its connection.
+  private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
+    guard var load = traffic.errands[id]?.machine as? LoadRun, let flow = traffic.sockets[.errand(id, socket)],
+      let listener = traffic.flows[flow]?.listener, let container = listener.container,
+      let name = self[listener.host].engine.container(container)?.name
+    else { return }
+    // A task's name ends in its ID, which says nothing to people.
+    let parts = name.split(separator: ".")
+    let short = parts.count == 3 ? parts.prefix(2).joined(separator: ".") : name
+    load.note("\(short) on \(self[listener.host].hostname)", on: socket)
+    traffic.errands.update(id) { $0.machine = load }
+  }
+
+  /// Tells such a program what has happened, and does what it wants.
+  mutating func stepErrand(_ id: RequestID, _ event: NetEvent) {
+    if case .connected(let socket) = event { noteAnswerer(of: id, on: socket) }
+    // Not the errand itself: a copy of its program would have to be made anew with all that it holds, at every event.
+    guard let origin = traffic.errands[id]?.origin else { return }
+    var orders = Outbox<NetOrder>()
+    let (now, place) = (now, place(of: origin))
+    traffic.errands.update(id) { $0.machine.step(event, in: place, at: now, into: &orders) }
+    for order in orders.drain() {
+      switch order {
+      case .write(let way, let bytes): post(.wrote(id, way == .output ? .output : .error, bytes))
+      case .exit(let code):
+        endErrand(id)
+        post(.exited(id, code))
+      default: obey(order, of: .errand(id), from: origin)
+      }
+    }
+    guard let due = traffic.errands[id]?.machine.nextDeadline else { return }
+    if let armed = traffic.errands[id]?.armed, armed <= due, armed > now { return }
+    traffic.errands.update(id) { $0.armed = due }
+    traffic.schedule.append((.errandDue(id), max(due, now)))
+  }
+
+  /// A program's deadline has come, unless it has another by now.
+  mutating func wakeErrand(_ id: RequestID) {
+    guard let armed = traffic.errands[id]?.armed, armed <= now else { return }
+    traffic.errands.update(id) { $0.armed = nil }
+    stepErrand(id, .due)
+  }
+
+  /// Whoever ran it has gone, or it has ended.
+  mutating func endErrand(_ id: RequestID) {
+    if traffic.errands.removeValue(id) != nil { closeSockets(of: .errand(id)) }
+  }
+
+  private func place(of origin: Origin) -> NetPlace {
+    switch origin {
+    case .container(let host, _), .node(let host):
+      NetPlace(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
+    case .outside: NetPlace(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
+    }
+  }
+
+  // MARK: Connections from outside
+
+  /// Somebody outside sends bytes on a connection, or to a program that he runs; false if the request is neither.
+  mutating func take(_ input: Input) -> Bool {
+    switch input {
+    case .bytes(let id, let bytes): return hand(id, .bytes(bytes), or: .input(bytes))
+    case .closeWriting(let id): return hand(id, .finish, or: .inputEnded)
+    case .hangUp(let id):
+      if traffic.sockets[.caller(id)] != nil {
+        close(.caller(id), with: .finish)
+        return true
+      }
+      defer { endErrand(id) }
+      return traffic.errands[id] != nil
+    case .request, .fault, .connect, .run, .daemon, .real: return false
+    }
+  }
+
+  private mutating func hand(_ id: RequestID, _ cargo: Cargo, or event: NetEvent) -> Bool {
+    if traffic.sockets[.caller(id)] != nil {
+      send(cargo, from: .caller(id))
+      return true
+    }
+    if traffic.errands[id] == nil { return false }
+    stepErrand(id, event)
+    return true
+  }
+
+  /// Tells somebody outside what has come of his connection.
+  private mutating func answer(_ id: RequestID, _ event: NetEvent) {
+    switch event {
+    case .received(_, let bytes): post(.bytes(id, DatedBytes(bytes)))
+    case .finished:
+      post(.end(id))
+      close(.caller(id), with: .finish)
+    case .failed, .reset: post(.closed(id))
+    default: break
+    }
+  }
+
+  /// Tells a program, or somebody outside, what has happened.
+  mutating func tell(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
+    switch recipient {
+    case .caller(let id): answer(id, event)
+    case .errand(let id): stepErrand(id, event)
+    case .program(let host, let program):
+      if sites[host].isFrozen { return sites[host].stash.append(.news(program, event)) }
+      touch(host, cause: cause) { site, now, _ in
+        site.node.changeEngine(at: now) { engine, out in engine.hear(event, for: program, at: now, into: &out) }
+      }
+    }
+  }
+}

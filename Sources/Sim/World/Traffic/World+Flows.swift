@@ -1,0 +1,342 @@
+import Dataplane
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+import Workloads
+
+/// How connections are made, and what passes on them.
+extension World {
+  /// Does what a node's programs want of the network.
+  mutating func carryNetworkCalls(from host: HostID) {
+    for call in sites[host].node.drainNetworkCalls() {
+      switch call {
+      case .order(let program, let container, let order):
+        obey(order, of: .program(host, program), from: .container(host, container))
+      case .ended(let program): closeSockets(of: .program(host, program))
+      }
+    }
+  }
+
+  /// Does what a program wants of the network.
+  mutating func obey(_ order: NetOrder, of speaker: Delivery.Recipient, from origin: Origin) {
+    if take(order, of: speaker) { return }
+    switch order {
+    case .ask(let socket, let request, let streams):
+      ask(request, streams: streams, for: speaker, on: socket, from: origin)
+    case .resolve(let question):
+      let (answer, delay) = resolve(question, from: origin)
+      traffic.deliver(Delivery(to: speaker, event: .resolved(question, answer)), at: now + delay)
+    case .dial(let socket, let target, let transport):
+      open(speaker.end(socket), from: origin, to: target, over: transport)
+    case .send(let socket, let bytes): send(.bytes(bytes), from: speaker.end(socket))
+    case .finish(let socket): send(.finish, from: speaker.end(socket))
+    case .close(let socket): close(speaker.end(socket), with: .finish)
+    case .reset(let socket): close(speaker.end(socket), with: .reset)
+    case .echo(let number, let address, let hops): echo(number, to: address, hops: hops, for: speaker, from: origin)
+    // These are between the program and its machine.
+    case .write, .readInput, .save, .exit: break
+    }
+  }
+
+  // MARK: Making a connection
+
+  /// Opens a connection; its caller hears what comes of it.
+  mutating func open(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: Transport) {
+    traffic.lastFlow += 1
+    let id = FlowID(number: traffic.lastFlow)
+    traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)
+    traffic.sockets[caller] = id
+    knock(id)
+  }
+
+  /// The caller's first packet leaves, or leaves again. It goes to the same task each time, as long as the balancer knows
+  /// of that task; then to another.
+  mutating func knock(_ id: FlowID) {
+    guard let flow = traffic.flows[id], !flow.isOpen else { return }
+    traffic.flows.update(id) { $0.knocks += 1 }
+    traffic.dealtBefore = flow.missed?.container
+    defer { traffic.dealtBefore = nil }
+    switch route(flow.origin, to: flow.target, over: flow.transport) {
+    case .reached(let listener, let way):
+      guard passes(way) else { return knockLater(id) }
+      traffic.flows.update(id) { flow in
+        flow.way = way
+        flow.listener = listener
+      }
+      traffic.schedule.append((.arrive(id), now + travelTime(way)))
+    case .refused(let way):
+      guard passes(way) else { return knockLater(id) }
+      noteMiss(of: id)
+      fail(id, .refused, at: now + travelTime(way) + travelTime(way))
+    case .silence: knockLater(id)
+    case .noRoute: fail(id, .noRoute, at: now + World.addressPatience)
+    case .outside: fail(id, .refused, at: now + World.outsideTime)
+    }
+  }
+
+  /// The kernel knocks again after 1, 3, 7, … seconds, and gives up after 127.
+  private mutating func knockLater(_ id: FlowID) {
+    noteMiss(of: id)
+    let knocks = traffic.flows[id]?.knocks ?? 0
+    let wait = Duration.seconds(1 << Int64(max(0, knocks - 1)))
+    if knocks > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.knock(id), now + wait)) }
+  }
+
+  private mutating func fail(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
+    guard let flow = traffic.flows[id] else { return }
+    traffic.deliver(
+      Delivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
+  }
+
+  /// A caller's first packet has arrived.
+  mutating func arrive(_ id: FlowID) {
+    guard let flow = traffic.flows[id], let listener = flow.listener else { return }
+    if !self[listener.host].isUp { return knockLater(id) }
+    if let container = listener.container {
+      let now = now
+      let program = connected(listener.host) { site in
+        site.node.changeEngine(at: now) { engine, out in
+          engine.server(of: container, on: listener.port, at: now, into: &out)
+        }
+      }
+      guard let program else { return fail(id, .refused, at: now + travelTime(flow.way)) }
+      let socket = SocketNumber.accepted(Int(id.number))
+      let end = FlowEnd.program(listener.host, program, socket)
+      traffic.sockets[end] = id
+      traffic.flows.update(id) { $0.answerer = end }
+      let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
+      if let run = self[listener.host].engine.realRun(of: container) {
+        let offer = RealOffer(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
+        realOrders.append((listener.host, .offer(run, offer)))
+        if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
+      } else {
+        tell(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+      }
+    }
+    establish(id, flow)
+  }
+
+  /// A real container has taken a connection, or refused it.
+  private mutating func settleOffer(_ id: FlowID, _ flow: Flow, by cargo: Cargo, from end: FlowEnd) {
+    traffic.flows.update(id) { $0.isOffered = false }
+    if case .bytes = cargo { return establish(id, flow) }
+    traffic.sockets[end] = nil
+    if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
+    fail(id, .refused, at: now + travelTime(flow.way))
+  }
+
+  private mutating func establish(_ id: FlowID, _ flow: Flow) {
+    traffic.flows.update(id) { $0.isOpen = true }
+    traffic.deliver(
+      Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
+      at: now + travelTime(flow.way))
+    pump(id, fromCaller: true)
+  }
+
+  // MARK: What passes
+
+  /// Sends something from one end.
+  mutating func send(_ cargo: Cargo, from end: FlowEnd) {
+    guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
+    let fromCaller = flow.caller == end
+    if flow.isOffered, !fromCaller { return settleOffer(id, flow, by: cargo, from: end) }
+    if flow[fromCaller].isFinished { return }
+    traffic.flows.update(id) { flow in
+      flow[fromCaller].waiting.append(cargo)
+      if case .bytes = cargo {
+        flow.awaitsAnswer = flow.awaitsAnswer || fromCaller
+      } else {
+        flow[fromCaller].isFinished = true
+      }
+    }
+    pump(id, fromCaller: fromCaller)
+  }
+
+  /// Closes one end: nothing more is heard there, and the other side is told.
+  mutating func close(_ end: FlowEnd, with cargo: Cargo) {
+    send(cargo, from: end)
+    guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
+    if flow.caller == end, flow.transport == .tcp { settle(id, flow, as: .unanswered) }
+    // Nobody is left to tell.
+    if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
+      traffic.flows[id] = nil
+    }
+  }
+
+  /// Sends what waits in one direction, if it can pass.
+  private mutating func pump(_ id: FlowID, fromCaller: Bool) {
+    guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
+    else { return }
+    guard passes(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
+    guard let end = fromCaller ? flow.answerer : flow.caller else {
+      // A machine's own port takes all.
+      return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
+    }
+    for cargo in flow[fromCaller].waiting {
+      let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
+      traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
+      traffic.deliver(
+        Delivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
+    }
+    traffic.flows.update(id) { flow in
+      flow[fromCaller].waiting = []
+      flow[fromCaller].resends = 0
+    }
+  }
+
+  /// TCP sends again after a fifth of a second, and then ever later.
+  private mutating func resendLater(_ id: FlowID, fromCaller: Bool) {
+    traffic.flows.update(id) { flow in
+      flow[fromCaller].isResending = true
+      flow[fromCaller].resends += 1
+    }
+    let resends = traffic.flows[existing: id][fromCaller].resends
+    traffic.schedule.append(
+      (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
+  }
+
+  mutating func resend(_ id: FlowID, fromCaller: Bool) {
+    guard let flow = traffic.flows[id] else { return }
+    traffic.flows.update(id) { $0[fromCaller].isResending = false }
+    // Once its node has forgotten the other one, the next packet of a connection goes to somebody who knows nothing of it.
+    let isForgotten = flow.way.legs.contains { !traffic.gossip.knows($0.from, $0.to, at: now) }
+    if isForgotten || flow[fromCaller].resends > World.mostResends {
+      let end = fromCaller ? flow.caller : flow.answerer
+      settle(id, flow, as: .reset)
+      traffic.flows[id] = nil
+      guard let end, traffic.sockets.removeValue(end) != nil else { return }
+      return tell(end.recipient, .reset(end.socket), cause: 0)
+    }
+    pump(id, fromCaller: fromCaller)
+  }
+
+  /// Something of a connection arrives: whoever has closed his end hears nothing, and lets the other know that.
+  mutating func arrived(_ delivery: Delivery, cause: UInt64) {
+    guard let (id, toCaller) = delivery.flow else { return tell(delivery.to, delivery.event, cause: cause) }
+    guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
+    if traffic.sockets[end] == nil {
+      if case .received = delivery.event, let other = toCaller ? flow.answerer : flow.caller {
+        traffic.flows[id] = nil
+        if traffic.sockets.removeValue(other) != nil { tell(other.recipient, .reset(other.socket), cause: cause) }
+      }
+      return
+    }
+    if toCaller { sight(delivery.event, on: id, flow) }
+    switch delivery.event {
+    case .failed, .reset:
+      traffic.sockets[end] = nil
+      traffic.flows[id] = nil
+    default: break
+    }
+    tell(delivery.to, delivery.event, cause: cause)
+  }
+
+  // MARK: Ends
+
+  /// A program is gone: the kernel closes what it had open, and resets what others had asked of it.
+  mutating func closeSockets(of speaker: Delivery.Recipient) {
+    endAskings(of: speaker)
+    for (end, _) in traffic.sockets.from(speaker.end(.own(.min))) {
+      guard end.recipient == speaker else { break }
+      if case .accepted = end.socket { close(end, with: .reset) } else { close(end, with: .finish) }
+    }
+  }
+
+  /// A node has died. Whoever talked to it hears a reset, unless nothing was left to send one.
+  mutating func loseFlows(of host: HostID, silently: Bool) {
+    func isLost(_ end: FlowEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
+    for (id, flow) in traffic.flows where isLost(flow.caller) || isLost(flow.answerer) {
+      let other = isLost(flow.caller) ? flow.answerer : flow.caller
+      traffic.sockets[flow.caller] = isLost(flow.caller) ? nil : traffic.sockets[flow.caller]
+      if let answerer = flow.answerer, isLost(answerer) { traffic.sockets[answerer] = nil }
+      guard let other, !isLost(other) else {
+        traffic.flows[id] = nil
+        continue
+      }
+      if silently || !passes(flow.way) {
+        traffic.flows.update(id) { $0.isDead = true }
+      } else {
+        traffic.deliver(
+          Delivery(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
+          at: now + travelTime(flow.way))
+      }
+    }
+  }
+
+  // MARK: Cables
+
+  /// For how long an address is asked for that nobody has. Source: Linux `net.ipv4.neigh.default`, three tries.
+  private static let addressPatience = Duration.milliseconds(3_060)
+  /// A way to the internet and back.
+  static let outsideTime = Duration.milliseconds(9)
+  /// How often the kernel sends again. Source: Linux `tcp_retries2`.
+  private static let mostResends = 15
+
+  /// Whether all cables of a way let something pass.
+  mutating func passes(_ way: Way) -> Bool {
+    if let door = way.entrance {
+      if faults.contains(.cut(door.to)) || network.isBlocked(door.port, at: door.to, datagrams: door.transport == .udp)
+      {
+        return false
+      }
+    }
+    for leg in way.legs
+    where !network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp) {
+      network.noteStopped(leg.from, leg.to)
+      return false
+    }
+    return true
+  }
+
+  /// How long something takes on a way: a little within a machine, and what its cables take.
+  mutating func travelTime(_ way: Way) -> Duration {
+    var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
+    for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
+    if let door = way.entrance { time += network.slowness(at: door.to) }
+    return time
+  }
+}
+
+extension Delivery.Recipient {
+  /// The end of a connection that this speaker means by a socket.
+  func end(_ socket: SocketNumber) -> FlowEnd {
+    switch self {
+    case .program(let host, let program): .program(host, program, socket)
+    case .errand(let request): .errand(request, socket)
+    case .caller(let request): .caller(request)
+    }
+  }
+}
+
+extension FlowEnd {
+  /// Who talks there.
+  var recipient: Delivery.Recipient {
+    switch self {
+    case .program(let host, let program, _): .program(host, program)
+    case .errand(let request, _): .errand(request)
+    case .caller(let request): .caller(request)
+    }
+  }
+  /// What he calls it.
+  var socket: SocketNumber {
+    switch self {
+    case .program(_, _, let socket): socket
+    case .errand(_, let socket): socket
+    case .caller: .own(0)
+    }
+  }
+}
+
+extension Cargo {
+  fileprivate func event(on socket: SocketNumber) -> NetEvent {
+    switch self {
+    case .bytes(let bytes): .received(socket, bytes)
+    case .finish: .finished(socket)
+    case .reset: .reset(socket)
+    }
+  }
+}

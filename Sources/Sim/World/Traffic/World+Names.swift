@@ -1,0 +1,179 @@
+import Dataplane
+import Engine
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// What names stand for, for whoever asks, and who answers a ping.
+extension World {
+  /// The answer to a question for a name, and how long it takes.
+  mutating func resolve(_ question: NameQuestion, from origin: Origin) -> (NameAnswer, after: Duration) {
+    let quick = Duration.microseconds(150) + traffic.dice.duration(in: .zero ..< .microseconds(100))
+    if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
+    let origin = standing(origin)
+    guard case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
+      container.host.value.effectiveNetworkMode != "host"
+    else {
+      if [.host, .a].contains(question.kind), let found = machineAddress(named: question.name, seenFrom: origin.host) {
+        return (.addresses([found]), quick)
+      }
+      return askOutside(question, from: origin, quick, isRefused: true)
+    }
+    if question.kind == .host, let found = self[host].engine.address(inHostsFileOf: container.id, named: question.name)
+    {
+      return (.addresses([found]), quick)
+    }
+    let networks = namedNetworks(of: container, on: host)
+    if let answer = Resolver.answer(question, on: networks, dice: &traffic.dice) {
+      if case .addresses(let found) = answer { traffic.sightings.append(.named(question.name, found, by: host)) }
+      return (answer, quick)
+    }
+    guard self[host].engine.leadsOut(container) else { return (.failure, quick) }
+    return askOutside(question, from: origin, quick, isRefused: !networks.isEmpty)
+  }
+
+  /// What a machine means by a name that is no container's of its own: another machine, or a container beside it on the
+  /// laptop's Docker.
+  func machineAddress(named name: String, seenFrom host: HostID?) -> IPv4Address? {
+    if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
+      return address(of: node)
+    }
+    guard let host else { return nil }
+    for record in sharedNetworks(of: host) {
+      let known = self[laptop].engine.localRecords(of: record.id).first { $0.names.contains(name) }
+      if let known { return known.address }
+    }
+    return nil
+  }
+
+  /// The networks on which a container's names are looked for, the swarm's first. On the routing mesh and the default bridge
+  /// there are none.
+  private mutating func namedNetworks(of container: Container, on host: HostID) -> [NamedNetwork] {
+    var (overlays, others) = ([NamedNetwork](), [NamedNetwork]())
+    for endpoint in container.endpoints where endpoint.isUp {
+      guard let record = self[host].engine.network(endpoint.network), !record.isIngress, !record.isPredefined else {
+        continue
+      }
+      if record.hasSwarmAddresses {
+        overlays.append(NamedNetwork(name: record.name, view: picture(of: record.id, at: host)))
+      } else {
+        let records = self[host].engine.localRecords(of: record.id)
+        others.append(NamedNetwork(name: record.name, view: NetworkView(records, on: host)))
+      }
+    }
+    return overlays + others
+  }
+
+  /// Names that the lab does not have are asked of servers out on the internet.
+  ///
+  /// **Differs from Docker:** there every name with a dot has an address, drawn from the name. `isRefused` is for machines
+  /// whose own server knows nothing and says so.
+  private mutating func askOutside(
+    _ question: NameQuestion, from origin: Origin, _ quick: Duration, isRefused: Bool
+  ) -> (NameAnswer, after: Duration) {
+    guard let address = World.outsideAddress(of: question.name) else {
+      return (isRefused ? .failure : .unknown, quick)
+    }
+    if let host = origin.host, faults.contains(.cut(host)) { return (.failure, .seconds(4)) }
+    let time = World.outsideTime + traffic.dice.duration(in: .zero ..< .milliseconds(6))
+    switch question.kind {
+    case .host, .a: return (.addresses([address]), time)
+    case .aaaa, .other: return (.nothing, time)
+    case .pointer: return (.unknown, time)
+    }
+  }
+
+  /// The address of a host out on the internet; nil for a name that can only be the lab's own.
+  private static func outsideAddress(of name: String) -> IPv4Address? {
+    let parts = name.split(separator: ".", omittingEmptySubsequences: false)
+    guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }), parts.first != "tasks", IPv4Address(name) == nil,
+      !["local", "internal", "localhost", "lan", "invalid", "test", "example"].contains(parts.last ?? "")
+    else { return nil }
+    return IPv4Address(raw: 0x2C00_0001 | UInt32(truncatingIfNeeded: FNV.hash(name)) & 0x00FF_FFFE)
+  }
+
+  // MARK: Pings
+
+  /// A program pings an address. Whoever is not there says nothing.
+  mutating func echo(
+    _ number: Int, to address: IPv4Address, hops: Int, for speaker: Delivery.Recipient, from origin: Origin
+  ) {
+    guard let (way, extra) = pingWay(origin, to: address), passes(way) else { return }
+    for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, dice: &traffic.dice) { return }
+    let time = travelTime(way) + travelTime(way) + extra
+    // Each cable on the way is a hop, and the machine that routes it.
+    let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
+    let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
+    traffic.deliver(
+      Delivery(
+        to: speaker, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
+      at: now + time)
+  }
+
+  private mutating func pingWay(_ origin: Origin, to address: IPv4Address) -> (Way, extra: Duration)? {
+    if address.isLoopback { return (Way(), .zero) }
+    let origin = standing(origin)
+    if case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
+      container.host.value.effectiveNetworkMode != "host"
+    {
+      if container.endpoints.contains(where: { $0.address == address }) { return (Way(), .zero) }
+      for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? []) where endpoint.isUp {
+        guard let record = self[host].engine.network(endpoint.network), record.subnet?.contains(address) ?? false else {
+          continue
+        }
+        if address == record.gateway && !record.hasSwarmAddresses { return (Way(), .zero) }
+        guard record.hasSwarmAddresses else {
+          return self[host].engine.container(at: address, on: record.id).map { _ in (Way(), .zero) }
+        }
+        // A virtual address is the node's own load balancer's: it answers without any task's help.
+        let picture = picture(of: record.id, at: host)
+        if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
+          return (Way(), .zero)
+        }
+        guard let place = picture.place(at: address), self[place.owner].isUp else { return nil }
+        return (Way().going(from: host, to: place.owner, port: World.overlayPort, over: .udp), .zero)
+      }
+      if !self[host].engine.leadsOut(container) { return nil }
+    }
+    if let other = self.host(at: address) {
+      if !self[other].isUp { return nil }
+      return (origin.host.map { Way().going(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
+    }
+    if address == World.outsideAddress { return (Way(), .zero) }
+    if let host = origin.host, isBesideMachine(host, address) { return (Way(), .zero) }
+    if address.isPrivate { return nil }
+    if let host = origin.host, faults.contains(.cut(host)) { return nil }
+    return (Way(), World.outsideTime + traffic.dice.duration(in: .zero ..< .milliseconds(1)))
+  }
+}
+
+extension World {
+  /// Whether an address is a container's beside a machine on the laptop's Docker, or that network's gateway.
+  private func isBesideMachine(_ host: HostID, _ address: IPv4Address) -> Bool {
+    sharedNetworks(of: host).contains { record in
+      record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
+    }
+  }
+}
+
+extension Origin {
+  /// The node that it is on; nil beside the nodes.
+  var host: HostID? {
+    switch self {
+    case .container(let host, _), .node(let host): host
+    case .outside: nil
+    }
+  }
+}
+
+extension IPv4Address {
+  /// Whether nobody out on the internet has it.
+  ///
+  /// Source: RFC 1918, RFC 3927, RFC 5771.
+  public var isPrivate: Bool {
+    let (first, second) = (raw >> 24, raw >> 16 & 0xFF)
+    return [0, 10, 127].contains(first) || first >= 224 || (first, second) == (192, 168)
+      || (first, second) == (169, 254) || (first == 172 && (16...31).contains(second))
+  }
+}

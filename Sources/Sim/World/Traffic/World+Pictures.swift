@@ -1,0 +1,79 @@
+import Dataplane
+import Engine
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmModel
+import SwarmNode
+import Workloads
+
+/// What nodes know of the swarm's networks.
+extension World {
+  /// A node's picture of a network. It is made when somebody asks, and kept while nothing changes.
+  mutating func picture(of network: EngineNetworkID, at node: HostID) -> NetworkView {
+    let key = PictureKey(node: node, network: network)
+    let (endpoints, gossip) = (traffic.endpoints.revision, traffic.gossip.revision)
+    if let known = traffic.pictures[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
+    let view = NetworkView(of: network, from: node, traffic.endpoints, traffic.gossip, at: now)
+    if traffic.gossip.hasTold(traffic.endpoints, by: now) {
+      traffic.pictures[key] = Picture(view: view, endpoints: endpoints, gossip: gossip)
+    }
+    return view
+  }
+
+  /// Takes in what is new of a node's containers.
+  mutating func takeEndpointNews(of host: HostID) {
+    for news in sites[host].node.drainEndpointNews() { traffic.endpoints.take(news, of: host, at: now) }
+    occupyMeshPorts()
+  }
+
+  /// The first task of a service opens its ports on every node, and the last one closes them.
+  private mutating func occupyMeshPorts() {
+    let ports = traffic.endpoints.meshPorts
+    if ports == traffic.meshPorts { return }
+    traffic.meshPorts = ports
+    for host in hosts where self[host].isUp && self[host].clusterID != nil { sites[host].node.occupy(ports) }
+  }
+
+  /// Notes who is in which swarm: a node that has died cannot say so any more.
+  mutating func noteClusters() {
+    for host in hosts where self[host].isUp { traffic.clusters[host] = self[host].clusterID }
+  }
+
+  /// Cables, ports or nodes have changed, and with them who hears of whom.
+  mutating func gossipChanged() {
+    for host in hosts {
+      let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
+      guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
+      let now = now
+      connected(host) { $0.node.changeEngine(at: now) { engine, _ in engine.waitsForGossipInVain = isBlocked } }
+    }
+    var clusters = Table<ClusterID, [HostID]>()
+    for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
+    for members in clusters.values {
+      let (network, standing) = (network, members.filter { self[$0].isUp && !isFrozen($0) })
+      traffic.gossip.changed(members, at: now) { a, b in
+        // A ping that takes longer than a probe's second finds nobody.
+        guard standing.contains(a), standing.contains(b), network.slowness(between: a, b) < .milliseconds(500) else {
+          return .none
+        }
+        let port = SwarmNode.gossipPort
+        let (hasDatagrams, hasConnections) = (
+          network.isOpen(port, from: a, to: b, datagrams: true), network.isOpen(port, from: a, to: b, datagrams: false)
+        )
+        return hasDatagrams ? .whole : hasConnections ? .withoutDatagrams : .none
+      }
+    }
+  }
+
+  /// Whether all tasks behind a port of the routing mesh listen, as a node knows them.
+  public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool {
+    for record in self[host].engine.networks where record.isIngress {
+      guard let mesh = picture(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
+      return mesh.rotation.places.allSatisfy { place in
+        self[place.owner].engine.listens(place.record.container, on: ContainerPort(mesh.port))
+      }
+    }
+    return false
+  }
+}

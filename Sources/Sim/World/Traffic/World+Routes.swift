@@ -1,0 +1,246 @@
+import Dataplane
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+import Workloads
+
+/// Where a connection leads.
+enum Verdict: Sendable {
+  /// Somebody listens there.
+  case reached(Listener, Way)
+  /// The address is there, but nobody listens on the port.
+  case refused(Way)
+  /// Nobody says anything.
+  case silence
+  /// Nobody has the address.
+  case noRoute
+  /// It leads out of the lab.
+  case outside
+}
+
+/// Who answers on a port, and whom he sees.
+struct Listener: Sendable {
+  var host: HostID
+  /// Nil for a port of the machine's own, which takes a connection and says nothing.
+  var container: ContainerID?
+  var port: ContainerPort
+  /// The address that he sees the caller at.
+  var source: IPv4Address
+}
+
+/// How a connection finds its way: one decision, as the tables of the nodes on it are at this instant.
+///
+/// Source: moby/moby `daemon/libnetwork/service_linux.go`, `daemon/libnetwork/drivers/bridge`; measured on a real 28.5.2
+/// swarm.
+extension World {
+  /// The machine beside the nodes, from which a lab's own commands come.
+  static let outsideAddress = IPv4Address(10, 99, 0, 1)
+  /// Where nodes carry the swarm's networks to each other.
+  static let overlayPort: UInt16 = 4789
+
+  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: Transport) -> Verdict {
+    switch standing(origin) {
+    case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
+    case .node(let host): return routeFromNode(host, to: target, over: transport)
+    case .outside:
+      if let host = host(at: target.ip) {
+        let way = Way(entrance: Way.Leg(from: host, to: host, port: target.port, transport: transport))
+        return enter(host, at: target, over: transport, from: World.outsideAddress, way)
+      }
+      // Whoever is beside the nodes is on the laptop.
+      if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
+      return target.ip.isLoopback ? .refused(Way()) : .outside
+    }
+  }
+
+  /// Where somebody really is: in a container that is a machine, on that machine.
+  func standing(_ origin: Origin) -> Origin {
+    if case .container(let host, let container) = origin, let machine = machine(container, on: host) {
+      return .node(machine)
+    }
+    return origin
+  }
+
+  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport) -> Verdict {
+    if target.ip.isLoopback || target.ip == address(of: host) {
+      return enter(host, at: target, over: transport, from: target.ip, Way())
+    }
+    for record in self[host].engine.networks
+    where record.driver == "bridge" && record.subnet?.contains(target.ip) ?? false {
+      if target.ip == record.gateway { return enter(host, at: target, over: transport, from: target.ip, Way()) }
+      return reach(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
+    }
+    guard let other = self.host(at: target.ip) else {
+      return routeOnLaptop(from: host, to: target, over: transport) ?? .outside
+    }
+    return enter(
+      other, at: target, over: transport, from: address(of: host),
+      Way().going(from: host, to: other, port: target.port, over: transport)
+    )
+  }
+
+  /// From a machine to a container that is no machine, on a network of the laptop's Docker on which both are.
+  private mutating func routeOnLaptop(
+    from host: HostID, to target: SocketAddress, over transport: Transport
+  ) -> Verdict? {
+    for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
+      if target.ip == record.gateway {
+        return enter(laptop, at: target, over: transport, from: address(of: host), Way())
+      }
+      return reach(target, of: record, on: laptop, over: transport, from: address(of: host))
+    }
+    return nil
+  }
+
+  /// The networks of the laptop's Docker on which a machine is.
+  func sharedNetworks(of host: HostID) -> [NetworkRecord] {
+    guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
+      return []
+    }
+    return container.endpoints.filter(\.isUp).compactMap { self[laptop].engine.network($0.network) }
+  }
+
+  // MARK: From a container
+
+  private mutating func routeFromContainer(
+    _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: Transport
+  ) -> Verdict {
+    guard let container = self[host].engine.namespace(of: id) else { return .silence }
+    let own = container.endpoints.compactMap(\.address)
+    if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
+    if target.ip.isLoopback || own.contains(target.ip) {
+      return listener(on: container.id, target.port, over: transport, at: host, from: target.ip, Way())
+    }
+    let gateways = container.gatewayEndpoint.map { [$0] } ?? []
+    for endpoint in container.endpoints + gateways where endpoint.isUp {
+      guard let record = self[host].engine.network(endpoint.network), record.subnet?.contains(target.ip) ?? false,
+        let address = endpoint.address
+      else { continue }
+      if record.hasSwarmAddresses {
+        return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
+      }
+      if target.ip == record.gateway { return enter(host, at: target, over: transport, from: address, Way()) }
+      // Containers do not reach each other by the bridge that is only their way out.
+      if record.name == Engine.gatewayBridge { return .silence }
+      return reach(target, of: record, on: host, over: transport, from: address)
+    }
+    guard self[host].engine.leadsOut(container) else { return .noRoute }
+    if target.ip == address(of: host) { return enter(host, at: target, over: transport, from: target.ip, Way()) }
+    if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
+      return enter(host, at: target, over: transport, from: own.first ?? target.ip, Way())
+    }
+    // Bridges of one machine are kept apart.
+    if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
+      return .silence
+    }
+    return routeFromNode(host, to: target, over: transport)
+  }
+
+  /// To a virtual address, or straight to a container, over one of the swarm's networks.
+  private mutating func routeOnOverlay(
+    _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
+    over transport: Transport
+  ) -> Verdict {
+    let picture = picture(of: network, at: host)
+    if let rotation = picture.tasks(behind: target.ip) {
+      guard let place = deal(rotation, on: network, at: host) else { return .refused(Way()) }
+      let source = self[host].balancerAddress(on: network) ?? address
+      return carry(to: place, target.port, over: transport, from: source, on: host, Way())
+    }
+    if target.ip == self[host].balancerAddress(on: network) { return .refused(Way()) }
+    guard let place = picture.place(at: target.ip) else { return .noRoute }
+    return carry(to: place, target.port, over: transport, from: address, on: host, Way())
+  }
+
+  /// Whose turn it is at a node's load balancer; nil if nobody takes anything new.
+  private mutating func deal(
+    _ rotation: Rotation, on network: EngineNetworkID, at host: HostID
+  ) -> NetworkView.Place? {
+    if let before = traffic.dealtBefore, let place = rotation.places.first(where: { $0.record.container == before }) {
+      return place
+    }
+    guard let place = traffic.balancer.next(of: rotation, on: network, at: host) else { return nil }
+    traffic.sightings.append(.dealt(by: host, to: place.record.container, on: place.owner))
+    return place
+  }
+
+  /// To a container on one of the swarm's networks, wherever it is.
+  private mutating func carry(
+    to place: NetworkView.Place, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
+    _ way: Way
+  ) -> Verdict {
+    let way = way.going(from: host, to: place.owner, port: World.overlayPort, over: .udp)
+    guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
+      container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
+    else { return .silence }
+    return listener(on: container.id, port, over: transport, at: place.owner, from: source, way)
+  }
+
+  /// To a container on one of a machine's own networks.
+  private mutating func reach(
+    _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: Transport,
+    from source: IPv4Address
+  ) -> Verdict {
+    guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
+    return listener(on: container, target.port, over: transport, at: host, from: source, Way())
+  }
+
+  private mutating func listener(
+    on container: ContainerID, _ number: UInt16, over transport: Transport, at host: HostID, from source: IPv4Address,
+    _ way: Way
+  ) -> Verdict {
+    if let machine = machine(container, on: host) {
+      return enter(machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
+    }
+    let port = ContainerPort(number, transport)
+    guard self[host].engine.listens(container, on: port) else { return .refused(way) }
+    return .reached(Listener(host: host, container: container, port: port, source: source), way)
+  }
+
+  // MARK: At a node's own ports
+
+  /// To a port of a machine: the routing mesh's, a container's that was published there, or the machine's own.
+  private mutating func enter(
+    _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
+  ) -> Verdict {
+    if !self[host].isUp { return .silence }
+    for record in self[host].engine.networks where record.isIngress {
+      guard let mesh = picture(of: record.id, at: host).tasks(behind: target.port, over: transport) else { continue }
+      guard let place = deal(mesh.rotation, on: record.id, at: host) else { return .refused(way) }
+      let source = self[host].balancerAddress(on: record.id) ?? source
+      return carry(to: place, mesh.port, over: transport, from: source, on: host, way)
+    }
+    let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
+    if let published {
+      // Whoever comes from the machine itself or from its bridges is seen as the bridge.
+      let isForwarded =
+        source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
+      let seen = isForwarded ? self[host].engine.gateway(of: published.container) ?? source : source
+      return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
+    }
+    if let container = self[host].engine.hostListener(on: ContainerPort(target.port, transport)) {
+      return listener(on: container, target.port, over: transport, at: host, from: source, way)
+    }
+    if transport == .tcp, self[host].listensItself(on: target.port) {
+      let port = ContainerPort(target.port, transport)
+      return .reached(Listener(host: host, container: nil, port: port, source: source), way)
+    }
+    return .refused(way)
+  }
+
+  // MARK: Addresses
+
+  /// The node that has this address of the lab's network.
+  public func host(at ip: IPv4Address) -> HostID? {
+    addresses.firstIndex(of: ip).map { HostID($0) }.flatMap { fleet.gone.contains($0) ? lastHost(at: ip) : $0 }
+  }
+
+  /// The same where a machine that is gone had the address before.
+  private func lastHost(at ip: IPv4Address) -> HostID? { hosts.last { addresses[$0.index] == ip } }
+
+  /// A node's address.
+  func address(of host: HostID) -> IPv4Address { addresses[host.index] }
+}

@@ -1,0 +1,68 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+// Registries that run in the lab: whole images go to them at once, over the way that a connection would take.
+
+extension World {
+  /// Answers what a node's engine asks of registries, until it asks no more.
+  mutating func carryRegistryCalls(from host: HostID, into out: inout Outbox<EngineOutput>) {
+    while self[host].engine.hasRegistryCalls {
+      for call in drainedRegistryCalls(of: host) {
+        let reply = reply(to: call, from: host)
+        if reply == .elsewhere, orderFetch(call, from: host) { continue }
+        let now = now
+        connected(host) { site in
+          site.node.changeEngine(at: now) { engine, notices in
+            engine.registryReplied(call.id, reply, at: now, into: &notices)
+          }
+        }
+      }
+      let now = now
+      connected(host) { $0.resume(at: now, into: &out) }
+    }
+  }
+
+  private mutating func reply(to call: RegistryCall, from host: HostID) -> RegistryReply {
+    let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
+    let name = parts.first.map(String.init) ?? ""
+    let isSelf = name == "localhost" || name.hasPrefix("127.")
+    let owner = IPv4Address(name) ?? machineAddress(named: name, seenFrom: host)
+    guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
+      // A bare word is nobody's name out in the world.
+      return name.contains(".") ? askOutside(call) : .unknownHost
+    }
+    // The engine asks as any program on its machine does.
+    let verdict = route(.node(host), to: SocketAddress(address, number), over: .tcp)
+    if case .outside = verdict { return askOutside(call) }
+    guard case .reached(let listener, let way) = verdict, let container = listener.container, passes(way) else {
+      return .refused
+    }
+    // A registry that is not on the machine itself must speak TLS, which those of a lab do not.
+    let isTrusted = self[host].engine.trusts(registry: call.address)
+    if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
+    let now = now
+    return connected(listener.host) { site in
+      site.node.changeEngine(at: now) { engine, _ in engine.serveRegistry(container, port: listener.port, call) }
+    } ?? .refused
+  }
+
+  /// Registries out in the world keep what was made here and pushed there; of all else they have what they always had.
+  private mutating func askOutside(_ call: RegistryCall) -> RegistryReply {
+    if let image = call.image, !image.isOwn, !image.isReal { return .elsewhere }
+    if call.image == nil && outside.isEmpty { return .elsewhere }
+    let reply = outside.answer(call)
+    return reply == .absent ? .elsewhere : reply
+  }
+
+  private mutating func drainedRegistryCalls(of host: HostID) -> [RegistryCall] {
+    let now = now
+    return connected(host) { site in
+      site.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
+    }
+  }
+}

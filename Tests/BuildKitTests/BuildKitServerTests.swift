@@ -1,0 +1,59 @@
+import EngineTypes
+import SimBase
+import Simulation
+import Testing
+
+@testable import BuildKit
+
+@Suite struct BuildDoorTests {
+  private let shop = Workshop()
+
+  @Test("a client is asked for what the Dockerfile names, without what is ignored") func fetching() {
+    shop.files = [
+      "a": "a", "large": String(repeating: "x", count: 3 << 20), ".dockerignore": "# no\r\n/x/\r\n! ./y\r\n",
+    ]
+    #expect(shop.build("FROM scratch\nCOPY ./a /\n").image != nil)
+    #expect(shop.askedFor.last?.filter { $0.name == "exclude-patterns" }.map(\.value) == ["x", "%21y"])
+    #expect(shop.build("FROM scratch\nCOPY . /\n").fault?.message.includes("larger than 2 MiB") == true)
+    #expect(shop.requests.count == 1)
+  }
+
+  @Test("what differs from one client's run to the next does not reach the world") func sameOrder() {
+    for name in ["a", "b"] { shop.build("FROM scratch\n", ["local-sessionid:context": name]) }
+    #expect(shop.requests.count == 2 && shop.requests.first == shop.requests.last)
+  }
+
+  @Test("a client that goes away takes its build along") func hangingUp() throws {
+    shop.build("FROM busybox\nRUN sleep 1d\n")
+    #expect(try shop.get("/containers/json").array?.count == 1)
+    shop.control.close()
+    shop.lab.advance(by: .seconds(5))
+    #expect(try shop.get("/containers/json?all=1") == [])
+    #expect(try shop.get("/images/json?all=1").array?.count == 1)
+  }
+
+  @Test("a session that never comes is not waited for for ever") func noSession() {
+    let build = shop.build("FROM scratch\n", session: "other")
+    for timer in shop.timers { timer() }
+    shop.settle()
+    #expect(build.fault?.message == "no active session for other")
+  }
+
+  @Test("what a lab cannot do is refused with the way out") func refusals() {
+    let file = "FROM scratch\n"
+    for (build, words) in [
+      (shop.build(file, to: "local"), "docker cp"),
+      (shop.build(file, ["requestid": "frontend.lint"]), "without --check"),
+      (shop.build(file, ["context": "https://example.com/a.git"]), "clone"),
+      (shop.build("# syntax=some/other\n" + file), "docker/dockerfile:1"),
+      (shop.build(nil), "open Dockerfile: no such file"),
+    ] {
+      #expect(build.fault?.message.includes(words) == true, "\(words)")
+    }
+    func verdict(_ target: String) -> BuildKitServer.Verdict? {
+      BuildKitServer.verdict(on: EngineRequest("POST", target))
+    }
+    #expect("\(verdict("/v1.51/containers/create?name=buildx_buildkit_b0") as Any)".includes("buildx use default"))
+    #expect(verdict("/v1.51/containers/create?name=web") == nil)
+  }
+}

@@ -1,0 +1,106 @@
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import Testing
+import World
+
+@testable import Invariants
+@testable import Simulation
+
+@Suite struct WatchTests {
+  /// A service created over the API.
+  static func create(_ name: String, replicas: Int64, in lab: inout Simulation) throws -> Simulation.Said {
+    try lab.call(
+      "POST", "/services/create",
+      [
+        "Name": .string(name),
+        "TaskTemplate": ["ContainerSpec": ["Image": "alpine", "Args": ["sleep", "1000000"]]],
+        "Mode": ["Replicated": ["Replicas": .int(replicas)]],
+      ], at: HostID(0))
+  }
+
+  @Test("a healthy swarm with a service breaks no law, reaches what is wished, and the watch has seen it all")
+  func healthy() throws {
+    var lab = try Simulation.formed(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
+    #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
+    #expect(Convergence.unmet(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
+    #expect(lab.advance(upTo: .seconds(30)) { Convergence.unmet(in: $0).isEmpty })
+    lab.advance(by: .seconds(5))
+    let checker = try #require(lab.checker)
+    #expect(checker.violations.isEmpty)
+    #expect(checker.counts.elections == 1 && checker.counts.placements == 4)
+    #expect(checker.counts.entries > 20 && checker.counts.comparisons >= 3)
+  }
+
+  @Test("watching changes nothing: a watched history has the hash of the unwatched one") func passive() throws {
+    let hashes = try [nil, InvariantChecker()].map { checker in
+      var lab = try Simulation.formed(managers: 3, workers: 1, seed: 5, checker: checker)
+      _ = try Self.create("web", replicas: 2, in: &lab)
+      lab.advance(by: .seconds(20))
+      return lab.world.traceHash
+    }
+    #expect(hashes[0] == hashes[1])
+  }
+
+  @Test("a swarm that lacks a node, a leader or a container is not as desired") func unmet() throws {
+    var lab = try Simulation.formed(managers: 3, workers: 1, seed: 6)
+    lab.apply(.kill(HostID(3)))
+    #expect(Convergence.unmet(in: lab.world).contains("worker1 is down"))
+    for host in [0, 1] { lab.apply(.kill(HostID(host))) }
+    lab.advance(by: .seconds(40))
+    #expect(Convergence.unmet(in: lab.world).contains("no manager leads"))
+  }
+
+  @Test("a write that was never committed is missed when it is acknowledged") func acknowledged() throws {
+    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8, checker: InvariantChecker())
+    let id = try #require(ServiceID(Self.create("web", replicas: 1, in: &lab).json["ID"].string ?? ""))
+    let cluster = try #require(lab.world[HostID(0)].clusterID)
+    var checker = try #require(lab.checker)
+    checker.heard(.made(.service(id)), in: cluster, at: lab.now)
+    #expect(checker.violations.isEmpty)
+    checker.heard(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    #expect(checker.violations.map(\.invariant) == [.acknowledged])
+    // What is there as it was before cannot have been changed or removed.
+    let version = try #require(checker.committedStore(of: cluster)?.services[id]?.value.meta.version)
+    for promise in [Promise.changed(.service(id), from: version), .removed(.service(id))] {
+      let before = checker.violations.count
+      checker.heard(promise, in: cluster, at: lab.now)
+      #expect(checker.violations.count == before + 1 && checker.violations.last?.invariant == .acknowledged)
+    }
+    let before = checker.violations.count
+    checker.heard(.changed(.service(id), from: version - 1), in: cluster, at: lab.now)
+    checker.heard(.removed(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    #expect(checker.violations.count == before)
+  }
+
+  @Test("every lab is watched, and holds its own swarm to the answers that it gives") func labsAreWatched() throws {
+    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8)
+    #expect(lab.checker != nil)
+    lab.checker = InvariantChecker()
+    let id = try #require(Self.create("web", replicas: 1, in: &lab).json["ID"].string)
+    #expect(try lab.call("DELETE", "/services/\(id)", at: HostID(0)).status == 200)
+    #expect(lab.violations.isEmpty)
+    #expect(PendingPromise.makesNewCluster(Simulation.request("POST", "/swarm/init", ["ForceNewCluster": true])))
+    #expect(!PendingPromise.makesNewCluster(Simulation.request("POST", "/swarm/init", [:])))
+  }
+
+  @Test("two leaders of one term, and a leader without a committed entry, are reported") func raft() throws {
+    var lab = try Simulation.formed(managers: 3, workers: 0, seed: 9, checker: InvariantChecker())
+    var other = try Simulation.formed(managers: 3, workers: 0, seed: 9)
+    // Two copies of one swarm that elect different leaders in the same term make a world that no swarm may come to.
+    #expect(lab.checker?.violations.isEmpty == true)
+    lab.apply(.kill(HostID(0)))
+    other.apply(.cut(HostID(0)))
+    other.apply(.kill(HostID(1)))
+    other.apply(.restart(HostID(1)))
+    lab.advance(by: .seconds(60))
+    other.advance(by: .seconds(60))
+    var checker = try #require(lab.checker)
+    checker.sweep(other.world)
+    let laws = Set(checker.violations.map(\.invariant))
+    #expect(!laws.isDisjoint(with: [.oneLeaderPerTerm, .committedForGood, .leaderCompleteness]))
+  }
+}

@@ -1,0 +1,41 @@
+import SimBase
+import Testing
+
+@testable import Dockerd
+@testable import OSSupport
+
+@Suite struct DaemonSettingsTests {
+  private func settings(_ line: String) throws(LabError) -> DaemonSettings {
+    try DaemonSettings(line.split(separator: " ").map(String.init))
+      .completed(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
+  }
+
+  @Test("paths begin at the root, ports stay on the loopback interface, and defaults are rootless Docker's")
+  func places() throws {
+    let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
+    #expect(try given.addresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
+    #expect(given.dataRoot == "/job/a" && given.has("debug") && !given.has("init"))
+    #expect(try settings("").addresses() == [.unix("/run/ci/docker.sock")])
+    #expect(try settings("").dataRoot == "/home/ci/.local/share/docker")
+  }
+
+  @Test(
+    "what dockerd would not start with is refused",
+    arguments: [
+      ("--label", "flag needs an argument: --label"), ("--label x", "bad attribute format: x"),
+      ("-x", "unknown shorthand flag: 'x' in -x"), ("--init=maybe", "invalid argument \"maybe\" for \"--init\" flag"),
+      ("-H fd://", "invalid bind address (fd://)"), ("start", "accepts no argument"),
+      ("--config-file none.json", "unable to configure the Docker daemon with file none.json"),
+    ])
+  func refusals(line: String, words: String) {
+    let refusal = #expect(throws: LabError.self) { try settings(line) }
+    #expect(refusal?.description.includes(words) == true)
+  }
+
+  @Test("the cipher of locked keys gives the example of FIPS 197, C.3")
+  func cipher() {
+    let block = (0..<16).map { UInt8($0 * 0x11) }
+    let sealed = AES256(key: Array(0..<32)).chained(block, after: Array(repeating: 0, count: 16))
+    #expect(hexText(sealed.prefix(16)) == "8ea2b7ca516745bfeafc49904b496089")
+  }
+}

@@ -1,0 +1,80 @@
+import Crypto
+import EngineTypes
+import SimBase
+import Testing
+
+@testable import EngineTransport
+@testable import LabServer
+@testable import LabStore
+@testable import OSSupport
+
+/// What a lab writes down of its state.
+@Suite final class LedgerTests {
+  let folder = "/tmp/sll\(ProcessFacts.pid)-\(UInt32.random(in: 0 ... .max))"
+  var path: String { folder + "/disks" }
+  var blobs: Bodies { Bodies(folder + "/blobs", comeAgain: true) }
+
+  init() throws { try Files.makeFolder(folder) }
+  deinit { try? Files.remove(folder) }
+
+  private var serverState: ServerState {
+    var serverState = ServerState()
+    (serverState.epoch, serverState.speed, serverState.isPaused) = (3, 2.5, true)
+    return serverState
+  }
+
+  @Test("a state is its first record and all changes after it, large pieces as well")
+  func roundTrip() throws {
+    let large = [UInt8](repeating: 7, count: 9_000)
+    let state = StateFile(path, bodies: blobs)
+    try state.begin(ServerState(), [[1, 2], large])
+    try state.add(serverState, [[3]])
+    try state.sync()
+    let content = try StateFile.read(path, bodies: blobs)
+    #expect(content.changes == [[[1, 2], large], [[3]]])
+    #expect(content.serverState == serverState && content.damage == nil)
+    #expect(try Files.read(path).count < 300)
+  }
+
+  @Test(
+    "a state that is written anew forgets the large pieces that nobody names any more, and keeps those of an epoch's start"
+  )
+  func pieces() throws {
+    let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
+    let state = StateFile(path, bodies: blobs)
+    try state.begin(serverState, pieces)
+    try state.begin(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
+    let left = Files.names(in: folder + "/blobs")
+    #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
+  }
+
+  @Test("what a crash tore off is as if it had not been written; damage before the end is named with its place")
+  func damage() throws {
+    let state = StateFile(path, bodies: blobs)
+    try state.begin(serverState, [[UInt8](repeating: 1, count: 600)])
+    for number in 0..<20 { try state.add(serverState, [[UInt8(number)]]) }
+    var bytes = try Files.read(path)
+    try Files.write(Array(bytes.dropLast(3)), to: path)
+    let torn = try StateFile.read(path, bodies: blobs)
+    #expect(torn.damage == nil && torn.changes.count == 20)
+    for byte in 200..<220 { bytes[byte] = 0xEE }
+    try Files.write(bytes, to: path)
+    let damaged = try StateFile.read(path, bodies: blobs)
+    #expect(damaged.damage?.includes("damaged at byte 17") == true, "\(damaged.damage ?? "none")")
+  }
+
+  @Test(
+    "a change that cannot be written is refused with its reason, reads go on, and changes too when there is room again")
+  func fullDisk() throws {
+    let lab = try TestLab()
+    try lab.onLoop { $0.log = { _ in } }
+    let (blocked, body) = (lab.folder.bodiesPath, [UInt8](repeating: 1, count: 10_000))
+    try Files.remove(blocked)
+    try Files.write([], to: blocked)
+    let answer = try lab.client().send(EngineRequest("POST", "/echo", body: body))
+    #expect(answer.status == 500 && answer.text.includes("nothing was changed, for it could not be kept"))
+    #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
+    try Files.remove(blocked)
+    #expect(try lab.client().send(EngineRequest("POST", "/echo", body: body)).body == body)
+  }
+}

@@ -1,0 +1,86 @@
+import EngineTypes
+import SimBase
+import Testing
+
+@testable import EngineTransport
+@testable import HTTPServer
+@testable import LabStore
+@testable import PortProxy
+
+@Suite struct ProxyTests {
+  private static func read(_ text: String) throws -> ProxyRequest? { try ProxyRequest.read(Array(text.utf8)) }
+
+  @Test("a request for an address goes on as the address's own server knows it")
+  func rewriting() throws {
+    let text =
+      "GET http://Node1:8080/a?b HTTP/1.1\r\nHost: Node1:8080\r\nProxy-Connection: Keep-Alive\r\nConnection: x\r\n\r\nbody"
+    let request = try #require(try ProxyTests.read(text))
+    #expect(request.host == "node1" && request.port == 8_080 && !request.isConnect)
+    let onward = "GET /a?b HTTP/1.1\r\nHost: Node1:8080\r\nConnection: close\r\n\r\nbody"
+    #expect(String(decoding: request.onward, as: UTF8.self) == onward)
+    let bytes = Array(text.utf8)
+    for end in 0..<bytes.count - 4 { #expect(try ProxyRequest.read(Array(bytes[..<end])) == nil) }
+  }
+
+  @Test(
+    "an address is understood in all its forms",
+    arguments: [
+      ("GET http://a HTTP/1.1", "a", 80, "GET / HTTP/1.1"), ("GET http://a?x HTTP/1.0", "a", 80, "GET /?x HTTP/1.0"),
+      ("PUT http://u:p@10.0.0.1:81/x HTTP/1.1", "10.0.0.1", 81, "PUT /x HTTP/1.1"),
+      ("CONNECT a:443 HTTP/1.1", "a", 443, ""),
+    ])
+  func forms(line: String, host: String, port: UInt16, start: String) throws {
+    let request = try #require(try ProxyTests.read(line + "\r\n\r\n"))
+    #expect(request.host == host && request.port == port)
+    #expect(String(decoding: request.onward, as: UTF8.self).hasPrefix(start))
+  }
+
+  @Test("a connection that changes its protocol stays open")
+  func upgrade() throws {
+    let text = "GET http://a/ HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
+    let onward = String(decoding: try #require(try ProxyTests.read(text)).onward, as: UTF8.self)
+    #expect(onward.includes("Connection: Upgrade") && !onward.includes("close"))
+  }
+
+  @Test(
+    "what is no request for an address is refused in words",
+    arguments: [
+      "GET / HTTP/1.1\r\n\r\n", "nonsense\r\n\r\n", "\r\n\r\n", "GET http:// HTTP/1.1\r\n\r\n",
+      "GET http://a:0/ HTTP/1.1\r\n\r\n", "GET http://a:b:c/ HTTP/1.1\r\n\r\n", "CONNECT :1 HTTP/1.1\r\n\r\n",
+    ])
+  func refusals(text: String) {
+    let refusal = #expect(throws: ProxyRequest.Refusal.self) { try ProxyTests.read(text) }
+    #expect(refusal?.status == 400)
+  }
+
+  @Test("the proxy leads to the lab's nodes by name and address, and nowhere else")
+  func reach() throws {
+    let lab = try TestLab(nodes: 2)
+    let number = PublishedPortsTests.number()
+    try lab.ask("/publish?port=\(number)", of: "node2")
+    let proxy = try #require(try lab.control("GET", "/ports").document["proxy"].string)
+    func ask(_ line: String) throws -> String {
+      let client = try lab.call(proxy)
+      try client.write(Array("\(line) HTTP/1.1\r\nHost: x\r\n\r\n".utf8))
+      client.closeWriting()
+      return client.readAllText()
+    }
+    for host in ["node2", "NODE2", lab.plan.nodes[1].address, lab.plan.loopback(of: 1)] {
+      #expect(try ask("GET http://\(host):\(number)/x").hasPrefix("GET /x HTTP/1.1\r\n"), "the port echoes")
+      #expect(try ask("CONNECT \(host):\(number)").hasPrefix("HTTP/1.1 200 "))
+    }
+    // A program of this machine's own, which nobody may reach through the lab.
+    let program = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false)
+    defer { program.end() }
+    for place in ["127.0.0.1:\(program.number)", "elsewhere.invalid:80", "node3:80"] {
+      for line in ["GET http://\(place)/", "CONNECT \(place)"] {
+        let answer = try ask(line)
+        #expect(answer.hasPrefix("HTTP/1.1 403 ") && answer.includes("is none of the lab's nodes"))
+      }
+    }
+    #expect(!program.hasVisitor)
+    for line in ["GET http://node1:\(number)/", "CONNECT node1:\(number)"] {
+      #expect(try ask(line).hasPrefix("HTTP/1.1 502 "), "nobody has the port there")
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import EngineTypes
+import NIOCore
+import NIOPosix
+import SimBase
+
+@testable import EngineTransport
+@testable import HTTPServer
+
+/// A service of a few paths behind a door of its own: it answers, echoes over a hijacked connection, and floods.
+final class SmallService: HTTPService {
+  let unreadLimit = 64 << 20
+  let log: (String) -> Void
+  let date = Timestamp(year: 2026, month: 1, day: 1)
+  /// How many clients have left more unread than a connection holds.
+  private(set) var behindCount = 0
+
+  init(log: @escaping (String) -> Void) { self.log = log }
+
+  func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    let path = request.target.split(separator: "/").last.map(String.init) ?? ""
+    let count = path.firstIndex(of: "=").flatMap { Int(path[path.index(after: $0)...]) } ?? 0
+    switch path.prefix(while: { $0 != "?" && $0 != "=" }) {
+    case "_ping":
+      connection.answer(
+        EngineResponse(status: 200, headers: [HTTPHeader("Api-Version", "1.50"), HTTPHeader("Ostype", "linux")]),
+        Array("OK".utf8))
+    case "echo" where request.method == "POST": connection.answer(EngineResponse(status: 200), request.body)
+    case "json" where request.target.hasSuffix("/exec/echo/json"):
+      connection.answer(EngineResponse(status: 200), Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
+    case "json" where request.target.hasSuffix("/containers/echo/json"):
+      connection.answer(
+        EngineResponse(status: 200), Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
+    case "json": connection.answer(EngineResponse(status: 200), Array("[]".utf8))
+    case "exec": connection.answer(EngineResponse(status: 201), Array(#"{"Id":"echo"}"#.utf8))
+    case "start", "attach": connection.begin(EngineResponse(status: 101))
+    case "big": connection.answer(EngineResponse(status: 200), [UInt8](repeating: 0x62, count: count))
+    default: connection.answer(EngineResponse(status: 404), Array(#"{"message":"page not found"}"#.utf8))
+    }
+  }
+
+  /// Each piece comes back as a frame of the standard output, as an engine sends it.
+  func received(_ bytes: [UInt8], from connection: HTTPConnection) {
+    let length = (0..<4).map { UInt8(truncatingIfNeeded: bytes.count >> (24 - 8 * $0)) }
+    connection.send([1, 0, 0, 0] + length + bytes)
+  }
+
+  func closedWriting(_ connection: HTTPConnection) {
+    received(Array("bye\n".utf8), from: connection)
+    connection.end()
+  }
+
+  func hungUp(_ connection: HTTPConnection) {}
+  func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
+}
+
+/// A TLS door on the loopback interface with a `SmallService` behind it.
+final class SmallDoor {
+  static let authority = DockerAuthority(.seed(7))
+  let port: Int
+  private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+
+  /// Opens it; port 0 draws one.
+  init(
+    port: Int = 0, folder: String = "/tmp", credentials: DockerCredentials? = nil,
+    log: @escaping @Sendable (String) -> Void = { _ in }
+  ) throws {
+    let credentials =
+      credentials
+      ?? SmallDoor.authority.server(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
+    let loop = group.next()
+    let service = try loop.submit { NIOLoopBound(SmallService(log: log), eventLoop: loop) }.wait()
+    let bootstrap = TLSListener(on: loop) { credentials }.bootstrap(
+      ServerBootstrap(group: loop)
+        .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+        .childChannelOption(.allowRemoteHalfClosure, value: true)
+        .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20)),
+      endpoint: ListenerPolicy(node: 0, pages: nil, folder: folder), service: service)
+    let channel = try bootstrap.bind(host: "127.0.0.1", port: port).wait()
+    self.port = channel.localAddress?.port ?? 0
+  }
+
+  deinit { group.shutdownGracefully { _ in } }
+
+  /// A client of it, the authority's own unless told otherwise.
+  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> SocketClient {
+    try SocketClient(host: "tcp://\(host):\(port)", credentials: credentials)
+  }
+}

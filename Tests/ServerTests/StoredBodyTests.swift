@@ -1,0 +1,90 @@
+import Dispatch
+import EngineTypes
+import NIOCore
+import NIOPosix
+import SimBase
+import Testing
+
+@testable import EngineTransport
+@testable import HTTPServer
+@testable import LabServer
+@testable import LabStore
+@testable import OSSupport
+
+@Suite(.serialized) struct StoredBodyTests {
+  private let body = (0..<2 * StoredBody.leastSize).map { UInt8(truncatingIfNeeded: $0 &* 31) }
+  private var request: [UInt8] {
+    Array("POST /echo HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: \(body.count)\r\n\r\n".utf8) + body
+  }
+
+  /// Does something while no thread is free to store bodies.
+  private func whileNoneIsStored(_ action: () throws -> Void) rethrows {
+    let gate = DispatchSemaphore(value: 0)
+    let count = NIOSingletons.blockingPoolThreadCountSuggestion
+    for _ in 0..<count { NIOThreadPool.singleton.submit { _ in gate.wait() } }
+    defer { for _ in 0..<count { gate.signal() } }
+    try action()
+  }
+
+  @Test("others are served while somebody's large body is stored, and the history can be repeated")
+  func others() throws {
+    let lab = try TestLab()
+    let upload = try lab.connect()
+    try whileNoneIsStored {
+      try upload.write(request)
+      for _ in 0..<20 { try lab.onLoop { _ in } }  // Each lets the loop read on.
+      let before = try lab.onLoop { $0.world.traceHash() }
+      #expect(try lab.client().send(EngineRequest("POST", "/echo", body: [1, 2, 3])).body == [1, 2, 3])
+      #expect(try lab.onLoop { $0.world.traceHash() } != before)
+    }
+    #expect(upload.readAll().suffix(body.count) == body[...])
+    #expect(try lab.replayedHash() == lab.onLoop { $0.world.traceHash() })
+  }
+
+  @Test("others are served while a large change is written down, and changes are answered in order once they are there")
+  func changes() throws {
+    let lab = try TestLab()
+    let connections = try (0..<2).map { _ in try lab.connect() }
+    let size = 2 * StoredBody.leastSize
+    try whileNoneIsStored {
+      for connection in connections {
+        try connection.write(Array("POST /keep?\(size) HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8))
+        for _ in 0..<20 { try lab.onLoop { _ in } }
+      }
+      #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
+      #expect(Files.names(in: lab.folder.blobsPath).isEmpty)
+    }
+    for connection in connections { #expect(connection.readAllText().hasSuffix("kept")) }
+    #expect(Files.names(in: lab.folder.blobsPath).count == 2)
+    let state = try StateFile.read(lab.folder.disksPath, bodies: Bodies(lab.folder.blobsPath))
+    #expect(state.damage == nil && state.changes.joined().contains { $0.count >= size })
+  }
+
+  @Test("a client that hangs up while its body is stored has asked for nothing")
+  func gone() throws {
+    let lab = try TestLab()
+    let before = try lab.onLoop { $0.world.traceHash() }
+    try whileNoneIsStored {
+      let upload = try lab.connect()
+      try upload.write(request)
+      for _ in 0..<20 { try lab.onLoop { _ in } }
+      upload.hangUp()
+      while try lab.onLoop({ $0.limiter.count }) > 0 {}
+    }
+    // The next body is stored behind that one.
+    #expect(try lab.client().send(EngineRequest("GET", "/_ping", body: body)).status == 200)
+    let ping = try lab.onLoop { $0.world.traceHash() }
+    #expect(ping != before)
+    #expect(try lab.replayedHash() == ping)
+  }
+
+  @Test("a body that cannot be stored is refused, and the lab goes on")
+  func fullDisk() throws {
+    let lab = try TestLab()
+    try Files.remove(lab.folder.bodiesPath)
+    try Files.write([], to: lab.folder.bodiesPath)
+    let answer = try lab.client().send(EngineRequest("POST", "/echo", body: body))
+    #expect(answer.status == 500 && answer.text.includes("nothing was changed"))
+    #expect(try lab.client().send(EngineRequest("POST", "/echo", body: [1])).status == 200)
+  }
+}

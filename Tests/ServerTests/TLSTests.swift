@@ -1,0 +1,177 @@
+import EngineTypes
+import SimBase
+import Synchronization
+import Testing
+
+@testable import EngineTransport
+@testable import TLS
+
+/// Both sides of a connection in one place: what one sends the other gets.
+private struct Pair {
+  let server: TLSSession
+  let client: TLSSession
+
+  init(
+    server serverCredentials: DockerCredentials, client clientCredentials: DockerCredentials, peer: String,
+    verifying: Bool = true
+  ) throws {
+    server = try TLSSession(TLSContext(.server, serverCredentials))
+    client = try TLSSession(TLSContext(.client(verifies: verifying), clientCredentials), peer: peer)
+  }
+
+  /// Carries bytes both ways until there are none.
+  func carry() {
+    while server.outgoingCount + client.outgoingCount > 0 {
+      client.takeOutgoing().withUnsafeBytes { server.receive($0) }
+      _ = TLSTests.heard(by: server)
+      server.takeOutgoing().withUnsafeBytes { client.receive($0) }
+      _ = TLSTests.heard(by: client)
+    }
+  }
+}
+
+@Suite struct TLSTests {
+  static let authority = DockerAuthority(.seed(3))
+  static let server = authority.server(names: ["node1"], addresses: [IPv4Address(192, 168, 99, 100)])
+
+  static func heard(by session: TLSSession) -> String {
+    var text = ""
+    while true {
+      let piece = [UInt8](unsafeUninitializedCapacity: 100) { room, count in
+        count = session.read(into: UnsafeMutableRawBufferPointer(room))
+      }
+      if piece.isEmpty { return text }
+      text += String(decoding: piece, as: UTF8.self)
+    }
+  }
+
+  private static func say(_ text: String, _ session: TLSSession) {
+    Array(text.utf8).withUnsafeBytes { session.write($0) }
+  }
+
+  private static func pass(_ from: TLSSession, _ to: TLSSession) {
+    from.takeOutgoing().withUnsafeBytes { to.receive($0) }
+  }
+
+  @Test("two sides of one authority open a connection, and one that has finished still hears the other") func halves()
+    throws
+  {
+    let pair = try Pair(server: TLSTests.server, client: TLSTests.authority.client, peer: "192.168.99.100")
+    pair.carry()
+    #expect(pair.client.isOpen && pair.server.isOpen && pair.client.failure == nil && pair.server.failure == nil)
+    TLSTests.say("hello", pair.client)
+    pair.client.finish()
+    TLSTests.pass(pair.client, pair.server)
+    #expect(TLSTests.heard(by: pair.server) == "hello" && pair.server.peerHasFinished)
+    TLSTests.say("still here", pair.server)
+    TLSTests.pass(pair.server, pair.client)
+    #expect(TLSTests.heard(by: pair.client) == "still here" && !pair.client.peerHasFinished)
+  }
+
+  @Test("a client is told in Go's words what is wrong with a server, or with itself") func refusals() throws {
+    let verification = "tls: failed to verify certificate: x509: "
+    func trouble(_ client: DockerCredentials, _ peer: String) throws -> String? {
+      let pair = try Pair(server: TLSTests.server, client: client, peer: peer)
+      pair.carry()
+      return pair.client.failure?.reason
+    }
+    let own = TLSTests.authority.client
+    #expect(
+      try trouble(own, "10.0.0.1") == verification
+        + "certificate is valid for 127.0.0.1, 192.168.99.100, not 10.0.0.1")
+    #expect(
+      try trouble(own, "node2") == verification + "certificate is valid for docker, localhost, node1, not node2")
+    #expect(try trouble(own, "node1") == nil)
+    #expect(
+      try trouble(DockerAuthority(.seed(4)).client, "node1") == verification
+        + "certificate signed by unknown authority")
+    var nobody = own
+    (nobody.certificate, nobody.privateKey) = ("", "")
+    #expect(try trouble(nobody, "node1") == "remote error: tls: certificate required")
+  }
+
+  @Test(
+    "a server that speaks no TLS is known by its first words",
+    arguments: ["HTTP/1.1 400 Bad Request\r\n", "220 mail\r\n"])
+  func plainServer(words: String) throws {
+    let client = try TLSSession(TLSContext(.client(verifies: true), TLSTests.authority.client), peer: "node1")
+    Array(words.utf8).withUnsafeBytes { client.receive($0) }
+    #expect(
+      client.failure?.reason
+        == (words.hasPrefix("HTTP")
+          ? "http: server gave HTTP response to HTTPS client" : "tls: first record does not look like a TLS handshake"))
+  }
+
+  @Test("credentials that do not fit each other are refused before anything is sent") func credentials() {
+    func reason(_ change: (inout DockerCredentials) -> Void) -> String? {
+      var credentials = TLSTests.authority.client
+      change(&credentials)
+      do throws(TLSError) {
+        _ = try TLSContext(.client(verifies: true), credentials)
+        return nil
+      } catch { return error.reason }
+    }
+    let prefix = "failed to retrieve context tls info: "
+    #expect(reason { $0.authority = "junk" } == prefix + "ca.pem seems invalid")
+    #expect(
+      reason { $0.certificate = "junk" } == prefix + "tls: failed to find any PEM data in certificate input")
+    #expect(reason { $0.privateKey = "junk" } == "no valid private key found")
+    #expect(
+      reason { $0.privateKey = TLSTests.server.privateKey } == prefix + "tls: private key does not match public key")
+  }
+
+  @Test("a machine without OpenSSL says what to install") func noLibrary() {
+    #expect(throws: TLSError.noLibrary) { try OpenSSL(anyOf: ["libssl.so.none"]) }
+  }
+
+  @Test("requests, large answers and hijacked connections go through the door as they do without TLS") func endpoint()
+    throws
+  {
+    let endpoint = try SmallDoor()
+    let client = try endpoint.client()
+    #expect(try client.send(EngineRequest("GET", "/_ping")).text == "OK")
+    let body = [UInt8](repeating: 7, count: 3_000_000)
+    #expect(try client.send(EngineRequest("POST", "/echo", body: body)).body == body)
+    #expect(try client.send(EngineRequest("GET", "/big=20000000")).body.count == 20_000_000)
+    let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
+    let stream = try client.open(EngineRequest("POST", "/exec/echo/start", headers: headers))
+    stream.write(Array("one".utf8))
+    stream.closeWriting()
+    var heard: [UInt8] = []
+    while let more = stream.read() { heard += more }
+    #expect(heard == [1, 0, 0, 0, 0, 0, 0, 3] + Array("one".utf8) + [1, 0, 0, 0, 0, 0, 0, 4] + Array("bye\n".utf8))
+  }
+
+  @Test("whoever has no certificate, or speaks plain HTTP, is told so") func strangers() throws {
+    let endpoint = try SmallDoor()
+    var nobody = SmallDoor.authority.client
+    (nobody.certificate, nobody.privateKey) = ("", "")
+    let client = try endpoint.client(nobody)
+    #expect(throws: EngineUnreachable(reason: "remote error: tls: certificate required")) {
+      try client.send(EngineRequest("GET", "/_ping"))
+    }
+    let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))
+    #expect(answer.status == 400 && answer.text == "Client sent an HTTP request to an HTTPS server.\n")
+  }
+
+  @Test("a door that cannot speak TLS tells the log once, and everybody who comes") func silentDoor() throws {
+    let log = Notes()
+    let broken = DockerCredentials(authority: "junk", certificate: "", privateKey: "")
+    let endpoint = try SmallDoor(credentials: broken) { log.add($0) }
+    for _ in 0..<2 {
+      let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))
+      #expect(answer.status == 501 && answer.text == "failed to retrieve context tls info: ca.pem seems invalid\n")
+    }
+    #expect(throws: EngineUnreachable(reason: "http: server gave HTTP response to HTTPS client")) {
+      try endpoint.client().send(EngineRequest("GET", "/_ping"))
+    }
+    #expect(log.lines == ["port 2376 answers nobody: failed to retrieve context tls info: ca.pem seems invalid"])
+  }
+}
+
+/// Lines that the door's thread writes and the test's reads.
+private final class Notes: Sendable {
+  private let kept = Mutex<[String]>([])
+  var lines: [String] { kept.withLock { $0 } }
+  func add(_ line: String) { kept.withLock { $0.append(line) } }
+}

@@ -1,0 +1,166 @@
+import SimBase
+import SimServers
+import SimSockets
+
+/// A few containers on one network without delays, and a client: names lead to addresses, connections to servers.
+struct Town {
+  struct House {
+    var name: String
+    var address: IPv4Address
+    var port: UInt16?
+    var server: Server
+    var files: Table<String, [UInt8]> = [:]
+    var arguments: [String] = []
+    var environment: [String] = []
+    var output = ""
+    var errors = ""
+    var exit: Int32?
+  }
+
+  /// One end of a connection: the client's, or a house's by its place in the list.
+  private struct End: Hashable, Comparable {
+    var house: Int
+    var socket: SocketNumber
+    static func < (a: End, b: End) -> Bool { (a.house, a.socket) < (b.house, b.socket) }
+  }
+
+  var now = Instant.zero + .seconds(10)
+  var houses: [House] = []
+  /// What the client has heard on each of its connections.
+  private(set) var heard: [Int: [UInt8]] = [:]
+  private(set) var closed: Set<Int> = []
+  private var peers: Table<End, End> = [:]
+  private var count = 0
+  private static let client = -1
+
+  /// Moves a server in. Its address is 10.0.0.3, then 10.0.0.4.
+  mutating func add(
+    _ name: String, _ port: UInt16?, _ server: ServerDescription, files: Table<String, [UInt8]> = [:],
+    arguments: [String] = [], environment: [String] = []
+  ) {
+    let address = IPv4Address(raw: IPv4Address(10, 0, 0, 3).raw + UInt32(houses.count))
+    houses.append(
+      House(
+        name: name, address: address, port: port, server: Server(server), files: files, arguments: arguments,
+        environment: environment))
+    tell(houses.count - 1, .started)
+  }
+
+  /// Moves in what an image serves.
+  mutating func add(image: String, as name: String, files: Table<String, [UInt8]> = [:]) {
+    for known in KnownServers.servers(of: image) { add(name, known.port, known.server, files: files) }
+  }
+
+  /// Connects the client to a server; the number names the connection.
+  mutating func connect(_ name: String) -> Int {
+    count += 1
+    let connection = count
+    guard let house = houses.firstIndex(where: { $0.name == name && $0.exit == nil }) else { return connection }
+    link(
+      End(house: Town.client, socket: .own(connection)), to: house,
+      from: SocketAddress(IPv4Address(10, 0, 0, 2), 40_000))
+    return connection
+  }
+
+  /// Sends text on a connection, and gives what came back by the time that all is quiet.
+  @discardableResult
+  mutating func say(_ text: String, on connection: Int) -> String { say(Array(text.utf8), on: connection) }
+
+  @discardableResult
+  mutating func say(_ bytes: [UInt8], on connection: Int) -> String {
+    heard[connection] = []
+    if let peer = peers[End(house: Town.client, socket: .own(connection))] {
+      tell(peer.house, .received(peer.socket, bytes))
+    }
+    return String(decoding: heard[connection] ?? [], as: UTF8.self)
+  }
+
+  /// What one request on a connection of its own is answered; waits for slow ones up to ten seconds.
+  mutating func ask(_ name: String, _ request: String) -> String {
+    let connection = connect(name)
+    _ = say(request, on: connection)
+    if heard[connection]?.isEmpty ?? true { wait(.seconds(10)) }
+    hangUp(connection)
+    return String(decoding: heard[connection] ?? [], as: UTF8.self)
+  }
+
+  /// The body that `GET` brings.
+  mutating func get(_ name: String, _ path: String = "/") -> String {
+    let answer = ask(name, "GET \(path) HTTP/1.1\r\nHost: \(name)\r\n\r\n")
+    return answer.firstRange(of: "\r\n\r\n").map { String(answer[$0.upperBound...]) } ?? answer
+  }
+
+  /// The client goes away: with a reset, or with a last word that it has finished.
+  mutating func hangUp(_ connection: Int, reset: Bool = true) {
+    let end = End(house: Town.client, socket: .own(connection))
+    guard let peer = peers[end] else { return }
+    if reset { (peers[end], peers[peer]) = (nil, nil) }
+    tell(peer.house, reset ? .reset(peer.socket) : .finished(peer.socket))
+  }
+
+  /// Lets time pass: deadlines come in their order.
+  mutating func wait(_ span: Duration) {
+    let end = now + span
+    while let next = houses.indices.compactMap({ index in
+      houses[index].exit == nil ? houses[index].server.nextDeadline.map { ($0, index) } : nil
+    }).min(by: { $0 < $1 }), next.0 <= end {
+      now = max(now, next.0)
+      tell(next.1, .due)
+    }
+    now = end
+  }
+
+  /// Tells a server something, and obeys it.
+  mutating func tell(_ index: Int, _ event: NetEvent) {
+    if houses[index].exit != nil { return }
+    let house = houses[index]
+    let place = NetPlace(
+      hostname: house.name, addresses: [house.address], arguments: house.arguments, environment: house.environment,
+      read: { house.files[$0] })
+    var out = Outbox<NetOrder>()
+    houses[index].server.step(event, in: place, at: now, into: &out)
+    for order in out.drain() { obey(order, of: index) }
+  }
+
+  private mutating func obey(_ order: NetOrder, of index: Int) {
+    switch order {
+    case .resolve(let question):
+      let found = houses.filter { $0.name == question.name && $0.exit == nil }.map(\.address)
+      tell(index, .resolved(question, found.isEmpty ? .unknown : .addresses(found)))
+    case .dial(let socket, let address, _):
+      let found = houses.firstIndex { $0.address == address.ip && $0.port == address.port && $0.exit == nil }
+      guard let found else { return tell(index, .failed(socket, .refused)) }
+      link(End(house: index, socket: socket), to: found, from: SocketAddress(houses[index].address, 50_000))
+      tell(index, .connected(socket))
+    case .send(let socket, let bytes):
+      guard let peer = peers[End(house: index, socket: socket)] else { return }
+      if peer.house == Town.client {
+        if case .own(let number) = peer.socket { heard[number, default: []] += bytes }
+      } else {
+        tell(peer.house, .received(peer.socket, bytes))
+      }
+    case .finish(let socket), .close(let socket), .reset(let socket):
+      let end = End(house: index, socket: socket)
+      guard let peer = peers.removeValue(end) else { return }
+      peers[peer] = nil
+      if peer.house == Town.client {
+        if case .own(let number) = peer.socket { closed.insert(number) }
+      } else {
+        tell(peer.house, .finished(peer.socket))
+      }
+    case .write(.output, let bytes): houses[index].output += String(decoding: bytes, as: UTF8.self)
+    case .write(.error, let bytes): houses[index].errors += String(decoding: bytes, as: UTF8.self)
+    case .save(let path, let bytes): houses[index].files[path] = bytes
+    case .exit(let code): houses[index].exit = code
+    case .echo, .ask, .readInput: break
+    }
+  }
+
+  private mutating func link(_ end: End, to house: Int, from address: SocketAddress) {
+    count += 1
+    let other = End(house: house, socket: .accepted(count))
+    peers[end] = other
+    peers[other] = end
+    tell(house, .accepted(other.socket, port: houses[house].port ?? 0, from: address))
+  }
+}

@@ -1,0 +1,82 @@
+import EngineTypes
+import SimBase
+import Testing
+import World
+
+@testable import Timeline
+
+@Suite struct FrameTests {
+  private static let kinds: [Scene.Kind] = [
+    .nodes, .members, .services, .tasks, .networks, .faults, .obstacles, .beliefs,
+  ]
+
+  @Test(
+    "through drawn faults the frames add up to what a newcomer sees, and watching changes nothing", arguments: 1...4)
+  func frames(seed: Int) throws {
+    var lab = try Onlooker(seed: UInt64(seed))
+    var dice = Dice(seed: UInt64(seed), label: "faults")
+    try lab.deploy(replicas: 7)
+    // So that the leader's election is part of the chronicle.
+    try lab.chaos("kill leader --for 30s")
+    lab.wait(seconds: 40)
+    for _ in 0..<6 {
+      let verb = ["kill", "power-cut", "freeze", "cut"][dice.int(in: 0..<4)]
+      try lab.chaos("\(verb) one(all) --for \(dice.int(in: 5..<50))s")
+      lab.wait(seconds: Int64(dice.int(in: 25..<40)))
+      let fresh = [TimelineRecorder(lab.world).whole(at: lab.world.now)]
+      for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
+    }
+    #expect(lab.world.traceHash == lab.twin.traceHash)
+    #expect(lab.frames.map(\.at) == lab.frames.map(\.at).sorted())
+    for happening in lab.happenings where !happening.causes.isEmpty { _ = try lab.story(of: happening.text) }
+  }
+
+  @Test("a manager that is cut off believes the old number of replicas, until it is back")
+  func beliefs() throws {
+    var lab = try Onlooker()
+    try lab.deploy()
+    try lab.chaos("cut manager3")
+    try lab.deploy(replicas: 2)
+    let belief = try #require(lab.rows(.beliefs).values.first { $0["kind"] == "services" })
+    #expect(belief["manager"] == "manager3" && belief["row"]["replicas"] == 1)
+    try lab.chaos("heal all")
+    lab.wait(seconds: 120)
+    #expect(lab.rows(.beliefs).isEmpty)
+  }
+
+  @Test("who comes when all managers are dead sees the swarm that they left")
+  func deadManagers() throws {
+    var lab = try Onlooker()
+    // A log that is too long to be applied in one piece.
+    lab.post("/configs/create", ["Name": "long", "Data": .string(String(repeating: "A", count: 200_000))])
+    try lab.deploy(replicas: 5)
+    try lab.chaos("kill managers")
+    lab.wait(seconds: 5)
+    let fresh = [TimelineRecorder(lab.world).whole(at: lab.world.now)]
+    for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
+  }
+
+  @Test("a quiet swarm makes no frames, and has no next step")
+  func quiet() throws {
+    var lab = try Onlooker()
+    try lab.deploy()
+    let count = lab.frames.count
+    lab.wait(seconds: 120)
+    #expect(lab.frames.count == count && lab.chronicler.eventsUntilNews(in: lab.world) == nil)
+  }
+
+  @Test("a full film joins quiet frames first, loses its beginning last, and always ends in the same scene")
+  func film() throws {
+    var lab = try Onlooker()
+    try lab.deploy(replicas: 3)
+    lab.run("load http://worker2:8080/ --rate 5 --for 60s")
+    lab.wait(seconds: 61)
+    for (limit, isShortened) in [(150, false), (10, true)] {
+      var film = Film(opening: lab.frames[0], limit: limit)
+      for frame in lab.frames.dropFirst() { film.append(frame) }
+      #expect(film.all.dropFirst().reduce(0) { $0 + $1.weight } <= limit && film.hasLostBeginning == isShortened)
+      #expect(isShortened || film.all.requests("answered") == 300)
+      for kind in FrameTests.kinds { #expect(film.all.rows(kind) == lab.rows(kind), "\(kind)") }
+    }
+  }
+}

@@ -1,0 +1,104 @@
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import Simulation
+import SwarmNode
+import Testing
+import World
+
+@testable import Timeline
+
+/// A swarm of three managers and two workers that a chronicler follows, and its twin that nobody watches.
+struct Onlooker {
+  private(set) var world: World
+  private(set) var twin: World
+  private(set) var chronicler: TimelineRecorder
+  /// The first scene, and all frames since.
+  private(set) var frames: [Frame]
+  private var lastRequest: UInt64 = 1_000_000
+
+  init(seed: UInt64 = 1) throws {
+    world = try Simulation.formed(managers: 3, workers: 2, seed: seed, checker: nil).world
+    (twin, chronicler) = (world, TimelineRecorder(world))
+    frames = [chronicler.whole(at: world.now)]
+  }
+
+  var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }
+
+  /// The rows of a kind, as somebody has them who has read all frames.
+  func rows(_ kind: Scene.Kind) -> Table<String, JSON> { frames.rows(kind) }
+
+  /// The last sentence with these words in it, after the sentences that have led to it.
+  func story(of words: String) throws -> [String] {
+    let all = happenings
+    var places = [try #require(all.lastIndex { $0.text.includes(words) }, "\(all.map(\.text))")]
+    var next = 0
+    while next < places.count {
+      for cause in all[places[next]].causes {
+        places.append(try #require(all[..<places[next]].lastIndex { $0.keys.contains(cause) }, "\(cause)"))
+      }
+      next += 1
+    }
+    return Set(places).sorted().map { all[$0].text }
+  }
+
+  mutating func wait(seconds: Int64) {
+    let end = world.now + .seconds(seconds)
+    _ = chronicler.run(&world, until: end, atMost: .max)
+    twin.run(until: end)
+    frames += chronicler.takeFrames(of: world)
+  }
+
+  mutating func chaos(_ line: String) throws {
+    for order in try FaultParser.orders(line.split(separator: " ").map(String.init), in: world) {
+      accept { _ in .fault(order.fault, for: order.span) }
+    }
+  }
+
+  mutating func run(_ line: String) { accept { .run($0, at: .outside, line.split(separator: " ").map(String.init)) } }
+
+  /// Makes the service `web`, or changes it, and lets half a minute pass.
+  mutating func deploy(
+    replicas: Int64 = 1, image: JSON = "nginx:alpine", command: JSON = [], constraints: JSON = [],
+    onFailure: JSON = "pause"
+  ) throws {
+    let spec: JSON = [
+      "Name": "web", "Mode": ["Replicated": ["Replicas": .int(replicas)]], "UpdateConfig": ["FailureAction": onFailure],
+      "TaskTemplate": [
+        "ContainerSpec": ["Image": image, "Command": command], "Placement": ["Constraints": constraints],
+      ],
+      "EndpointSpec": ["Ports": [["PublishedPort": 8080, "TargetPort": 80]]],
+    ]
+    if rows(.services).isEmpty { post("/services/create", spec) } else { try update("/services/web", spec) }
+  }
+
+  mutating func update(_ path: String, _ spec: JSON) throws {
+    var copy = Simulation(world, checker: nil)
+    let version = try #require(try copy.call("GET", path, at: HostID(1)).json["Version"]["Index"].int)
+    post("\(path)/update?version=\(version)", spec)
+  }
+
+  mutating func post(_ path: String, _ body: JSON, at node: Int = 1) {
+    accept { .request($0, node: HostID(node), Simulation.request("POST", path, body)) }
+    wait(seconds: 30)
+  }
+
+  private mutating func accept(_ input: (RequestID) -> Input) {
+    lastRequest += 1
+    chronicler.accept(input(RequestID(lastRequest)), into: &world)
+    twin.accept(input(RequestID(lastRequest)))
+  }
+}
+
+extension [Frame] {
+  /// The rows of a kind after all of them.
+  func rows(_ kind: Scene.Kind) -> Table<String, JSON> {
+    Table((joined(atMost: 1)[0].rows[kind] ?? Table()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
+  }
+
+  /// How many requests have ended so.
+  func requests(_ outcome: String) -> Int {
+    joined(atMost: 1)[0].requests.reduce(0) { $0 + ($1.key.outcome == outcome ? $1.value : 0) }
+  }
+}
