@@ -50,7 +50,9 @@ struct Frames {
   }
 
   /// What comes next; the place moves on behind a whole record, and stays at anything else.
-  mutating func next() -> Piece {
+  ///
+  /// Not inlined: where a caller ignores the record, Swift 6.3's optimiser frees the array before it has filled it.
+  @inline(never) mutating func next() -> Piece {
     if offset == bytes.count { return .end }
     if let content = content(at: offset, length: word(offset)) {
       offset = content.upperBound
