@@ -86,7 +86,7 @@ let package = Package(
     module("Sim", "World", ["Dataplane", "EngineAPI"]),
     module("Sim", "Invariants", ["World"]),
     module("Sim", "Timeline", ["World"]),
-    module("Sim", "Simulation", ["Invariants"]),
+    module("Sim", "Simulation", ["Invariants", "Timeline"]),
     module("Sim", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
@@ -106,7 +106,7 @@ let package = Package(
 
     module("Server", "BuildKit", ["Builder"]),
     module("Server", "RealContainers", ["BuildKit", "World", nio("NIOCore"), nio("NIOPosix")]),
-    module("Server", "LabStore", ["GuestCLI", "HTTPServer", "Personas", "RealContainers", "Simulation", "Timeline"]),
+    module("Server", "LabStore", ["GuestCLI", "HTTPServer", "Personas", "RealContainers", "Simulation"]),
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
@@ -159,7 +159,7 @@ let package = Package(
     tests("SwarmlabTests", ["swarmlab"]),
     // SwiftPM warns of a pinned package that no target names.
     tests("TidyTests", [library("Atomics", "swift-atomics"), library("SystemPackage", "swift-system")]),
-    tests("TimelineTests", ["Simulation", "Timeline"]),
+    tests("TimelineTests", ["Simulation"]),
     tests("WorkerTests", ["SwarmWorker"]),
     tests("WorkloadsTests", ["Workloads"]),
     tests("YAMLTests", ["YAML"]),

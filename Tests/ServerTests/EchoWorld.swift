@@ -53,7 +53,7 @@ struct EchoWorld: Sendable {
       hasher.mix(Array(words.joined(separator: " ").utf8))
     case .connect(let id, let port): if !published.contains(port) { outputs.append(.closed(id)) }
     case .run(let id, _, let words): outputs.append(.exited(id, Int32(words.count)))
-    case .real: break
+    case .real, .files: break
     }
   }
 
@@ -180,7 +180,7 @@ extension WorldHandle {
         { node in box.world.dead.contains(node) ? [] : box.world.published.filter { $0.node == node } }
       },
       destination: { _ in "echo" }, isOnItsWay: { _ in box.world.isCut },
-      refusedMoves: { box.world.refusedMoves },
+      violations: { box.world.refusedMoves },
       stateChanges: {
         defer { box.world.news = [] }
         return [Array("\(box.world.now)".utf8)] + box.world.news

@@ -59,7 +59,7 @@ import Testing
       ("block worker1 web", "there is no node web"),
     ])
   func refusals(text: String, words: String) throws {
-    let trouble = #expect(throws: FaultParser.Trouble.self) { try faults(text) }
+    let trouble = #expect(throws: FaultParser.ParseError.self) { try faults(text) }
     #expect(trouble?.reason.includes(words) == true)
   }
 
@@ -176,6 +176,6 @@ import Testing
     var later = FaultTargets(lab.world)
     let host = try #require(later.hosts("node-of(web.1)").first)
     #expect(lab.world[host].engine.containers.contains { $0.state.isRunning })
-    #expect(throws: FaultParser.Trouble.self) { try later.hosts("node-of(api)") }
+    #expect(throws: FaultParser.ParseError.self) { try later.hosts("node-of(api)") }
   }
 }

@@ -13,7 +13,7 @@ extension Engine {
   /// Source: moby/moby `daemon/commit.go` (`exportContainerRw`).
   public mutating func layer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
     let changes = try changes(of: key, at: now)
-    let files = disk.containers[existing: try find(key)].files ?? FileTree()
+    let files = ownFiles(of: try find(key)) ?? FileTree()
     return Image.Layer(TarArchive(changes, of: files))
   }
 

@@ -160,7 +160,8 @@ extension Engine {
       return
     }
     if exec.spec.tty && !isReal(exec.host) {
-      for effect in memory.execs[existing: number].terminal.type(bytes) {
+      let atPrompt = exec.process?.isAtPrompt ?? false
+      for effect in memory.execs[existing: number].terminal.type(bytes, atPrompt: atPrompt) {
         switch effect {
         case .echo(let shown): if !exec.isDetached { out.post(.execOutput(exec.id, .output, shown)) }
         case .input(let line): step(.exec(number), .bytes(line), at: now, into: &out)

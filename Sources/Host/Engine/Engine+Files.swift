@@ -62,7 +62,7 @@ extension Engine {
   /// The machine's own files, which bind mounts show.
   public var machineFiles: FileTree {
     get { disk.machineFiles }
-    set { disk.machineFiles = newValue }
+    set { (disk.machineFiles, memory.fileUse) = (newValue, nil) }
   }
 
   /// Hands a container files from outside. To be called before it starts.
@@ -93,7 +93,7 @@ extension Engine {
     let number = try find(key)
     let image = freshFiles(of: number)
     let container = disk.containers[existing: number]
-    let own = container.files.map { $0.changes(since: image, where: container.owns) } ?? []
+    let own = ownFiles(of: number).map { $0.changes(since: image, where: container.owns) } ?? []
     var changes = Table((mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
     FileTree.markDirectories(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
@@ -113,6 +113,12 @@ extension Engine {
     return made
   }
 
+  /// A container's own tree, which for a machine is its node's; nil while nobody has looked at it.
+  func ownFiles(of number: ContainerNumber) -> FileTree? {
+    let container = disk.containers[existing: number]
+    return memory.nodeFiles[container.id] ?? container.files
+  }
+
   /// What a file of a container says, mounts and files from outside included; nil where there is none.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normal(path)
@@ -124,7 +130,7 @@ extension Engine {
       // A new volume shows what the image has there.
       if source != FileTree() || mount.kind != .volume { return source.bytes("/" + path.dropFirst(mount.target.count)) }
     }
-    return (container.files ?? memory.freshFiles[container.image])?.bytes(path)
+    return (ownFiles(of: number) ?? memory.freshFiles[container.image])?.bytes(path)
   }
 
   /// The names in a folder of a container, mounts included; nil where there is none.
@@ -136,7 +142,7 @@ extension Engine {
       let below = "/" + path.dropFirst(mount.target.count).drop { $0 == "/" }
       return try? sourceTree(of: mount).list(below)
     }
-    return try? (container.files ?? memory.freshFiles[container.image])?.list(path)
+    return try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
   }
 
   mutating func freshFiles(of number: ContainerNumber) -> FileTree {
@@ -162,7 +168,11 @@ extension Engine {
   /// Takes a container's files out, made up to date with mounts and networks.
   mutating func takeFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
     var files: FileTree
-    if let own = disk.containers[existing: number].files {
+    if let node = memory.nodeFiles[disk.containers[existing: number].id] {
+      files = node
+      // The node gets the image's programs and certificates when somebody first looks at it.
+      if !files.exists("/bin/busybox") { files.fill(from: freshFiles(of: number)) }
+    } else if let own = disk.containers[existing: number].files {
       disk.containers[existing: number].files = nil
       files = own
     } else {
@@ -216,12 +226,10 @@ extension Engine {
       case .tmpfs, .npipe, .image: break
       }
     }
-    guard let handed = memory.handedFiles[number] else {
-      disk.containers[existing: number].files = files
-      return
-    }
-    for file in handed { try? files.remove(file.path) }
-    disk.containers[existing: number].files = files
+    for file in memory.handedFiles[number] ?? [] { try? files.remove(file.path) }
+    let id = disk.containers[existing: number].id
+    guard let before = memory.nodeFiles[id] else { return disk.containers[existing: number].files = files }
+    if !files.isCopy(of: before) { (memory.nodeFiles[id], memory.writtenNodeFiles[id]) = (files, files) }
   }
 
   private mutating func countedFileUse() -> Int {

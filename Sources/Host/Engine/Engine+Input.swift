@@ -18,7 +18,8 @@ extension Engine {
       reschedule(number)
       return
     }
-    for effect in memory.running[existing: number].terminal.type(bytes) {
+    let atPrompt = memory.running[number]?.process?.isAtPrompt ?? false
+    for effect in memory.running[existing: number].terminal.type(bytes, atPrompt: atPrompt) {
       switch effect {
       case .echo(let shown): write(shown, to: .output, of: number, at: now, into: &out)
       case .input(let line): step(.main(number), .bytes(line), at: now, into: &out)

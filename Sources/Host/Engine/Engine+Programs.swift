@@ -39,6 +39,8 @@ struct RunningProgram: Sendable {
   let container: ContainerNumber
   let role: Role
   var machine: any NetProgram
+  /// Where it saves files.
+  var directory: String = "/"
 }
 
 /// How programs that talk over the network are run. The engine steps them; whoever drives it carries what they say.
@@ -145,7 +147,9 @@ extension Engine {
       _ = tell(add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
       return [.ended(external, 0)]
     }
-    let id = add(RunningProgram(container: number, role: .command(owner, external), machine: machine))
+    let id = add(
+      RunningProgram(container: number, role: .command(owner, external), machine: machine, directory: command.directory)
+    )
     let inputs = tell(id, .started, at: now, into: &out)
     return Engine.readers.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
@@ -249,7 +253,8 @@ extension Engine {
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
       var files = takeFiles(number, at: now)
-      try? files.write(path, bytes, mode: 0o644, at: now)
+      try? files.write(
+        FileTree.absolute(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
       putFiles(files, number, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, order))

@@ -206,7 +206,7 @@ extension Engine {
     let id = disk.containers[existing: number].image
     if memory.buildSteps.contains(number) { return Shared(persona(ofImage: id).value.forBuilding) }
     let persona = persona(ofImage: id)
-    let files = disk.containers[existing: number].files ?? memory.freshFiles[id]
+    let files = ownFiles(of: number) ?? memory.freshFiles[id]
     let packages = files.map(PackageManager.installed) ?? []
     return packages.isEmpty ? persona : Shared(persona.value.installing(packages))
   }

@@ -157,6 +157,10 @@ struct EngineMemory: Sendable {
   var endpointNews: [EndpointNews] = []
   /// What has become of containers that are machines.
   var machineNews: [MachineNews] = []
+  /// The files of containers that are machines. Their nodes store them.
+  var nodeFiles: Table<ContainerID, FileTree> = [:]
+  /// Those that were written here, until their nodes have been told.
+  var writtenNodeFiles: Table<ContainerID, FileTree> = [:]
   /// What mounts showed when a container's process last ran, so that changes on either side are told apart.
   var seenMounts: Table<ContainerNumber, [FileTree]> = [:]
   /// Files that are handed to a container from outside: secrets and configs. They are never on a disk.

@@ -172,6 +172,11 @@ public struct ShellProcess: Sendable {
     }
   }
 
+  /// Whether it, or a shell that it has started, waits for a command to be typed.
+  public var isAtPrompt: Bool {
+    strands.contains { if case .interactive? = $0.value.frames.last { true } else { false } }
+  }
+
   /// Where a session is: the directory that its next command starts in.
   public var directory: String { strands[configuration.processID]?.directory ?? configuration.directory }
 

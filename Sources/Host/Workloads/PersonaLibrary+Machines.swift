@@ -5,6 +5,9 @@ import SimBase
 extension PersonaLibrary {
   static let machines: [Persona] = [docker(tags: []), docker(tags: ["cli"])]
 
+  /// The programs of a node that are neither a shell's builtins nor its applets.
+  public static let nodePrograms: [String] = Persona.Toolbox.hosted.filter(docker(tags: []).has(tool:))
+
   /// Source: docker-library/docker `28/dind/Dockerfile`, `28/cli/Dockerfile`, `dockerd-entrypoint.sh`.
   private static func docker(tags: [String]) -> Persona {
     let hasEngine = tags.isEmpty
@@ -23,6 +26,8 @@ extension PersonaLibrary {
       return persona
     }
     persona.layers.append(Persona.Layer("docker engine 28.5.2", size: 210_000_000))
+    // The real image lacks these; a node's prompt has them.
+    persona.extraTools += ["ab", "bash", "curl", "dig", "getent", "redis-cli", "ss"]
     persona.config.entrypoint = ["dockerd-entrypoint.sh"]
     persona.config.exposedPorts = [ContainerPort(2375), ContainerPort(2376)]
     persona.config.volumes = ["/var/lib/docker"]

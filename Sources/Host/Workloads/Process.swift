@@ -153,6 +153,9 @@ public struct Process: Sendable {
     return due.map { $0 + frozenFor }
   }
 
+  /// Whether it is a shell that waits for a command to be typed.
+  public var isAtPrompt: Bool { commands.first?.shell.isAtPrompt ?? false }
+
   /// Whether it reads or writes files.
   public var usesFiles: Bool { !commands.isEmpty }
 

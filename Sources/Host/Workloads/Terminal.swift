@@ -17,13 +17,13 @@ public struct Terminal: Sendable {
     case signal(Signal)
   }
 
-  private var line: [UInt8] = []
+  private var editor: LineEditor = LineEditor()
 
   /// A terminal with an empty line.
   public init() {}
 
-  /// Takes what a person typed.
-  public mutating func type(_ bytes: [UInt8]) -> [Effect] {
+  /// Takes what a person typed. At a shell's prompt, arrows and control keys edit the line.
+  public mutating func type(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
     var effects: [Effect] = []
     var shown: [UInt8] = []
     func show() {
@@ -35,30 +35,16 @@ public struct Terminal: Sendable {
       case 13, 10:
         shown += [13, 10]
         show()
-        effects.append(.input(line + [10]))
-        line = []
+        effects.append(.input(editor.takeLine(remembering: atPrompt) + [10]))
       case 3, 28:
         shown += byte == 3 ? Array("^C\r\n".utf8) : Array("^\\\r\n".utf8)
         show()
-        line = []
+        _ = editor.takeLine()
         effects.append(.signal(byte == 3 ? .interrupt : .quit))
-      case 4:
+      case 4 where !atPrompt || editor.isEmpty:
         show()
-        effects.append(line.isEmpty ? .endOfInput : .input(line))
-        line = []
-      case 8, 127:
-        // A character may be several bytes; it goes as a whole.
-        while let last = line.last, last & 0xC0 == 0x80 { line.removeLast() }
-        if line.popLast() != nil { shown += [8, 32, 8] }
-      case 21:
-        for _ in 0..<line.count(where: { $0 & 0xC0 != 0x80 }) { shown += [8, 32, 8] }
-        line = []
-      case 0..<32 where byte != 9:
-        shown += [94, byte + 64]
-        line.append(byte)
-      default:
-        shown.append(byte)
-        line.append(byte)
+        effects.append(editor.isEmpty ? .endOfInput : .input(editor.takeLine()))
+      default: shown += atPrompt ? editor.edit(byte) : editor.type(byte)
       }
     }
     show()

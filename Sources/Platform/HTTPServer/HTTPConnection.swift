@@ -123,7 +123,9 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var bodyLimit: Int {
     let path = head.uri.prefix { $0 != "?" }
     if path.hasSuffix("/build") { return InputLimits.buildContextBytes }
-    let takesArchive = ["/archive", "/images/load", "/images/create", "/plugins/create"].contains { path.hasSuffix($0) }
+    let takesArchive = ["/archive", "/files", "/images/load", "/images/create", "/plugins/create"].contains {
+      path.hasSuffix($0)
+    }
     return takesArchive ? InputLimits.archiveBytes : InputLimits.jsonBytes
   }
 

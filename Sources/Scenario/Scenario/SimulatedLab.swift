@@ -114,8 +114,10 @@ public final class SimulatedLab: LabHost {
   public func control(_ words: [String], limit: Instant) -> LabAnswer {
     switch (words.first, words.count) {
     case ("chaos", _):
-      do throws(FaultParser.Trouble) {
-        if words.dropFirst() == ["ls"] { return .printed(FaultParser.listingText(of: session.lab.world)) }
+      do throws(FaultParser.ParseError) {
+        if words.dropFirst() == ["ls"] {
+          return .printed(FaultParser.text(ofListing: [FaultParser.listingHead] + FaultParser.listing(of: world)))
+        }
         for order in try FaultParser.orders(Array(words.dropFirst()), in: session.lab.world) {
           session.lab.apply(order.fault, for: order.span)
         }

@@ -10,6 +10,7 @@ import OSSupport
 import PortProxy
 import SimBase
 import SimKernel
+import Simulation
 import SwarmNode
 import World
 
@@ -76,7 +77,9 @@ public final class DaemonWorld {
     // Its clock goes by the calendar, so that the instants on a disk mean the same in every world that it comes to.
     let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
     let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
-    (self.loop, box, standIns) = (loop, WorldHandle.Box(world, KeptWorld(nodes: 0)), try StandIns())
+    (self.loop, box, standIns) = (
+      loop, WorldHandle.Box(Simulation(world, checker: nil), KeptWorld(nodes: 0)), try StandIns()
+    )
     server.ports = PublishedPorts(server, beside: [""], folder: ".")
     server.log = { [unowned self] line in for node in nodes.values { node.log(.warning, line) } }
     server.begin()

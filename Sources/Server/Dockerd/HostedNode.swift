@@ -7,6 +7,7 @@ import NIOCore
 import OSSupport
 import SimBase
 import SimKernel
+import Simulation
 import SwarmNode
 import World
 
@@ -61,7 +62,7 @@ final class HostedNode {
     provide()
   }
 
-  private func befall(_ event: DaemonEvent) { box.world.accept(.daemon(host, event)) }
+  private func befall(_ event: DaemonEvent) { box.simulation.accept(.daemon(host, event)) }
 
   /// Writes a line into its daemon's log.
   func log(_ level: DaemonLog, _ message: String) { daemon?.send(Array((level.line(message) + "\n").utf8)) }

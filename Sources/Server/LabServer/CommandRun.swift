@@ -1,4 +1,5 @@
 import EngineTypes
+import SimBase
 import HTTPServer
 import LabStore
 
@@ -12,6 +13,9 @@ final class CommandRun {
 
   /// Who takes what it writes as it comes; nothing is kept then.
   var follower: ((_ bytes: [UInt8], _ isError: Bool) -> Void)?
+
+  /// Who takes the files that it saves.
+  var save: (_ path: String, _ bytes: [UInt8]) -> Void = { _, _ in }
 
   /// More than this is not kept.
   private static let limit = 16 << 20
@@ -32,7 +36,7 @@ final class CommandRun {
 
 extension LabServer {
   /// Runs a command, and answers once it has ended. With `"follow":true` a line of JSON goes out for each piece of
-  /// `output` or `errors`, and the last has the `code`. Who hangs up ends it.
+  /// `output` or `errors` and for each file to `save`, and the last has the `code`. Who hangs up ends it.
   package func run(_ body: JSON, _ connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
@@ -56,6 +60,13 @@ extension LabServer {
       connection.begin(EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
       run.follower = { [self] bytes, isError in
         connection.send(json { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
+      }
+      run.save = { [self] path, bytes in
+        connection.send(
+          json {
+            $0.field("save", path)
+            $0.field("content", Base64.text(bytes))
+          })
       }
     }
     let id = number(.command(run))

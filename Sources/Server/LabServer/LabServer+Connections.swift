@@ -23,7 +23,7 @@ extension LabServer: HTTPService {
     storing(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // It has hung up meanwhile.
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
-      if machines[node].isLaptop, connection.endpoint.pages == nil { showFiles(before: request, on: node) }
+      if connection.endpoint.pages == nil { showFiles(before: request, on: node) }
       let request = DateRewriting.rewrite(request, with: epoch)
       let id = number(.connection(connection), request)
       connection.request = id
@@ -34,8 +34,13 @@ extension LabServer: HTTPService {
   /// Shows containers on the laptop's Docker the laptop's files, as far as they have changed. Only for whoever comes by the
   /// socket, which is the user's alone.
   private func showFiles(before request: EngineRequest, on node: Int) {
-    for showing in laptopFiles.requests(before: request, binds: world.mountedPaths) {
-      submit(.request(number(.local(LocalAnswer()), showing), node: node, showing))
+    let laptop = plan.nodes.count
+    // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
+    let isForNode = node != laptop
+    if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
+    let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
+    for showing in laptopFiles.requests(before: looking, binds: world.mountedPaths) {
+      submit(.request(number(.local(LocalAnswer()), showing), node: laptop, showing))
     }
   }
 

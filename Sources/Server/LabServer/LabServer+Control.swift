@@ -17,6 +17,7 @@ import SimBase
 /// | `POST /wait {"for":D}` | answers once so much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, `moot` where it changes nothing; the faults that last now |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
+/// | `GET /files`, `POST /files` | a node's files, for prompts |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
 /// An error is a status and `{"message":"…"}`, as the Engine API has it. Web pages are kept out (`OriginGuard`).
@@ -42,6 +43,7 @@ extension LabServer: DashboardHost {
     case ("GET", "/chaos"): answer(connection, faultsJSON)
     case ("POST", "/chaos"): chaos(body["words"].array?.compactMap(\.string) ?? [], connection)
     case ("POST", "/run"): run(body, connection)
+    case ("GET", "/files"), ("POST", "/files"): files(request, connection)
     case ("POST", "/tls"): openSecurely(body["node"].string ?? "", connection)
     case ("POST", "/stop"):
       answer(connection, [0x7B, 0x7D, 0x0A])

@@ -82,6 +82,11 @@ extension LabServer {
       if case .command(let run) = self { run.write(bytes, isError: isError) }
     }
 
+    /// A command wants to save a file.
+    func save(_ path: String, _ bytes: [UInt8]) {
+      if case .command(let run) = self { run.save(path, bytes) }
+    }
+
     /// A command has ended.
     func exit(_ code: Int32) {
       if case .command(let run) = self { run.exit(code) }

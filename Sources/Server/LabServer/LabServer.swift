@@ -8,6 +8,7 @@ import NIOCore
 import OSSupport
 import PortProxy
 import RealContainers
+import Shell
 import SimBase
 import SwarmNode
 
@@ -32,6 +33,8 @@ package final class LabServer {
   package var endpoints: NodeListeners?
   /// The BuildKit of each node that has been asked for it.
   var buildKits: [Int: BuildKitServer] = [:]
+  /// The files that prompts were last sent of each node, with the mark that names this state.
+  var sentFiles: [Int: (files: FileTree, mark: String)] = [:]
   /// What runs its real containers, and the mark of the last picture that this was given.
   var real: RealRuntime?
   var realMark: UInt64?
@@ -185,12 +188,15 @@ package final class LabServer {
     acceptAll()
     while world.run(world.now(), LabServer.batch) == LabServer.batch {}
     let verdict = world.verdict(fault)
-    if verdict == .moot || verdict == .effective {
-      inbox.append(.fault(fault))
-      acceptAll()
-    }
+    if verdict == .moot || verdict == .effective { acceptNow(.fault(fault)) }
     pump()
     return verdict
+  }
+
+  /// Journals and applies an input before it returns, also during a jump of the clock.
+  func acceptNow(_ input: JournalInput) {
+    inbox.append(input)
+    acceptAll()
   }
 
   private func acceptAll() {
@@ -310,6 +316,7 @@ package final class LabServer {
       forget(id)
       reply.drop()
     case .wrote(_, let stream, let bytes): reply.write(bytes, isError: LabServer.number(of: stream) == 2)
+    case .saved(_, let path, let bytes): reply.save(path, bytes)
     case .exited(let id, let code):
       forget(id)
       reply.exit(code)
@@ -353,10 +360,10 @@ package final class LabServer {
 
   /// Says loudly, once, what swarmlab itself did wrong: a simulator that breaks its own rules in silence misleads.
   func noteBugs() {
-    for text in world.refusedMoves() where !bugs.contains(text) {
+    for text in world.violations() where !bugs.contains(text) {
       bugs.append(text)
       tellBug(
-        "\(world.now()) a fault of swarmlab's: a write was refused that no part of a swarm may make: \(text). Please report "
+        "a bug of swarmlab's: an invariant does not hold: \(text). Please report "
           + "it with the lab's folder; what the lab does from here on may not be what Docker does.")
     }
   }

@@ -27,7 +27,7 @@ import World
 /// | time, which no change stands for | history, secrets, stores agree: in the sweep |
 ///
 /// The checker changes nothing and draws no dice: a watched history is the unwatched one. A swarm that is made anew by
-/// `--force-new-cluster` may forget what was committed; call `forget()` then.
+/// `--force-new-cluster` may forget what was committed, and then so does the checker.
 ///
 /// Source: tigerbeetle/tigerbeetle `src/testing/cluster/state_checker.zig` (checkers that follow commits from outside).
 public struct InvariantChecker: Sendable {
@@ -40,6 +40,8 @@ public struct InvariantChecker: Sendable {
 
   private let mode: Mode
   private let sweepsAlways: Bool
+  private let sweepLimit: Int
+  private var forcedClusters: Int = 0
   private var seen = Table<HostID, RaftStatus>()
   /// How many refused moves of a manager have been reported.
   private var refused = Table<HostID, Int>()
@@ -57,8 +59,9 @@ public struct InvariantChecker: Sendable {
   }
 
   /// A checker that has seen nothing yet. One that sweeps always looks at everything after each event, and should find
-  /// nothing that the other does not.
-  public init(_ mode: Mode = .collects, sweepsAlways: Bool = false) {
+  /// nothing that the other does not. It does not sweep by itself while there are more nodes and slots than `sweepLimit`.
+  public init(_ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max) {
+    self.sweepLimit = sweepLimit
     self.mode = mode
     self.sweepsAlways = sweepsAlways
   }
@@ -81,11 +84,13 @@ public struct InvariantChecker: Sendable {
 
   /// Looks at what the last event or input may have changed.
   public mutating func look(at world: World) {
+    if forcedClusters != world.forcedClusters { forget() }
+    forcedClusters = world.forcedClusters
     if let host = world.touchedHost { look(at: host, in: world) }
     if !world.sightings.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + .seconds(1)
-      sweep(world)
+      if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { sweep(world) }
     }
   }
 

@@ -51,11 +51,6 @@ struct PendingPromise: Sendable {
     }
   }
 
-  /// Whether a request founds the cluster anew from what one manager has: what was committed may be lost then.
-  static func makesNewCluster(_ request: EngineRequest) -> Bool {
-    request.target.hasSuffix("/swarm/init") && (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true
-  }
-
   /// Networks of one node have longer IDs, and are none of the swarm's.
   private static func object(_ collection: String, _ id: String) -> ObjectName? {
     switch collection {

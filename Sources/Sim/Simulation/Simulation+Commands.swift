@@ -9,7 +9,9 @@ import World
 /// What a network command has written, and how it has ended.
 public struct CommandReport: Sendable {
   /// What it wrote, in order.
-  public internal(set) var output: [(stream: OutputStream, bytes: [UInt8])] = []
+  public var output: [(stream: OutputStream, bytes: [UInt8])] = []
+  /// The files that it wants to save.
+  public var saved: [(path: String, bytes: [UInt8])] = []
   /// Its exit code; nil if it was still running when its time was up.
   public internal(set) var status: Int32?
 

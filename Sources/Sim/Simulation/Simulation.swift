@@ -4,15 +4,16 @@ import Invariants
 import SimBase
 import SimKernel
 import SwarmNode
+import Timeline
 import World
 
-/// The front listener in process: the caller is the clock.
+/// A running simulation: a world, and the observers of every event in it.
 ///
-/// A request is pushed in and the world runs until its answer is there; a sleep advances virtual time. A lab is a value as its
-/// world is: copy it, and the two go on alike until they are treated differently.
+/// A server calls `accept`, `run` and `drainOutputs`. In process the caller is the clock instead: it sends a request, and
+/// the world runs until the answer is there. It is a value, so a copy goes on alike until it is treated differently.
 public struct Simulation: Sendable {
   /// The world inside.
-  public internal(set) var world: World
+  public package(set) var world: World
   /// Checks the invariants of a swarm after every event and input; nil where nobody does. It changes nothing in the world.
   ///
   /// A new lab's checker traps, so that no test has to ask it; whoever wants to go on after a broken invariant puts one that
@@ -20,6 +21,8 @@ public struct Simulation: Sendable {
   public var checker: InvariantChecker?
   /// Writes down every event and input; nil where nobody asked for it.
   public var recorder: Recorder?
+  /// Records what the dashboard shows; nil while nobody looks.
+  public var timeline: TimelineRecorder?
   private var lastRequest: UInt64 = 0
   /// What has come for requests whose answers stream, and is not read yet.
   private var streams = Table<RequestID, ResponseBuffer>()
@@ -73,28 +76,32 @@ public struct Simulation: Sendable {
     return true
   }
 
-  /// Runs the world, event by event where somebody watches.
-  private mutating func run(until limit: Instant, atMost events: Int = .max) {
-    if checker == nil && recorder == nil {
-      world.run(until: limit, atMost: events)
-      return
-    }
-    var left = events
-    while left > 0, world.run(until: limit, atMost: 1) > 0 {
+  /// Runs the world as `World.run` does, event by event where somebody observes it.
+  @discardableResult
+  public mutating func run(until limit: Instant, atMost events: Int = .max) -> Int {
+    if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
+    for handled in 0..<events {
+      if timeline?.run(&world, until: limit, atMost: 1) ?? world.run(until: limit, atMost: 1) == 0 { return handled }
       checker?.look(at: world)
       recorder?.note(world)
-      left -= 1
     }
+    return events
+  }
+
+  /// Lets time pass until an instant, or until the world has an output.
+  public mutating func advance(toOutputOr limit: Instant) {
+    while run(until: limit, atMost: 1) > 0, !collect() {}
   }
 
   /// Lets whoever watches look at everything now.
   public mutating func sweep() { checker?.sweep(world) }
 
   /// Hands an input in.
-  private mutating func accept(_ input: Input) {
+  public mutating func accept(_ input: Input) {
     recorder?.note(input, into: world)
     if checker != nil, case .request(let id, let host, let request) = input { expect(id, at: host, request) }
-    world.accept(input)
+    if case .hangUp(let id) = input { promises[id] = nil }
+    timeline?.accept(input, into: &world) ?? world.accept(input)
     checker?.look(at: world)
     recorder?.note(world)
   }
@@ -167,6 +174,12 @@ public struct Simulation: Sendable {
     return nil
   }
 
+  /// What has come for a request, and has not been taken yet. The world does not run.
+  public subscript(response id: RequestID) -> ResponseBuffer {
+    get { streams[id] ?? ResponseBuffer(isEnded: true, wasCut: true) }
+    set { streams.update(id) { $0 = newValue } }
+  }
+
   /// Whether a streaming answer has ended.
   public func hasEnded(_ id: RequestID) -> Bool { streams[id]?.isEnded ?? true }
 
@@ -218,7 +231,6 @@ public struct Simulation: Sendable {
   /// Notes what the answer to a request will promise.
   private mutating func expect(_ id: RequestID, at host: HostID, _ request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
-    if PendingPromise.makesNewCluster(request) { checker?.forget() }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
     promises[id] = PendingPromise(request, in: cluster, store)
   }
@@ -231,50 +243,18 @@ public struct Simulation: Sendable {
     checker?.heard(promise, in: pending.cluster, at: world.now)
   }
 
-  private mutating func collect() {
-    for output in world.drainOutputs() {
-      if !promises.isEmpty { hear(output) }
-      streams.update(output.request) { stream in stream.take(output) }
-    }
-  }
-}
-
-/// What has come of one answer.
-struct ResponseBuffer: Sendable {
-  private(set) var head: EngineResponse?
-  private(set) var body: [UInt8] = []
-  private(set) var isEnded = false
-  /// Whether the connection broke before the answer was whole.
-  private(set) var wasCut = false
-  /// What a command has written.
-  private(set) var report = CommandReport()
-
-  mutating func take(_ output: EngineOutput) {
-    switch output {
-    case .answer(_, let response, let bytes):
-      head = response
-      take(bytes)
-      isEnded = true
-    case .head(_, let response): head = response
-    case .bytes(_, let bytes): take(bytes)
-    case .end: isEnded = true
-    case .wrote(_, let stream, let bytes): report.output.append((stream, bytes))
-    case .exited(_, let code):
-      report.status = code
-      isEnded = true
-    case .closed:
-      isEnded = true
-      wasCut = true
-    }
+  /// Takes out the world's outputs, for a server that passes them on itself.
+  public mutating func drainOutputs() -> [EngineOutput] {
+    let outputs = world.drainOutputs()
+    for output in outputs where !promises.isEmpty { hear(output) }
+    return outputs
   }
 
-  private mutating func take(_ bytes: DatedBytes) {
-    let rendered = bytes.rendered(with: .fixed)
-    if body.isEmpty { body = rendered } else { body += rendered }
-  }
-
-  mutating func takeBody() -> [UInt8] {
-    defer { body = [] }
-    return body
+  /// Adds the outputs to their responses; whether there were any.
+  @discardableResult
+  private mutating func collect() -> Bool {
+    let outputs = drainOutputs()
+    for output in outputs { streams.update(output.request) { $0.take(output) } }
+    return !outputs.isEmpty
   }
 }

@@ -69,3 +69,8 @@ extension SwarmNode {
     swarm?.requestCalls.removeAll()
   }
 }
+
+extension SwarmNode {
+  /// Changes files on the engine's disk. Nobody has to be notified of that, so it also works while the node is down.
+  public mutating func changeFiles<Result>(_ change: (inout Engine) -> Result) -> Result { change(&engine) }
+}

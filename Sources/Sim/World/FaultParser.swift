@@ -1,17 +1,18 @@
 import SimBase
 import SimKernel
 import SimSockets
-import SwarmNode
 
 /// A fault as people write it: `kill node1`, `cut worker* --for 30s`, `partition leader | followers`. One table for running
 /// labs, labs in process, and their transcripts.
 public enum FaultParser {
   /// Why words are no fault.
-  public struct Trouble: Error, Sendable, Equatable {
+  public struct ParseError: Error, Sendable, Equatable {
     /// What is wrong and what would be right.
     public var reason: String
     /// Whether the words are none in any world: the verb or its form is wrong, not what it is to hit.
     public var isUsage = false
+
+    public init(reason: String, isUsage: Bool = false) { (self.reason, self.isUsage) = (reason, isUsage) }
   }
 
   /// A verb of the table.
@@ -52,17 +53,19 @@ public enum FaultParser {
   }
 
   /// The faults that the words mean in this world, in the nodes' order.
-  public static func orders(_ words: [String], in world: World) throws(Trouble) -> [Order] {
+  public static func orders(_ words: [String], in world: any FaultContext) throws(ParseError) -> [Order] {
     var (words, span) = try takeSpan(from: words)
-    guard let verb = words.first else { throw Trouble(reason: "which fault? \(list)", isUsage: true) }
+    guard let verb = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     words.removeFirst()
     if span != nil && ["restart", "thaw", "unblock", "unblock-port", "heal"].contains(verb) {
-      throw Trouble(reason: "chaos \(verb) does not last, so it takes no --for", isUsage: true)
+      throw ParseError(reason: "chaos \(verb) does not last, so it takes no --for", isUsage: true)
     }
     return try faults(verb, words, in: world).map { Order(fault: $0, span: span) }
   }
 
-  private static func faults(_ verb: String, _ words: [String], in world: World) throws(Trouble) -> [Fault] {
+  private static func faults(_ verb: String, _ words: [String], in world: any FaultContext) throws(ParseError)
+    -> [Fault]
+  {
     var targets = FaultTargets(world)
     switch verb {
     case "kill": return try each(words, verb, &targets).map(Fault.kill)
@@ -92,7 +95,7 @@ public enum FaultParser {
       guard sides.count == 2 else { throw misused(verb) }
       let (some, others) = (try each(Array(sides[0]), verb, &targets), try each(Array(sides[1]), verb, &targets))
       if let both = some.first(where: others.contains) {
-        throw Trouble(reason: "\(world[both].hostname) is on both sides of the partition")
+        throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
     case "block-port", "unblock-port":
@@ -105,29 +108,29 @@ public enum FaultParser {
         verb == "block-port" ? .blockPort($0, port, over: transport) : .unblockPort($0, port, over: transport)
       }
     case "heal": return try healing(words, world, &targets)
-    default: throw Trouble(reason: "there is no fault '\(verb)': \(list)", isUsage: true)
+    default: throw ParseError(reason: "there is no fault '\(verb)': \(list)", isUsage: true)
     }
   }
 
   /// What `chaos heal` mends: a fault by its name; all that name a node; all there are.
   private static func healing(
-    _ words: [String], _ world: World, _ targets: inout FaultTargets
-  ) throws(Trouble) -> [Fault] {
-    if words == ["all"] { return world.faults.active.map { .mend($0.id) } }
+    _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
+  ) throws(ParseError) -> [Fault] {
+    if words == ["all"] { return world.lastingFaults.map { .mend($0.id) } }
     var meant: [FaultID] = []
     for word in words where word.hasPrefix("f") {
-      guard let fault = world.faults.active.first(where: { $0.id.description == word }) else { continue }
+      guard let fault = world.lastingFaults.first(where: { $0.id.description == word }) else { continue }
       meant.append(fault.id)
     }
     let others = words.filter { word in !meant.contains { $0.description == word } }
     if let gone = others.first(where: { $0.hasPrefix("f") && UInt32($0.dropFirst()) != nil }),
       world.host(named: gone) == nil
     {
-      throw Trouble(reason: "no fault \(gone) lasts now: `chaos ls` lists those that do")
+      throw ParseError(reason: "no fault \(gone) lasts now: `chaos ls` lists those that do")
     }
     if !others.isEmpty || words.isEmpty {
       let hosts = try each(others, "heal", &targets)
-      for fault in world.faults.active where fault.fault.hosts.contains(where: hosts.contains) {
+      for fault in world.lastingFaults where fault.fault.hosts.contains(where: hosts.contains) {
         meant.append(fault.id)
       }
     }
@@ -149,10 +152,7 @@ public enum FaultParser {
   /// The head of that list.
   public static let listingHead = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
 
-  /// The list as text, in columns.
-  public static func listingText(of world: World) -> String { text(ofListing: [listingHead] + listing(of: world)) }
-
-  /// The same of rows that a running lab has sent, its head first.
+  /// Such rows in columns, the head first.
   public static func text(ofListing rows: [[String]]) -> String {
     let widths = listingHead.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { row in
@@ -162,8 +162,8 @@ public enum FaultParser {
   }
 
   /// A fault as one would write it.
-  public static func words(for fault: Fault, in world: World) -> String {
-    func names(_ hosts: [HostID]) -> String { hosts.map { world[$0].hostname }.joined(separator: " ") }
+  public static func words(for fault: Fault, in world: any FaultContext) -> String {
+    func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
     return switch fault {
     case .kill(let host): "kill \(names([host]))"
     case .powerCut(let host): "power-cut \(names([host]))"
@@ -190,7 +190,7 @@ public enum FaultParser {
 
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
-  private static func misused(_ verb: String) -> Trouble {
+  private static func misused(_ verb: String) -> ParseError {
     let usage = verbs.first { $0.word == verb }?.usage ?? ""
     let example =
       switch verb {
@@ -200,10 +200,10 @@ public enum FaultParser {
       case "lossy": "worker1 20%`"
       default: "leader worker1`"
       }
-    return Trouble(reason: "chaos \(verb) takes \(usage): `chaos \(verb) \(example)", isUsage: true)
+    return ParseError(reason: "chaos \(verb) takes \(usage): `chaos \(verb) \(example)", isUsage: true)
   }
 
-  private static func takeSpan(from words: [String]) throws(Trouble) -> (words: [String], span: Duration?) {
+  private static func takeSpan(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {
     // `partition 'a | b'` comes as one word where it was quoted.
     var rest = words.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
@@ -212,15 +212,15 @@ public enum FaultParser {
     var text = String(rest.remove(at: place).dropFirst("--for=".count))
     if text.isEmpty && place < rest.count { text = rest.remove(at: place) }
     guard let span = Duration(span: text), span > .zero else {
-      throw Trouble(reason: "--for takes a span of time: 500ms, 30s, 2m, 1d", isUsage: true)
+      throw ParseError(reason: "--for takes a span of time: 500ms, 30s, 2m, 1d", isUsage: true)
     }
     return (rest, span)
   }
 
   private static func each(
     _ words: [String], _ verb: String, _ targets: inout FaultTargets
-  ) throws(Trouble) -> [HostID] {
-    if words.isEmpty { throw Trouble(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
+  ) throws(ParseError) -> [HostID] {
+    if words.isEmpty { throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
     var hosts: [HostID] = []
     for word in words { hosts += try targets.hosts(word) }
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }

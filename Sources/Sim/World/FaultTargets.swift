@@ -1,8 +1,5 @@
 import SimBase
 import SimKernel
-import SwarmModel
-import SwarmNode
-import SwarmStore
 
 /// Which nodes words mean: names, patterns, roles, and what is composed of them.
 ///
@@ -16,36 +13,31 @@ import SwarmStore
 /// | `random(2,X)`, `random(30%,X)` | so many of X, drawn |
 /// | `majority(X)`, `minority(X)` | more than half of X, and as many as leave a majority, drawn |
 /// | `node-of(web.2)` | where this task runs; `node-of(web)` for all tasks of a service |
-///
-/// What is drawn depends on the world's seed and on how far its history has come: a replay draws the same.
 struct FaultTargets {
-  private let world: World
+  private let cluster: any FaultContext
   private var dice: Dice
 
-  init(_ world: World) {
-    self.world = world
-    dice = Dice(seed: world.plan.seed, label: "fault/\(world.handledEvents)/\(world.now.nanoseconds)")
-  }
+  init(_ cluster: any FaultContext) { (self.cluster, dice) = (cluster, cluster.targetDice) }
 
   /// The nodes that a word means, in the nodes' order; never none.
-  mutating func hosts(_ word: String) throws(FaultParser.Trouble) -> [HostID] {
+  mutating func hosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
     if word.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
-      throw FaultParser.Trouble(reason: "the selector is \(InputLimits.tooDeep)")
+      throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
     let found = try meant(by: word)
-    if found.isEmpty && word.contains("*") { throw FaultParser.Trouble(reason: "no node's name matches \(word)") }
-    if found.isEmpty { throw FaultParser.Trouble(reason: "no node is \(word) now") }
+    if found.isEmpty && word.contains("*") { throw FaultParser.ParseError(reason: "no node's name matches \(word)") }
+    if found.isEmpty { throw FaultParser.ParseError(reason: "no node is \(word) now") }
     return found
   }
 
-  private mutating func meant(by word: String) throws(FaultParser.Trouble) -> [HostID] {
-    let all = world.machines
+  private mutating func meant(by word: String) throws(FaultParser.ParseError) -> [HostID] {
+    let all = cluster.machines
     switch word {
     case "all": return all
-    case "leader": return all.filter { world[$0].isLeading }
-    case "followers": return all.filter { world[$0].isManager && !world[$0].isLeading }
-    case "managers": return all.filter { world[$0].isManager }
-    case "workers": return all.filter { world[$0].nodeID != nil && !world[$0].isManager }
+    case "leader": return all.filter { cluster.role(of: $0) == .leader }
+    case "followers": return all.filter { cluster.role(of: $0) == .follower }
+    case "managers": return all.filter { [.leader, .follower].contains(cluster.role(of: $0)) }
+    case "workers": return all.filter { cluster.role(of: $0) == .worker }
     default: break
     }
     if word.utf8.last == UInt8(ascii: ")"), let open = word.firstIndex(of: "(") {
@@ -53,16 +45,16 @@ struct FaultTargets {
       return try composed(String(word[..<open]), inner)
     }
     if word.utf8.contains(UInt8(ascii: "*")) {
-      return all.filter { FaultParser.matches(word, world[$0].hostname) }
+      return all.filter { FaultParser.matches(word, cluster.hostname(of: $0)) }
     }
-    if let host = world.host(named: word) { return [host] }
-    let names = all.map { world[$0].hostname }
-    throw FaultParser.Trouble(
+    if let host = cluster.host(named: word) { return [host] }
+    let names = all.map { cluster.hostname(of: $0) }
+    throw FaultParser.ParseError(
       reason: "there is no node \(word): the lab has \(names.joined(separator: ", ")); or say leader, followers, "
         + "managers, workers, all, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
   }
 
-  private mutating func composed(_ function: String, _ inner: String) throws(FaultParser.Trouble) -> [HostID] {
+  private mutating func composed(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID] {
     switch function {
     case "one": return draw(1, of: try hosts(inner))
     case "majority":
@@ -73,24 +65,24 @@ struct FaultTargets {
       return draw((set.count - 1) / 2, of: set)
     case "random":
       guard let comma = inner.firstIndex(of: ",") else {
-        throw FaultParser.Trouble(
+        throw FaultParser.ParseError(
           reason: "random takes a count or a share and nodes: random(2,workers), random(30%,all)")
       }
       let set = try hosts(String(inner[inner.index(after: comma)...]).trimmed())
       return draw(try count(String(inner[..<comma]).trimmed(), of: set.count), of: set)
     case "node-of": return try nodes(of: inner)
     default:
-      throw FaultParser.Trouble(reason: "\(function)(…) means no nodes: one, random, majority, minority, node-of")
+      throw FaultParser.ParseError(reason: "\(function)(…) means no nodes: one, random, majority, minority, node-of")
     }
   }
 
-  private func count(_ text: String, of whole: Int) throws(FaultParser.Trouble) -> Int {
+  private func count(_ text: String, of whole: Int) throws(FaultParser.ParseError) -> Int {
     if text.hasSuffix("%"), let share = Int(text.dropLast()), (0...100).contains(share) {
       // A share of something is at least one.
       return share == 0 ? 0 : max(1, whole * share / 100)
     }
     if let count = Int(text), count >= 0 { return min(count, whole) }
-    throw FaultParser.Trouble(reason: "\(text) is no count and no share: write 2 or 30%")
+    throw FaultParser.ParseError(reason: "\(text) is no count and no share: write 2 or 30%")
   }
 
   private mutating func draw(_ count: Int, of set: [HostID]) -> [HostID] {
@@ -100,23 +92,13 @@ struct FaultTargets {
   }
 
   /// The nodes of a service's running tasks, or of those in one slot.
-  private func nodes(of text: String) throws(FaultParser.Trouble) -> [HostID] {
-    guard let store = world.hosts.first(where: { world[$0].isLeading }).flatMap({ world[$0].store }) else {
-      throw FaultParser.Trouble(reason: "nobody leads the swarm, so that nobody knows where \(text) runs")
+  private func nodes(of text: String) throws(FaultParser.ParseError) -> [HostID] {
+    var (name, tasks) = (text, try cluster.runningTasks(ofService: text))
+    if tasks == nil, let dot = text.lastIndex(of: "."), let slot = UInt64(text[text.index(after: dot)...]) {
+      name = String(text[..<dot])
+      tasks = try cluster.runningTasks(ofService: name)?.filter { $0.slot == slot }
     }
-    var (name, slot) = (text, UInt64?.none)
-    if store.service(named: text) == nil, let dot = text.lastIndex(of: "."),
-      let number = UInt64(text[text.index(after: dot)...])
-    {
-      (name, slot) = (String(text[..<dot]), number)
-    }
-    guard let service = store.service(named: name) else {
-      throw FaultParser.Trouble(reason: "there is no service \(name)")
-    }
-    let tasks = store.tasks(of: service.value.id).filter {
-      $0.value.status.state == .running && (slot == nil || $0.value.slot == slot)
-    }
-    let nodes = tasks.compactMap(\.value.nodeID)
-    return world.hosts.filter { host in world[host].nodeID.map(nodes.contains) ?? false }
+    guard let hosts = tasks?.map(\.host) else { throw FaultParser.ParseError(reason: "there is no service \(name)") }
+    return cluster.machines.filter(hosts.contains)
   }
 }

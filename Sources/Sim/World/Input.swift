@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import Shell
 import SimBase
 import SimKernel
 import SimSockets
@@ -25,26 +26,28 @@ public enum Input: Sendable {
   case daemon(HostID, DaemonEvent)
   /// Something has happened at the real engine that runs containers for a node.
   case real(HostID, RealReport)
+  /// A prompt of a lab file or of the page has changed a node's files.
+  case files(HostID, FileChanges)
 
   /// The node that a new request or a report is for.
   var host: HostID? {
     switch self {
     case .request(_, let node, _), .real(let node, _): node
-    case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon: nil
+    case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon, .files: nil
     }
   }
   /// The request that it begins with; nil for one that goes on, and for a fault.
   public var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _, _, _), .run(let id, _, _): id
-    case .bytes, .closeWriting, .hangUp, .fault, .daemon, .real: nil
+    case .bytes, .closeWriting, .hangUp, .fault, .daemon, .real, .files: nil
     }
   }
   /// The request that it goes on with.
   var request: RequestID? {
     switch self {
     case .bytes(let id, _), .closeWriting(let id), .hangUp(let id): id
-    case .request, .connect, .run, .fault, .daemon, .real: nil
+    case .request, .connect, .run, .fault, .daemon, .real, .files: nil
     }
   }
 }

@@ -54,6 +54,7 @@ extension World {
     }
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
+      shareFiles(of: node.host, with: container)
       if isFrozen(node.host) { tellLaptop(of: node.host, isFrozen: true) }
     }
   }
@@ -128,7 +129,9 @@ extension World {
       switchOff(host, inGoodOrder: inGoodOrder)
     case .halted(let container): if let host = fleet.machines[container] { halt(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
-    case .gone(let container): if let host = fleet.machines.removeValue(container) { remove(host) }
+    case .gone(let container):
+      shareFiles(of: nil, with: container)
+      if let host = fleet.machines.removeValue(container) { remove(host) }
     }
   }
 
@@ -154,6 +157,8 @@ extension World {
     if known.hostname != known.name { node.hostname = known.hostname }
     // What dockerd would not read, it would not start with; containers that begin so end at once.
     node.daemon = (try? DaemonFlags(self[laptop].engine.machineFlags(of: container) ?? [])) ?? DaemonFlags()
-    fleet.machines[container] = add(node)
+    let host = add(node)
+    fleet.machines[container] = host
+    shareFiles(of: host, with: container)
   }
 }

@@ -1,6 +1,7 @@
 import Engine
 import EngineAPI
 import EngineTypes
+import Shell
 import SimBase
 import SimKernel
 import SimSockets
@@ -84,6 +85,8 @@ public struct World: Sendable {
     var isFrozen = false
     /// What has come for it meanwhile.
     var stash: [Stashed] = []
+    /// Its files as its container on the laptop's Docker has them; nil without such a container.
+    var sharedFiles: FileTree?
   }
 
   /// The clock.
@@ -92,6 +95,8 @@ public struct World: Sendable {
   public private(set) var handledEvents: UInt64 = 0
   /// The node at which something last happened: an event or an input touches one at most.
   public private(set) var touchedHost: HostID?
+  /// How often a manager was asked for `--force-new-cluster`, which may lose what was committed.
+  public private(set) var forcedClusters: Int = 0
   private var last: Event?
 
   /// What it was made of, and the machines that have come since.
@@ -141,6 +146,7 @@ public struct World: Sendable {
     if let kept {
       (now, outside) = (kept.now, kept.outside)
       restore(kept.faults)
+      for (container, host) in fleet.machines { shareFiles(of: host, with: container) }
     }
   }
 
@@ -225,6 +231,7 @@ public struct World: Sendable {
     case .bytes(_, let bytes): hasher.mix(bytes)
     case .connect(_, _, let target, _): hasher.mix(UInt64(target.ip.raw) << 16 | UInt64(target.port))
     case .run(_, _, let words): for word in words { hasher.mix(word.utf8) }
+    case .files(_, let changes): hasher.mix(changes.archived())
     case .closeWriting, .hangUp, .fault, .daemon, .real: break
     }
     if !hasLaptop, input.host == laptop { raiseLaptop() }
@@ -249,6 +256,9 @@ public struct World: Sendable {
         refuseConnection(id)
         return
       }
+      if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
+        forcedClusters += 1
+      }
       let request = lookingUpManagers(in: request, at: host)
       touch(host, cause: 0) { site, now, out in
         site.service.begin(id, request, on: &site.node, at: now, into: &out)
@@ -271,6 +281,7 @@ public struct World: Sendable {
     case .fault(let fault, let span): befall(fault, for: span)
     case .daemon(let host, let event): befall(event, host)
     case .real(let host, let report): take(report, at: host)
+    case .files(let host, let changes): apply(changes, to: host)
     }
   }
 
@@ -340,7 +351,7 @@ public struct World: Sendable {
     case .arrive(let id): arrive(id)
     case .deliver(let place): arrived(traffic.deliveries.remove(place), cause: cause)
     case .resend(let id, let fromCaller): resend(id, fromCaller: fromCaller)
-    case .errandDue(let id): wakeErrand(id)
+    case .hostCommandDue(let id): wakeHostCommand(id)
     case .asked(let id): asked(id)
     }
   }
@@ -402,6 +413,7 @@ public struct World: Sendable {
     if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
     if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
     if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }
+    exchangeFiles(after: host)
     publish(&out)
     scheduleNetwork(cause: cause)
     if let records = sites[host].node.takeSyncRequest() {

@@ -9,7 +9,7 @@ import SimBase
 /// **Differs from Docker:** no inodes, so a hard link is a copy, and a file that is renamed while open is open no more.
 public struct FileTree: Sendable, Equatable {
   /// Invariant: every entry's parent is a directory in the table; the root is always there.
-  private var entries: Table<String, FileEntry>
+  var entries: Table<String, FileEntry>
   /// Paths at and below which nothing may change, while what is mounted there is for reading only. One with a `!` before it is
   /// below such a path, and may change all the same. Not archived.
   public var readOnly: [String] = []

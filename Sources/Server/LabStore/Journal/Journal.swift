@@ -1,6 +1,7 @@
 import EngineTypes
 import OSSupport
 import RealContainers
+import Shell
 import SimBase
 import SwarmNode
 
@@ -218,6 +219,12 @@ extension Journal {
       archive.field(&kind)
       archive.field(&node)
       archive.field(&record)
+    case .files(var node, let changes):
+      kind = 9
+      archive.field(&kind)
+      archive.field(&node)
+      let body = changes.archived()
+      try write(body: body, isApart: body.count >= Bodies.leastSize, into: &archive)
     }
   }
 
@@ -242,7 +249,7 @@ extension Journal {
     var kind: UInt64 = 0
     archive.field(&kind)
     var number: UInt64 = 0
-    if kind != 5 && kind != 8 { archive.field(&number) }
+    if ![5, 8, 9].contains(kind) { archive.field(&number) }
     let id = RequestID(number)
     switch kind {
     case 1:
@@ -274,6 +281,11 @@ extension Journal {
       archive.field(&node)
       archive.field(&kept)
       if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }
+    case 9:
+      var node = 0
+      archive.field(&node)
+      guard let changes = FileChanges(archived: try body(&archive, bodies)) else { fallthrough }
+      record.input = .files(node: node, changes)
     default: archive.markBroken()
     }
     if !archive.isWhole { throw .damaged(path, why: "a record is of no known kind") }

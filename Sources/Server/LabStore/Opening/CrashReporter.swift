@@ -66,6 +66,7 @@ package enum CrashReporter {
     case .request(_, _, let request): words = [request.method, request.target]
     case .fault(let fault): words = ["chaos"] + fault
     case .run(_, _, let command): words = command
+    case .files: words = ["a change of a node's files"]
     case .bytes, .closeWriting, .hangUp, .connect, .real: return
     }
     strncpy(lastInput, words.joined(separator: " "), capacity - 1)

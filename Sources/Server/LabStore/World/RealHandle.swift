@@ -2,6 +2,7 @@ import Engine
 import EngineTypes
 import RealContainers
 import SimKernel
+import Simulation
 import SwarmNode
 import World
 
@@ -20,7 +21,7 @@ package struct RealHandle {
 extension RealHandle {
   init(_ box: WorldHandle.Box) {
     self.init()
-    drainOrders = { box.world.drainRealOrders().map { ($0.host.index, $0.order) } }
+    drainOrders = { box.simulation.world.drainRealOrders().map { ($0.host.index, $0.order) } }
     mark = {
       box.world.hosts.reduce(box.world.portsMark) { mark, host in
         let faults: UInt64 = (box.world.isFrozen(host) ? 1 : 0) + (box.world.isCut(host) ? 2 : 0)

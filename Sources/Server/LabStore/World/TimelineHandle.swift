@@ -1,3 +1,4 @@
+import Simulation
 import Timeline
 import World
 
@@ -7,20 +8,25 @@ package struct TimelineHandle {
 
   /// All that is to be seen after the last frame that was taken; the timeline goes on from there.
   package func scene() -> Frame {
-    let recorder = box.recorder ?? TimelineRecorder(box.world)
-    box.recorder = recorder
+    let recorder = box.simulation.timeline ?? TimelineRecorder(box.world)
+    box.simulation.timeline = recorder
     return recorder.whole(at: box.world.now)
   }
 
   /// Takes out the frames that are done.
-  package func takeDone() -> [Frame] { box.recorder?.takeFrames() ?? [] }
+  package func takeDone() -> [Frame] { box.simulation.timeline?.takeFrames() ?? [] }
 
   /// Takes out all frames, up to the present.
-  package func takeAll() -> [Frame] { box.recorder?.takeFrames(of: box.world) ?? [] }
+  package func takeAll() -> [Frame] {
+    let world = box.world
+    return box.simulation.timeline?.takeFrames(of: world) ?? []
+  }
 
   /// After how many events there will be something to tell; nil if not within a minute.
-  package var eventsUntilNews: Int? { (box.recorder ?? TimelineRecorder(box.world)).eventsUntilNews(in: box.world) }
+  package var eventsUntilNews: Int? {
+    (box.simulation.timeline ?? TimelineRecorder(box.world)).eventsUntilNews(in: box.world)
+  }
 
   /// Nobody watches any more.
-  package func end() { box.recorder = nil }
+  package func end() { box.simulation.timeline = nil }
 }

@@ -2,8 +2,10 @@ import Engine
 import EngineAPI
 import EngineTypes
 import GuestCLI
+import Invariants
 import Personas
 import RealContainers
+import Shell
 import SimBase
 import SimKernel
 import SimSockets
@@ -11,62 +13,6 @@ import Simulation
 import SwarmNode
 import Timeline
 import World
-
-/// What may change a world from outside, as the server journals it: a fault is still its words, so that the journal's form
-/// does not grow with the faults there are.
-package enum JournalInput: Sendable, Equatable {
-  /// A whole request to a node's engine.
-  case request(RequestID, node: Int, EngineRequest)
-  /// Bytes from the client of a hijacked connection.
-  case bytes(RequestID, [UInt8])
-  /// The client will write no more.
-  case closeWriting(RequestID)
-  /// The client is gone.
-  case hangUp(RequestID)
-  /// A fault, as its command line: `kill node1`.
-  case fault([String])
-  /// Somebody outside connects to a port of a node; `bytes`, `closeWriting` and `hangUp` go on with it.
-  case connect(RequestID, LabPort)
-  /// Somebody runs a network command on a node, or with nil on a machine beside them.
-  case run(RequestID, node: Int?, [String])
-  /// What has happened at the real engine that runs containers for a node.
-  case real(node: Int, RealReport)
-
-  /// Whether it asks for a change.
-  var isChange: Bool {
-    switch self {
-    case .request(_, _, let request): request.method != "GET" && request.method != "HEAD"
-    case .fault: true
-    case .bytes, .closeWriting, .hangUp, .connect, .run, .real: false
-    }
-  }
-
-  /// The request that it begins with; nil for one that goes on, and for a fault.
-  var opened: RequestID? {
-    switch self {
-    case .request(let id, _, _), .connect(let id, _), .run(let id, _, _): id
-    case .bytes, .closeWriting, .hangUp, .fault, .real: nil
-    }
-  }
-}
-
-/// A port of a node, as somebody outside the lab means it.
-package struct LabPort: Sendable, Hashable {
-  /// The node.
-  package var node = 0
-  /// The port's number.
-  package var number: UInt16 = 0
-  /// Whether it takes datagrams instead of connections.
-  package var isUDP = false
-  /// Whether it is open on the node's own 127.0.0.1 alone, so that one has to ask there.
-  package var isWithin = false
-
-  package init() {}
-
-  package init(node: Int, number: UInt16, isUDP: Bool = false, isWithin: Bool = false) {
-    (self.node, self.number, self.isUDP, self.isWithin) = (node, number, isUDP, isWithin)
-  }
-}
 
 /// What a fault's words come to.
 package enum FaultVerdict: Equatable {
@@ -110,8 +56,8 @@ public struct WorldHandle {
   package var destination: (LabPort) -> String?
   /// Whether something that somebody outside has sent has yet to arrive.
   package var isOnItsWay: (_ from: RequestID) -> Bool
-  /// What swarmlab's own parts wanted to do to tasks and had no right to, oldest first: faults of swarmlab's.
-  package var refusedMoves: () -> [String]
+  /// The invariants that did not hold, oldest first: bugs of swarmlab's.
+  package var violations: () -> [String]
   /// What has changed since this or `wholeState` was last called, of all that outlives a stop.
   var stateChanges: () -> [[UInt8]]
   /// All that outlives a stop.
@@ -124,6 +70,8 @@ public struct WorldHandle {
   package var machinesMark: () -> Int = { 0 }
   /// The paths of the laptop that containers on its own Docker have mounted.
   package var mountedPaths: () -> [String] = { [] }
+  /// A node's files as they are stored, and as its shell sees them.
+  package var files: (_ node: Int) -> (stored: FileTree, shown: FileTree) = { _ in (FileTree(), FileTree()) }
   /// What concerns its real containers.
   package var real = RealHandle()
   /// What concerns those who watch it; nil for a world that has nothing to show.
@@ -131,18 +79,15 @@ public struct WorldHandle {
 }
 
 extension WorldHandle {
-  /// A hold on this world; nobody else has it. `kept` is the state of it that is written down already.
-  public init(_ world: World, kept: KeptWorld? = nil) {
-    self.init(Box(world, kept ?? KeptWorld(nodes: world.hosts.count)))
-  }
-
-  /// Where a world lies that is held.
+  /// Where a served simulation lies.
   package final class Box {
-    package var world: World
-    package var kept: KeptWorld
-    /// Only while somebody watches.
-    var recorder: TimelineRecorder?
-    package init(_ world: World, _ kept: KeptWorld) { (self.world, self.kept) = (world, kept) }
+    package var simulation: Simulation
+    /// The state that is written down already.
+    var kept: KeptWorld
+
+    package var world: World { _read { yield simulation.world } }
+
+    package init(_ simulation: Simulation, _ kept: KeptWorld) { (self.simulation, self.kept) = (simulation, kept) }
   }
 
   /// A hold on the world in this box.
@@ -151,12 +96,10 @@ extension WorldHandle {
       now: { box.world.now }, nextEventAt: { box.world.nextEventAt },
       accept: { input in
         CrashReporter.note(input)
-        for input in WorldHandle.inputs(input, in: box.world) {
-          box.recorder?.accept(input, into: &box.world) ?? box.world.accept(input)
-        }
+        for input in WorldHandle.inputs(input, in: box.world) { box.simulation.accept(input) }
       },
-      run: { box.recorder?.run(&box.world, until: $0, atMost: $1) ?? box.world.run(until: $0, atMost: $1) },
-      drainOutputs: { box.world.drainOutputs() },
+      run: { box.simulation.run(until: $0, atMost: $1) },
+      drainOutputs: { box.simulation.drainOutputs() },
       traceHash: { box.world.traceHash },
       isUp: { node in
         let host = HostID(node)
@@ -164,7 +107,7 @@ extension WorldHandle {
         return host == box.world.laptop && !box.world.hasLaptop ? true : box.world.node(host).isUp
       },
       verdict: { words in
-        do throws(FaultParser.Trouble) {
+        do throws(FaultParser.ParseError) {
           let orders = try FaultParser.orders(words, in: box.world)
           return !orders.isEmpty && orders.allSatisfy { box.world.isMoot($0.fault) } ? .moot : .effective
         } catch {
@@ -177,24 +120,27 @@ extension WorldHandle {
         var survey = PortSurvey(of: box.world)
         return { node in
           if node >= box.world.plan.nodes.count { return [] }
-          return survey.ports(of: HostID(node), in: &box.world).compactMap { LabPort($0, of: node, in: box.world) }
+          return survey.ports(of: HostID(node), in: &box.simulation.world).compactMap {
+            LabPort($0, of: node, in: box.world)
+          }
         }
       },
       destination: { port in
         let address = port.address(in: box.world)
-        return box.world.destination(of: address, over: port.transport, at: HostID(port.node))
+        return box.simulation.world.destination(of: address, over: port.transport, at: HostID(port.node))
       },
       isOnItsWay: { box.world.isOnItsWay(from: $0) },
-      refusedMoves: { WorldHandle.refusedMoves(in: box.world) },
-      stateChanges: { box.kept.changes(in: &box.world) },
+      violations: { box.simulation.violations },
+      stateChanges: { box.kept.changes(in: &box.simulation.world) },
       wholeState: {
-        let (kept, bytes) = KeptWorld.whole(of: &box.world)
+        let (kept, bytes) = KeptWorld.whole(of: &box.simulation.world)
         box.kept = kept
         return bytes
       },
-      shutDown: { box.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
+      shutDown: { box.simulation.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
       machinesMark: { box.world.fleetMark },
       mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] },
+      files: { (box.world[HostID($0)].engine.machineFiles, box.world.files(of: HostID($0))) },
       real: RealHandle(box), timeline: TimelineHandle(box: box))
   }
 
@@ -209,10 +155,6 @@ extension WorldHandle {
     }
   }
 
-  private static func refusedMoves(in world: World) -> [String] {
-    world.hosts.flatMap { host in world[host].refusedMoves.map { "\(world[host].hostname): \($0)" } }
-  }
-
   /// A world of the plan's nodes, just switched on: new ones, or those that were kept. Each epoch has a seed of its own, so
   /// that it draws no ID twice.
   public init(_ plan: LabPlan, from kept: KeptWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
@@ -225,7 +167,9 @@ extension WorldHandle {
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
-    self.init(World(whole, from: kept), kept: kept)
+    // A sweep takes time by the size of the swarm, every virtual second.
+    let simulation = Simulation(World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100))
+    self.init(Box(simulation, kept ?? KeptWorld(nodes: simulation.world.hosts.count)))
   }
 
   /// What the world accepts for an input of the server's. A fault's targets are found in the world as it is at that instant,
@@ -237,6 +181,7 @@ extension WorldHandle {
     case .closeWriting(let id): [.closeWriting(id)]
     case .hangUp(let id): [.hangUp(id)]
     case .real(let node, let report): [.real(HostID(node), report)]
+    case .files(let node, let changes): [.files(HostID(node), changes)]
     case .fault(let words):
       ((try? FaultParser.orders(words, in: world)) ?? []).map { .fault($0.fault, for: $0.span) }
     case .connect(let id, let port):

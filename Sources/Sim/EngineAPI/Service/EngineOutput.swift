@@ -17,6 +17,8 @@ public enum EngineOutput: Sendable {
   case closed(RequestID)
   /// Something that a command on a machine itself has written.
   case wrote(RequestID, OutputStream, [UInt8])
+  /// A file that such a command wants to save, as `wget` does.
+  case saved(RequestID, path: String, [UInt8])
   /// The end of such a command.
   case exited(RequestID, Int32)
 
@@ -24,7 +26,7 @@ public enum EngineOutput: Sendable {
   public var request: RequestID {
     switch self {
     case .answer(let id, _, _), .head(let id, _), .bytes(let id, _), .end(let id), .closed(let id),
-      .wrote(let id, _, _), .exited(let id, _):
+      .wrote(let id, _, _), .saved(let id, _, _), .exited(let id, _):
       id
     }
   }
@@ -33,7 +35,7 @@ public enum EngineOutput: Sendable {
   public var isLast: Bool {
     switch self {
     case .answer, .end, .closed, .exited: true
-    case .head, .bytes, .wrote: false
+    case .head, .bytes, .wrote, .saved: false
     }
   }
 
@@ -51,6 +53,7 @@ public enum EngineOutput: Sendable {
     case .wrote(_, let stream, let bytes):
       hasher.mix(UInt64(stream.rawValue) | 4 << 32)
       hasher.mix(bytes)
+    case .saved: break
     case .exited(_, let code): hasher.mix(UInt64(UInt32(bitPattern: code)) | 5 << 32)
     }
   }

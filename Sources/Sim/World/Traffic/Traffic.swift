@@ -32,10 +32,10 @@ struct Traffic: Sendable {
   /// Which connection a program means by a socket, and which one somebody outside has opened.
   var sockets = Table<FlowEnd, FlowID>()
   /// Programs that people run on the machines themselves.
-  var errands = Table<RequestID, Errand>()
+  var hostCommands = Table<RequestID, HostCommand>()
   /// What programs ask of their machines' Dockers, by the numbers that they have there.
-  var askings = Table<RequestID, Asking>()
-  var lastAsking: UInt64 = 0
+  var guestRequests = Table<RequestID, GuestRequest>()
+  var lastGuestRequest: UInt64 = 0
   /// What is on its way.
   var deliveries = Slab<Delivery>()
   /// What is to be scheduled.
@@ -75,7 +75,7 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   /// What could not pass is tried again.
   case resend(FlowID, fromCaller: Bool)
   /// Somebody's program on a machine itself goes on.
-  case errandDue(RequestID)
+  case hostCommandDue(RequestID)
   /// What a program asks of its machine's Docker, or says there, has arrived.
   case asked(RequestID)
 }
@@ -85,14 +85,14 @@ enum FlowEnd: Hashable, Comparable, Sendable {
   /// A program in a container.
   case program(HostID, ProgramID, SocketNumber)
   /// A program on a machine itself.
-  case errand(RequestID, SocketNumber)
+  case hostCommand(RequestID, SocketNumber)
   /// Somebody outside the world, whose bytes are inputs and outputs.
   case caller(RequestID)
 
   private var order: (Int, UInt64, Int, SocketNumber) {
     switch self {
     case .program(let host, let program, let socket): (0, UInt64(host.number), program.number, socket)
-    case .errand(let request, let socket): (1, request.number, 0, socket)
+    case .hostCommand(let request, let socket): (1, request.number, 0, socket)
     case .caller(let request): (2, request.number, 0, .own(0))
     }
   }
@@ -104,7 +104,7 @@ struct Delivery: Sendable {
   /// Who is told.
   enum Recipient: Sendable, Equatable {
     case program(HostID, ProgramID)
-    case errand(RequestID)
+    case hostCommand(RequestID)
     case caller(RequestID)
   }
 

@@ -239,7 +239,7 @@ extension World {
 
   /// A program is gone: the kernel closes what it had open, and resets what others had asked of it.
   mutating func closeSockets(of speaker: Delivery.Recipient) {
-    endAskings(of: speaker)
+    endGuestRequests(of: speaker)
     for (end, _) in traffic.sockets.from(speaker.end(.own(.min))) {
       guard end.recipient == speaker else { break }
       if case .accepted = end.socket { close(end, with: .reset) } else { close(end, with: .finish) }
@@ -306,7 +306,7 @@ extension Delivery.Recipient {
   func end(_ socket: SocketNumber) -> FlowEnd {
     switch self {
     case .program(let host, let program): .program(host, program, socket)
-    case .errand(let request): .errand(request, socket)
+    case .hostCommand(let request): .hostCommand(request, socket)
     case .caller(let request): .caller(request)
     }
   }
@@ -317,7 +317,7 @@ extension FlowEnd {
   var recipient: Delivery.Recipient {
     switch self {
     case .program(let host, let program, _): .program(host, program)
-    case .errand(let request, _): .errand(request)
+    case .hostCommand(let request, _): .hostCommand(request)
     case .caller(let request): .caller(request)
     }
   }
@@ -325,7 +325,7 @@ extension FlowEnd {
   var socket: SocketNumber {
     switch self {
     case .program(_, _, let socket): socket
-    case .errand(_, let socket): socket
+    case .hostCommand(_, let socket): socket
     case .caller: .own(0)
     }
   }

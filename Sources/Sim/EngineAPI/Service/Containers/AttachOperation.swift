@@ -82,7 +82,10 @@ struct AttachOperation: EngineOperation {
         switch event {
         case .bytes(let bytes): pass(bytes, to: container, &turn, on: &node)
         case .ping(let bytes): turn.send(DatedBytes(WebSocket.pong(bytes)))
-        case .closed: closeInput(of: container, at: now, on: &node)
+        case .closed:
+          closeInput(of: container, at: now, on: &node)
+          end(&turn)
+          return abandon(at: now, on: &node)
         }
       }
     case .inputEnded: closeInput(of: container, at: now, on: &node)

@@ -9,7 +9,7 @@ import SwarmNode
 import Workloads
 
 /// A program that somebody runs on a machine itself: `curl` in a node's own shell, or beside the nodes.
-struct Errand: Sendable {
+struct HostCommand: Sendable {
   let origin: Origin
   var machine: any NetProgram
   /// When the next wake in the queue comes.
@@ -31,8 +31,8 @@ extension World {
     } else {
       return refuse(id, "\(words.first ?? ""): command not found", code: 127)
     }
-    traffic.errands[id] = Errand(origin: origin, machine: machine)
-    stepErrand(id, .started)
+    traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine)
+    stepHostCommand(id, .started)
   }
 
   private mutating func refuse(_ id: RequestID, _ reason: String, code: Int32) {
@@ -42,7 +42,8 @@ extension World {
 
   /// Tells a load who has taken its connection.
   private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
-    guard var load = traffic.errands[id]?.machine as? LoadRun, let flow = traffic.sockets[.errand(id, socket)],
+    guard var load = traffic.hostCommands[id]?.machine as? LoadRun,
+      let flow = traffic.sockets[.hostCommand(id, socket)],
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name
     else { return }
@@ -50,42 +51,43 @@ extension World {
     let parts = name.split(separator: ".")
     let short = parts.count == 3 ? parts.prefix(2).joined(separator: ".") : name
     load.note("\(short) on \(self[listener.host].hostname)", on: socket)
-    traffic.errands.update(id) { $0.machine = load }
+    traffic.hostCommands.update(id) { $0.machine = load }
   }
 
   /// Tells such a program what has happened, and does what it wants.
-  mutating func stepErrand(_ id: RequestID, _ event: NetEvent) {
+  mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
     if case .connected(let socket) = event { noteAnswerer(of: id, on: socket) }
     // Not the errand itself: a copy of its program would have to be made anew with all that it holds, at every event.
-    guard let origin = traffic.errands[id]?.origin else { return }
+    guard let origin = traffic.hostCommands[id]?.origin else { return }
     var orders = Outbox<NetOrder>()
     let (now, place) = (now, place(of: origin))
-    traffic.errands.update(id) { $0.machine.step(event, in: place, at: now, into: &orders) }
+    traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &orders) }
     for order in orders.drain() {
       switch order {
       case .write(let way, let bytes): post(.wrote(id, way == .output ? .output : .error, bytes))
+      case .save(let path, let bytes): post(.saved(id, path: path, bytes))
       case .exit(let code):
-        endErrand(id)
+        endHostCommand(id)
         post(.exited(id, code))
-      default: obey(order, of: .errand(id), from: origin)
+      default: obey(order, of: .hostCommand(id), from: origin)
       }
     }
-    guard let due = traffic.errands[id]?.machine.nextDeadline else { return }
-    if let armed = traffic.errands[id]?.armed, armed <= due, armed > now { return }
-    traffic.errands.update(id) { $0.armed = due }
-    traffic.schedule.append((.errandDue(id), max(due, now)))
+    guard let due = traffic.hostCommands[id]?.machine.nextDeadline else { return }
+    if let armed = traffic.hostCommands[id]?.armed, armed <= due, armed > now { return }
+    traffic.hostCommands.update(id) { $0.armed = due }
+    traffic.schedule.append((.hostCommandDue(id), max(due, now)))
   }
 
   /// A program's deadline has come, unless it has another by now.
-  mutating func wakeErrand(_ id: RequestID) {
-    guard let armed = traffic.errands[id]?.armed, armed <= now else { return }
-    traffic.errands.update(id) { $0.armed = nil }
-    stepErrand(id, .due)
+  mutating func wakeHostCommand(_ id: RequestID) {
+    guard let armed = traffic.hostCommands[id]?.armed, armed <= now else { return }
+    traffic.hostCommands.update(id) { $0.armed = nil }
+    stepHostCommand(id, .due)
   }
 
   /// Whoever ran it has gone, or it has ended.
-  mutating func endErrand(_ id: RequestID) {
-    if traffic.errands.removeValue(id) != nil { closeSockets(of: .errand(id)) }
+  mutating func endHostCommand(_ id: RequestID) {
+    if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
   private func place(of origin: Origin) -> NetPlace {
@@ -108,9 +110,9 @@ extension World {
         close(.caller(id), with: .finish)
         return true
       }
-      defer { endErrand(id) }
-      return traffic.errands[id] != nil
-    case .request, .fault, .connect, .run, .daemon, .real: return false
+      defer { endHostCommand(id) }
+      return traffic.hostCommands[id] != nil
+    case .request, .fault, .connect, .run, .daemon, .real, .files: return false
     }
   }
 
@@ -119,8 +121,8 @@ extension World {
       send(cargo, from: .caller(id))
       return true
     }
-    if traffic.errands[id] == nil { return false }
-    stepErrand(id, event)
+    if traffic.hostCommands[id] == nil { return false }
+    stepHostCommand(id, event)
     return true
   }
 
@@ -140,7 +142,7 @@ extension World {
   mutating func tell(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
     switch recipient {
     case .caller(let id): answer(id, event)
-    case .errand(let id): stepErrand(id, event)
+    case .hostCommand(let id): stepHostCommand(id, event)
     case .program(let host, let program):
       if sites[host].isFrozen { return sites[host].stash.append(.news(program, event)) }
       touch(host, cause: cause) { site, now, _ in

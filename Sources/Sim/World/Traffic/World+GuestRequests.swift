@@ -7,7 +7,7 @@ import SimSockets
 import SwarmNode
 
 /// What a program in the lab asks of its machine's own Docker: `docker ps` on a node, a container with the engine's socket.
-struct Asking: Sendable {
+struct GuestRequest: Sendable {
   let speaker: Delivery.Recipient
   let socket: SocketNumber
   let streams: Bool
@@ -37,10 +37,10 @@ extension World {
     guard let host = engineHost(of: origin) else {
       return traffic.deliver(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
     }
-    traffic.lastAsking += 1
-    let id = RequestID(RequestID.firstWithin + traffic.lastAsking)
+    traffic.lastGuestRequest += 1
+    let id = RequestID(RequestID.firstWithin + traffic.lastGuestRequest)
     let input = Input.request(id, node: host, DateRewriting.rewrite(request, with: .fixed))
-    traffic.askings[id] = Asking(speaker: speaker, socket: socket, streams: streams, underWay: [input])
+    traffic.guestRequests[id] = GuestRequest(speaker: speaker, socket: socket, streams: streams, underWay: [input])
     traffic.schedule.append((.asked(id), now + World.socketTime))
   }
 
@@ -57,9 +57,9 @@ extension World {
 
   /// Takes what a program says on a connection to its Docker; false where it means another connection.
   mutating func take(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
-    if traffic.askings.isEmpty { return false }
+    if traffic.guestRequests.isEmpty { return false }
     func find(_ socket: SocketNumber) -> RequestID? {
-      traffic.askings.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key
+      traffic.guestRequests.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key
     }
     switch order {
     case .send(let socket, let bytes): return say(find(socket)) { .bytes($0, bytes) }
@@ -71,62 +71,66 @@ extension World {
 
   private mutating func say(_ id: RequestID?, _ input: (RequestID) -> Input) -> Bool {
     guard let id else { return false }
-    traffic.askings.update(id) { $0.underWay.append(input(id)) }
+    traffic.guestRequests.update(id) { $0.underWay.append(input(id)) }
     traffic.schedule.append((.asked(id), now + World.socketTime))
     return true
   }
 
   /// A program has ended, and with it what it had asked.
-  mutating func endAskings(of speaker: Delivery.Recipient) {
-    for (id, asking) in traffic.askings where asking.speaker == speaker { _ = say(id) { .hangUp($0) } }
+  mutating func endGuestRequests(of speaker: Delivery.Recipient) {
+    for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == speaker {
+      _ = say(id) { .hangUp($0) }
+    }
   }
 
   /// Something that was under way to an engine has arrived.
   mutating func asked(_ id: RequestID) {
-    guard let input = traffic.askings[id]?.underWay.first else { return }
-    traffic.askings.update(id) { $0.underWay.removeFirst() }
+    guard let input = traffic.guestRequests[id]?.underWay.first else { return }
+    traffic.guestRequests.update(id) { $0.underWay.removeFirst() }
     perform(input)
-    if case .hangUp = input { traffic.askings[id] = nil }
+    if case .hangUp = input { traffic.guestRequests[id] = nil }
   }
 
   /// Tells a program what its Docker says.
   mutating func answerWithin(_ output: EngineOutput) {
     let id = output.request
-    guard let asking = traffic.askings[id] else { return }
-    if output.isLast { traffic.askings[id] = nil }
-    if asking.streams { return tell(asking, output) }
+    guard let guestRequest = traffic.guestRequests[id] else { return }
+    if output.isLast { traffic.guestRequests[id] = nil }
+    if guestRequest.streams { return tell(guestRequest, output) }
     switch output {
     case .answer(_, var response, let bytes):
       response.body = bytes.rendered(with: .fixed)
-      tell(asking, .answered(asking.socket, response))
-    case .head(_, let head): traffic.askings.update(id) { $0.head = head }
-    case .bytes(_, let bytes): traffic.askings.update(id) { $0.body += bytes.rendered(with: .fixed) }
+      tell(guestRequest, .answered(guestRequest.socket, response))
+    case .head(_, let head): traffic.guestRequests.update(id) { $0.head = head }
+    case .bytes(_, let bytes): traffic.guestRequests.update(id) { $0.body += bytes.rendered(with: .fixed) }
     case .end:
-      var response = asking.head
-      response?.body = asking.body
-      tell(asking, .answered(asking.socket, response))
-    case .closed: tell(asking, .answered(asking.socket, nil))
-    case .wrote, .exited: break
+      var response = guestRequest.head
+      response?.body = guestRequest.body
+      tell(guestRequest, .answered(guestRequest.socket, response))
+    case .closed: tell(guestRequest, .answered(guestRequest.socket, nil))
+    case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func tell(_ asking: Asking, _ output: EngineOutput) {
+  private mutating func tell(_ guestRequest: GuestRequest, _ output: EngineOutput) {
     switch output {
     case .answer(_, let head, let bytes):
-      tell(asking, .answered(asking.socket, head))
-      tell(asking, .received(asking.socket, bytes.rendered(with: .fixed)))
-      tell(asking, .finished(asking.socket))
+      tell(guestRequest, .answered(guestRequest.socket, head))
+      tell(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+      tell(guestRequest, .finished(guestRequest.socket))
     case .head(let id, let head):
-      traffic.askings.update(id) { $0.head = head }
-      tell(asking, .answered(asking.socket, head))
-    case .bytes(_, let bytes): tell(asking, .received(asking.socket, bytes.rendered(with: .fixed)))
-    case .end: tell(asking, .finished(asking.socket))
-    case .closed: tell(asking, asking.head == nil ? .answered(asking.socket, nil) : .finished(asking.socket))
-    case .wrote, .exited: break
+      traffic.guestRequests.update(id) { $0.head = head }
+      tell(guestRequest, .answered(guestRequest.socket, head))
+    case .bytes(_, let bytes): tell(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+    case .end: tell(guestRequest, .finished(guestRequest.socket))
+    case .closed:
+      tell(
+        guestRequest, guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
+    case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func tell(_ asking: Asking, _ event: NetEvent) {
-    traffic.deliver(Delivery(to: asking.speaker, event: event), at: now + World.socketTime)
+  private mutating func tell(_ guestRequest: GuestRequest, _ event: NetEvent) {
+    traffic.deliver(Delivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }
 }

@@ -1,0 +1,64 @@
+import Crypto
+import SimBase
+
+/// Cuts the bytes of a WebSocket client into frames.
+///
+/// Source: RFC 6455, 5.2.
+public struct WebSocketReader: Sendable {
+  /// One frame, unmasked.
+  public struct Frame {
+    /// Whether it ends its message, and what it is: the first byte on the wire.
+    public var mark: UInt8
+    public var payload: [UInt8]
+    public var kind: UInt8 { mark & 15 }
+  }
+
+  private var buffer: [UInt8]
+
+  public init(_ bytes: [UInt8] = []) { buffer = bytes }
+
+  /// Takes bytes and gives the frames that they complete; nil, after which nothing is read, where a frame is not masked or is
+  /// larger than 16 MiB.
+  public mutating func take(_ bytes: [UInt8]) -> [Frame]? {
+    buffer += bytes
+    var frames: [Frame] = []
+    var place = 0
+    while buffer.count - place >= 6 {
+      guard buffer[place + 1] >= 128 else { return nil }
+      var length = Int(buffer[place + 1] & 127)
+      var start = place + 2
+      if length > 125 {
+        let width = length == 126 ? 2 : 8
+        if buffer.count < start + width + 4 { break }
+        if width == 8, buffer[start] != 0 { return nil }
+        length = buffer[start..<start + width].reduce(0) { $0 << 8 | Int($1) }
+        start += width
+      }
+      if length > 16 << 20 { return nil }
+      if buffer.count < start + 4 + length { break }
+      let mask = Array(buffer[start..<start + 4])
+      var payload = Array(buffer[(start + 4)..<(start + 4 + length)])
+      for index in payload.indices { payload[index] ^= mask[index & 3] }
+      frames.append(Frame(mark: buffer[place], payload: payload))
+      place = start + 4 + length
+    }
+    buffer.removeFirst(place)
+    return frames
+  }
+
+  /// The `Sec-WebSocket-Accept` that answers a client's key.
+  public static func accepting(_ key: String) -> String {
+    Base64.text(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
+  }
+
+  /// A frame as a server sends it: without a mask.
+  public static func bytes(_ mark: UInt8, _ payload: [UInt8]) -> [UInt8] {
+    var bytes = [mark]
+    switch payload.count {
+    case ...125: bytes.append(UInt8(payload.count))
+    case ...65_535: bytes += [126, UInt8(payload.count >> 8), UInt8(payload.count & 255)]
+    default: bytes += [127] + (0..<8).map { UInt8(truncatingIfNeeded: payload.count >> (56 - 8 * $0)) }
+    }
+    return bytes + payload
+  }
+}

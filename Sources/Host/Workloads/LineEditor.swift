@@ -1,0 +1,108 @@
+/// Line editing and history at a shell's prompt, with the keys of readline and busybox.
+///
+/// **Differs from Docker:** no completion or search, every character counts as one column, and the history ends with
+/// the terminal.
+struct LineEditor: Sendable {
+  /// The line's characters, each as its bytes.
+  private var line: [[UInt8]] = []
+  private var cursor: Int = 0
+  /// An escape sequence that has begun.
+  private var escape: [UInt8] = []
+  private var history: [[[UInt8]]] = []
+  /// How far back in the history the line is, and the line that was being typed before.
+  private var recalled: Int = 0
+  private var draft: [[UInt8]] = []
+
+  private static let historyLimit: Int = 500
+  /// The control keys that escape sequences stand for.
+  private static let sequences: [String: UInt8] = [
+    "A": 16, "B": 14, "C": 6, "D": 2, "H": 1, "1~": 1, "7~": 1, "F": 5, "4~": 5, "8~": 5, "3~": 4,
+  ]
+
+  var isEmpty: Bool { line.isEmpty }
+
+  /// Takes the line out. One that was entered at a prompt goes into the history.
+  mutating func takeLine(remembering: Bool = false) -> [UInt8] {
+    if remembering, !line.isEmpty, history.last != line { history = history.suffix(Self.historyLimit - 1) + [line] }
+    defer { (line, cursor, escape, recalled) = ([], 0, [], 0) }
+    return line.flatMap { $0 }
+  }
+
+  /// Takes a key at a prompt, and returns what to show.
+  mutating func edit(_ byte: UInt8) -> [UInt8] {
+    if byte == 27 || !escape.isEmpty { return continueEscape(byte) }
+    switch byte {
+    case 1: return move(to: 0)
+    case 2: return move(to: cursor - 1)
+    case 4: return replace(cursor..<min(cursor + 1, line.count), by: [])
+    case 5: return move(to: line.count)
+    case 6: return move(to: cursor + 1)
+    case 11: return replace(cursor..<line.count, by: [])
+    case 14: return recall(recalled - 1)
+    case 16: return recall(recalled + 1)
+    case 23:
+      let rest = line[..<cursor].reversed().drop { $0 == [32] }.drop { $0 != [32] }
+      return replace(rest.count..<cursor, by: [])
+    case 0..<32 where ![8, 9, 21].contains(byte): return []
+    default: return type(byte)
+    }
+  }
+
+  /// Takes a key as the kernel's terminal does, which knows only Backspace and ^U. Returns what to show.
+  mutating func type(_ byte: UInt8) -> [UInt8] {
+    switch byte {
+    case 8, 127: return replace(max(0, cursor - 1)..<cursor, by: [])
+    case 21: return replace(0..<cursor, by: [])
+    case 0..<32 where byte != 9:
+      _ = replace(cursor..<cursor, by: [[byte]])
+      return [94, byte + 64]
+    case 0x80..<0xC0 where cursor > 0:
+      line[cursor - 1].append(byte)
+      return cursor == line.count ? [byte] : redraw(at: cursor - 1)
+    case 0xC0... where cursor < line.count:
+      // Shown once the character is whole.
+      _ = replace(cursor..<cursor, by: [[byte]])
+      return []
+    default: return replace(cursor..<cursor, by: [[byte]])
+    }
+  }
+
+  private func redraw(at place: Int) -> [UInt8] {
+    let character = line[place]
+    if character.count < (~character[0]).leadingZeroBitCount { return [] }
+    return line[place...].joined() + back(line.count - cursor)
+  }
+
+  private mutating func continueEscape(_ byte: UInt8) -> [UInt8] {
+    escape.append(byte)
+    let isOpen = escape.count == 2 ? byte == 91 || byte == 79 : byte < 64 && escape.count < 16
+    if isOpen { return [] }
+    let key = Self.sequences[String(decoding: escape.dropFirst(2), as: UTF8.self)]
+    escape = []
+    return key.map { edit($0) } ?? []
+  }
+
+  private mutating func recall(_ depth: Int) -> [UInt8] {
+    guard (0...history.count).contains(depth) else { return [] }
+    if recalled == 0 { draft = line }
+    recalled = depth
+    return replace(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
+  }
+
+  private mutating func move(to place: Int) -> [UInt8] {
+    guard (0...line.count).contains(place) else { return [] }
+    defer { cursor = place }
+    return place < cursor ? back(cursor - place) : Array(line[cursor..<place].joined())
+  }
+
+  /// Replaces characters, leaves the cursor behind the new ones, and returns what redraws the rest of the line.
+  private mutating func replace(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
+    let way = move(to: range.lowerBound)
+    line.replaceSubrange(range, with: new)
+    cursor += new.count
+    let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
+    return way + line[range.lowerBound...].joined() + blanks + back(blanks.count + line.count - cursor)
+  }
+
+  private func back(_ count: Int) -> [UInt8] { Array(repeating: 8, count: count) }
+}

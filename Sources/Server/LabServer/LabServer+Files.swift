@@ -1,0 +1,35 @@
+import EngineTypes
+import HTTPServer
+import LabStore
+import OSSupport
+import Shell
+import SimBase
+
+/// The nodes' files, for the prompts of a lab file and of the page. Only swarmlab's own processes read these bodies.
+extension LabServer {
+  /// Answers with a node's files, or with 304 if the client has them already; with a body, changes them.
+  func files(_ request: EngineRequest, _ connection: HTTPConnection) {
+    let name = request.header("Swarmlab-Node") ?? ""
+    guard let node = machine(named: name), !machines[node].isLaptop else {
+      return refuse(connection, 404, "the lab has no node \(name)")
+    }
+    if request.method == "POST" { return change(node, by: request.body, connection) }
+    let (stored, shown) = world.files(node)
+    let known = sentFiles[node].flatMap { $0.files.isCopy(of: stored) ? $0.mark : nil }
+    if known != nil, known == request.header("If-None-Match") {
+      return connection.answer(EngineResponse(status: 304), [])
+    }
+    let mark = known ?? String(clock.date().unixNanoseconds)
+    sentFiles[node] = (stored, mark)
+    connection.answer(EngineResponse(status: 200, headers: [HTTPHeader("ETag", mark)]), shown.archived())
+  }
+
+  private func change(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {
+    guard let changes = FileChanges(archived: body) else {
+      return refuse(connection, 400, "these are no changes of files")
+    }
+    acceptNow(.files(node: node, changes))
+    if let error = keep(synced: true) { return refuse(connection, 500, "the files are changed, but \(error)") }
+    answer(connection, json { _ in })
+  }
+}

@@ -1,0 +1,44 @@
+import EngineAPI
+import EngineTypes
+import SimBase
+
+/// What has come of one answer.
+public struct ResponseBuffer: Sendable {
+  public internal(set) var head: EngineResponse?
+  public internal(set) var body: [UInt8] = []
+  public internal(set) var isEnded = false
+  /// Whether the connection broke before the answer was whole.
+  public internal(set) var wasCut = false
+  /// What a command has written.
+  public var report = CommandReport()
+
+  mutating func take(_ output: EngineOutput) {
+    switch output {
+    case .answer(_, let response, let bytes):
+      head = response
+      take(bytes)
+      isEnded = true
+    case .head(_, let response): head = response
+    case .bytes(_, let bytes): take(bytes)
+    case .end: isEnded = true
+    case .wrote(_, let stream, let bytes): report.output.append((stream, bytes))
+    case .saved(_, let path, let bytes): report.saved.append((path, bytes))
+    case .exited(_, let code):
+      report.status = code
+      isEnded = true
+    case .closed:
+      isEnded = true
+      wasCut = true
+    }
+  }
+
+  private mutating func take(_ bytes: DatedBytes) {
+    let rendered = bytes.rendered(with: .fixed)
+    if body.isEmpty { body = rendered } else { body += rendered }
+  }
+
+  public mutating func takeBody() -> [UInt8] {
+    defer { body = [] }
+    return body
+  }
+}
