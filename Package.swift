@@ -91,36 +91,42 @@ let package = Package(
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
     module("Platform", "EmbeddedFiles", ["CEmbeddedFiles"]),
-    module("Platform", "OSSupport", ["SimBase"]),
+    module(
+      "Platform", "OSSupport", ["SimBase", nio("NIOConcurrencyHelpers"), library("SystemPackage", "swift-system")]),
     module("Platform", "TLS", ["EngineTypes"]),
-    module("Platform", "HTTPServer", ["OSSupport", "TLS", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
+    module(
+      "Platform", "HTTP", ["OSSupport", "TLS", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix"), nio("NIOWebSocket")]),
 
     module("Clients", "DockerCLI", ["Archives", "EngineTypes", "YAML"]),
-    module("Clients", "EngineTransport", ["OSSupport", "TLS"]),
+    module("Clients", "EngineTransport", ["HTTP"]),
     module("Clients", "Compose", ["DockerCLI", "GoTemplate"]),
     module("Clients", "DockerMachineCLI", ["DockerCLI", "GoTemplate"]),
     module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
 
+    module(
+      "Control", "Control",
+      ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
+
     module("Scenario", "Personas", ["Engine", "YAML"]),
-    module("Scenario", "Scenario", ["DockerMachineCLI", "GuestCLI", "Personas", "Simulation"]),
+    module("Scenario", "Scenario", ["Compose", "Control", "DockerMachineCLI"]),
 
     module("Server", "BuildKit", ["Builder"]),
-    module("Server", "RealContainers", ["BuildKit", "World", nio("NIOCore"), nio("NIOPosix")]),
-    module("Server", "LabStore", ["GuestCLI", "HTTPServer", "Personas", "RealContainers", "Simulation"]),
+    module("Server", "RealContainers", ["BuildKit", "HTTP", "World"]),
+    module("Server", "LabStore", ["GuestCLI", "Personas", "RealContainers", "Simulation"]),
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
     module("Server", "LabServer", ["Dashboard", "PortProxy"]),
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
+    module("Backends", "InProcessBackend", ["GuestCLI", "Personas", "Scenario", "Simulation"]),
     module("Backends", "LiveBackend", ["LabClient", "Scenario"]),
 
     .executableTarget(
-      name: "swarmlab-bench", dependencies: ["Chaos", "Scenario"],
+      name: "swarmlab-bench", dependencies: ["Chaos", "InProcessBackend"],
       path: "Sources/CLI/Bench", swiftSettings: standard),
     .executableTarget(
-      name: "swarmlab",
-      dependencies: ["Chaos", "Dockerd", "LiveBackend", library("ArgumentParser", "swift-argument-parser")],
+      name: "swarmlab", dependencies: ["Chaos", "Dockerd", "InProcessBackend", "LiveBackend"],
       path: "Sources/CLI/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
@@ -148,9 +154,9 @@ let package = Package(
     tests("PersonasTests", ["Personas"]),
     tests("RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
     tests("RealContainersTests", ["RealContainers"]),
-    tests("ScenarioTests", ["Scenario"]),
+    tests("ScenarioTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
-    tests("ServerTests", ["Dockerd"]),
+    tests("ServerTests", ["Dockerd", nio("NIOEmbedded")]),
     tests("ShellTests", ["Shell"]),
     tests("SimBaseTests", ["Archives", "Crypto"]),
     tests("SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),

@@ -83,8 +83,6 @@ import World
     let id = try #require(Self.create("web", replicas: 1, in: &lab).json["ID"].string)
     #expect(try lab.call("DELETE", "/services/\(id)", at: HostID(0)).status == 200)
     #expect(lab.violations.isEmpty)
-    #expect(PendingPromise.makesNewCluster(Simulation.request("POST", "/swarm/init", ["ForceNewCluster": true])))
-    #expect(!PendingPromise.makesNewCluster(Simulation.request("POST", "/swarm/init", [:])))
   }
 
   @Test("two leaders of one term, and a leader without a committed entry, are reported") func raft() throws {

@@ -56,14 +56,14 @@ struct GlobalTests {
   }
 
   @Test("a paused node keeps its task, does not get it back when it fails, and is not updated")
-  func pausedNode() {
+  func pausedNode() throws {
     var (rig, nodes, agent) = started()
     rig.update(nodes[1]) { $0.spec.availability = .pause }
     rig.update(agent) { $0.setImage("v2") }
     rig.run(for: .seconds(30))
     #expect(rig.tasks(agent).filter { $0.nodeID == nodes[1] }.map(\.spec.container?.image) == ["runs"])
     #expect(rig.running(agent).count == 3)
-    guard let task = rig.running(agent).first(where: { $0.nodeID == nodes[1] }) else { return }
+    let task = try #require(rig.running(agent).first(where: { $0.nodeID == nodes[1] }))
     rig.report(task.id, .failed)
     rig.run(for: .seconds(30))
     #expect(rig.running(agent).count == 2)

@@ -73,12 +73,12 @@ struct NodeLossTests {
   }
 
   @Test("a paused node keeps its tasks; one that fails there is replaced elsewhere")
-  func pause() {
+  func pause() throws {
     var (rig, nodes, web) = started()
     rig.update(nodes[0]) { $0.spec.availability = .pause }
     rig.run(for: .seconds(2))
     #expect(rig.running(web).count == 4)
-    guard let task = rig.tasks(web).first(where: { $0.nodeID == nodes[0] }) else { return }
+    let task = try #require(rig.tasks(web).first(where: { $0.nodeID == nodes[0] }))
     rig.report(task.id, .failed)
     rig.run(for: .seconds(6))
     #expect(rig.running(web).filter { $0.nodeID == nodes[1] }.count == 3)

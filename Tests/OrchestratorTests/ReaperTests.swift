@@ -50,14 +50,14 @@ struct ReaperTests {
   }
 
   @Test("a changed limit holds from the next creation in a slot on")
-  func changedLimit() {
+  func changedLimit() throws {
     var (rig, web) = crashLoop(5)
     rig.platform.behaviours["crashes"] = Behaviour()
     rig.run(for: .seconds(5))
     retain(2, &rig)
     rig.run(for: .seconds(5))
     #expect(rig.tasks(web).count == 5)
-    guard let task = rig.running(web).first else { return }
+    let task = try #require(rig.running(web).first)
     rig.report(task.id, .failed)
     rig.run(for: .seconds(5))
     #expect(rig.tasks(web).count == 2)

@@ -149,7 +149,7 @@ struct UpdateFailureTests {
   }
 
   @Test("a rollback gives life to a slot that had finished and that its policy would have left alone")
-  func rollbackRevives() {
+  func rollbackRevives() throws {
     var (rig, web) = started(2) {
       $0.failureAction = .rollback
       $0.delay = .seconds(3)
@@ -158,7 +158,7 @@ struct UpdateFailureTests {
     rig.run(for: .seconds(30))
     rig.update(web) { $0.setImage("crashes") }
     rig.settle()
-    guard let second = rig.running(web).first(where: { $0.slot == 2 }) else { return }
+    let second = try #require(rig.running(web).first(where: { $0.slot == 2 }))
     rig.report(second.id, .complete)
     rig.settle()
     #expect(rig.wanted(web).map(\.slot) == [1])
@@ -168,11 +168,11 @@ struct UpdateFailureTests {
   }
 
   @Test("what the restart supervisor replaced is no failure of the update")
-  func othersDoNotCount() {
+  func othersDoNotCount() throws {
     var (rig, web) = started(3) { $0.delay = .seconds(10) }
     rig.update(web) { $0.setImage("v2") }
     rig.run(for: .seconds(1))
-    guard let old = rig.running(web).last else { return }
+    let old = try #require(rig.running(web).last)
     #expect(old.spec.container?.image == "runs")
     rig.report(old.id, .failed)
     rig.run(for: .seconds(90))
@@ -180,12 +180,12 @@ struct UpdateFailureTests {
   }
 
   @Test("with more workers, the slots in progress at a pause are finished, and no more are begun")
-  func pauseFinishesSlots() {
+  func pauseFinishesSlots() throws {
     var (rig, web) = started(9) { $0.parallelism = 3 }
     rig.platform.behaviours["v2"] = Behaviour(start: .seconds(2))
     rig.update(web) { $0.setImage("v2") }
     rig.run(for: .seconds(1))
-    guard let new = rig.wanted(web).first(where: { $0.spec.container?.image == "v2" }) else { return }
+    let new = try #require(rig.wanted(web).first(where: { $0.spec.container?.image == "v2" }))
     rig.report(new.id, .failed)
     rig.run(for: .seconds(60))
     #expect(rig.service(web).updateStatus?.state == .paused)

@@ -203,11 +203,11 @@ struct UpdaterTests {
   }
 
   @Test("a task that was shut down by others while its update waited leaves its slot to them")
-  func overtakenSlot() {
+  func overtakenSlot() throws {
     var (rig, web) = started(3) { $0.setUpdate { $0.delay = .seconds(10) } }
     rig.update(web) { $0.setImage("v2") }
     rig.run(for: .seconds(2))
-    guard let old = rig.running(web).last else { return }
+    let old = try #require(rig.running(web).last)
     #expect(old.spec.container?.image == "runs")
     rig.report(old.id, .failed)
     rig.run(for: .seconds(90))

@@ -1,3 +1,4 @@
+import InProcessBackend
 import Testing
 
 @testable import Scenario
@@ -102,7 +103,7 @@ import Testing
       ```
       """
     let document = try LabDocument(text)
-    return LabRunner(document, file: "fault", on: try SimulatedLab(document, seed: 7)).run()
+    return LabRunner(document, file: "fault", on: try InProcessBackend(document, seed: 7)).run()
   }
 
   @Test("a fault breaks what it breaks on a real swarm, and when", arguments: rows) func breaks(row: Row) throws {

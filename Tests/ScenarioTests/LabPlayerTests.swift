@@ -1,3 +1,4 @@
+import InProcessBackend
 import Scenario
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
       Last.
       """)
     var (input, shown) = (lines[...], [String]())
-    let runner = LabRunner(document, file: "a.lab.md", on: try SimulatedLab(document, seed: 1))
+    let runner = LabRunner(document, file: "a.lab.md", on: try InProcessBackend(document, seed: 1))
     var player = LabPlayer(try LabPerformance { runner }, show: { shown.append($0) }, listen: { input.popFirst() })
     try player.play()
     return shown.filter { !$0.hasPrefix("Your turn") }

@@ -45,11 +45,11 @@ import Testing
 
   /// Presents a lab with all keys pressed before it begins.
   private func show(
-    _ keys: String, of text: String = lab, from step: String? = nil, columns: Int = 80, on live: (any LiveLab)? = nil
+    _ keys: String, of text: String = lab, from step: String? = nil, columns: Int = 80, on live: LabRunner? = nil
   ) throws -> Show {
     let document = try LabDocument(text)
     let performance = try LabPerformance(live: live) {
-      LabRunner(document, file: "a.lab.md", on: ScriptedHost(nodes: ["node1"]) { _, _ in .notFound })
+      LabRunner(document, file: "a.lab.md", on: ScriptedBackend(nodes: ["node1"]))
     }
     var (show, input, isOver) = (Show(), Array(keys.utf8)[...], false)
     performance.prompter = { show.notes += $0 }
@@ -130,24 +130,12 @@ import Testing
         "Predict: is a*b far,\n2 * 3?\n- one two three four\n  five\n\nA      B\n한글   c\n"))
   }
 
-  private final class FailingLab: LiveLab {
-    var done: [String] = []
-    func script(of command: LabCommand) -> String { command.script }
-    func judge(_ check: LabCheck) -> LabFinding { LabFinding(name: check.name, line: 0, goals: 0, failures: []) }
-    func write(_ file: LabFile) -> String? {
-      done.append(file.path)
-      return nil
-    }
-    func run(_ command: LabCommand, show: @escaping ([UInt8]) -> Void) -> Int? {
-      done.append(command.script)
-      return 1
-    }
-  }
-
   @Test("on a running lab all is done once, and a failure names the way out") func live() throws {
-    let lab = FailingLab()
-    let screen = try show("\n!own\n\n\(left)", of: "```file a\nx\n```\n```console\n$ cat a\nx\n```", on: lab).screen
-    #expect(lab.done == ["a", "own", "cat a"])
+    let text = "```file a\nx\n```\n```console\n$ docker $(cat a)\ny\n```"
+    let backend = ScriptedBackend(nodes: []) { _, _ in 1 }
+    let live = LabRunner(try LabDocument(text), file: "a.lab.md", on: backend)
+    let screen = try show("\n!docker own\n\n\(left)", of: text, on: live).screen
+    #expect(backend.calls.map(\.words) == [["docker", "own"], ["docker", "x"]])
     #expect(screen.count { $0.includes("lab goto --fresh") } == 2)
   }
 }

@@ -1,3 +1,6 @@
+import Control
+import DockerCLI
+import EngineTransport
 import Shell
 import SimBase
 import Testing
@@ -5,25 +8,25 @@ import Testing
 @testable import Scenario
 
 @Suite struct LabRunnerTests {
-  private func run(_ console: String, on host: ScriptedHost, before: String = "") throws -> LabReport {
+  private func run(_ console: String, on host: ScriptedBackend, before: String = "") throws -> LabReport {
     let document = try LabDocument("\(before)```console\n\(console)\n```\n")
     return LabRunner(document, file: "x.lab.md", on: host).run()
   }
 
-  private func actual(_ console: String, on host: ScriptedHost) throws -> [[String]] {
+  private func actual(_ console: String, on host: ScriptedBackend) throws -> [[String]] {
     try run(console, on: host).steps.map(\.actual)
   }
 
   @Test("a command costs 40 milliseconds, a sleep its time, and the lab's own verbs nothing but their wait")
   func time() throws {
-    let host = ScriptedHost(nodes: ["node1"])
+    let host = ScriptedBackend(nodes: ["node1"])
     _ = try run("$ echo a\n$ sleep 2\n$ swarmlab wait 5s\n$ swarmlab wait 1m30s", on: host)
     #expect(host.now == .zero + .milliseconds(80) + .seconds(97))
   }
 
   @Test("variables, directories and functions stay from command to command at one prompt, and not at another")
   func sessions() throws {
-    let host = ScriptedHost(nodes: ["node1"])
+    let host = ScriptedBackend(nodes: ["node1"])
     let found = try actual(
       "$ x=5; mkdir d; cd d\n$ echo $x; pwd\n$ f() { echo f$1; }\n$ f 2\n[root@node1 ~]# echo $x $HOSTNAME; pwd",
       on: host)
@@ -32,7 +35,7 @@ import Testing
 
   @Test("a status that is not 0 is a line of its own")
   func exits() throws {
-    let host = ScriptedHost(nodes: [])
+    let host = ScriptedBackend(nodes: [])
     #expect(
       try actual("$ echo a; false\n$ nosuch\n$ exit 3\n$ echo $?", on: host) == [
         ["a", "[exit 1]"], ["sh: nosuch: not found", "[exit 127]"], ["[exit 3]"], ["3"],
@@ -41,8 +44,10 @@ import Testing
 
   @Test("standard output and standard error come in the order of writing")
   func merged() throws {
-    let host = ScriptedHost(nodes: []) { _, _ in
-      .ended([LabOutput(.error, "one\n"), LabOutput(.output, "two\n"), LabOutput(.error, "three\n")], status: 0)
+    let host = ScriptedBackend(nodes: []) { _, call in
+      call.print("one\n", to: .error)
+      call.print("two\n")
+      return call.print("three\n", to: .error)
     }
     #expect(
       try actual("$ docker ps\n$ docker ps 2>/dev/null\n$ docker ps 2>&1 | sort", on: host) == [
@@ -52,12 +57,12 @@ import Testing
 
   @Test("a command without an answer is hung up on, and the rest of its line with it")
   func noAnswer() throws {
-    let host = ScriptedHost(nodes: ["node1"]) { host, call in
-      if call.command.arguments == ["docker", "hang"] {
-        host.now = call.limit
-        return .unanswered([LabOutput(.output, "partly\n")])
+    let host = ScriptedBackend(nodes: ["node1"]) { _, call in
+      if call.words == ["docker", "hang"] {
+        _ = call.program.wait { false }
+        return 130
       }
-      return .printed("ran\n")
+      return call.print("ran\n")
     }
     let report = try run(
       "$ docker hang; docker ps\n[no answer]\n$ docker ps\nran\n$ sleep 91\n[no answer]\n$ sleep 89", on: host)
@@ -68,7 +73,7 @@ import Testing
 
   @Test("docker exec of a node runs the words there, over that node's files")
   func nodeExec() throws {
-    let host = ScriptedHost(nodes: ["manager"]) { _, call in .printed("\(call.place.name): \(call.command.arguments)\n")
+    let host = ScriptedBackend(nodes: ["manager"]) { _, call in call.print("\(call.place.name): \(call.words)\n")
     }
     let found = try actual(
       """
@@ -91,7 +96,7 @@ import Testing
 
   @Test("docker-machine ssh of a machine runs its words there, as one line for a shell")
   func machineSSH() throws {
-    let host = ScriptedHost(nodes: ["myvm1"]) { _, call in .printed("\(call.place.name): \(call.command.arguments)\n") }
+    let host = ScriptedBackend(nodes: ["myvm1"]) { _, call in call.print("\(call.place.name): \(call.words)\n") }
     let found = try actual(
       """
       $ docker-machine ssh myvm1 "docker swarm join \\
@@ -109,7 +114,7 @@ import Testing
 
   @Test("a job in the background goes on while time passes")
   func background() throws {
-    let host = ScriptedHost(nodes: ["node1"]) { host, call in .printed("\(host.now.nanoseconds / 1_000_000)\n") }
+    let host = ScriptedBackend(nodes: ["node1"]) { host, call in call.print("\(host.now.nanoseconds / 1_000_000)\n") }
     let found = try actual(
       "$ (sleep 3; docker late > /tmp/when) &\n$ swarmlab wait 2s\n$ cat /tmp/when\n$ swarmlab wait 2s\n"
         + "$ cat /tmp/when",
@@ -119,7 +124,7 @@ import Testing
 
   @Test("a fence writes its file before the command after it")
   func files() throws {
-    let host = ScriptedHost(nodes: ["node1"])
+    let host = ScriptedBackend(nodes: ["node1"])
     let before = "```file stack/docker-compose.yml\nservices: {}\n```\n```file node1:/etc/site.conf\nlisten 80\n```\n"
     let report = try run(
       "$ cat stack/docker-compose.yml\nservices: {}\n[root@node1 ~]# cat /etc/site.conf\nlisten 80", on: host,
@@ -129,23 +134,23 @@ import Testing
 
   @Test("the lab's own verbs reach the host; what they print counts only where the lab shows it")
   func verbs() throws {
-    let host = ScriptedHost(nodes: ["node1"])
+    let host = ScriptedBackend(nodes: ["node1"])
     let report = try run(
       "$ swarmlab chaos kill node1\n$ swarmlab wait bad\n$ swarmlab clock advance 3d\nadvanced", on: host)
-    #expect(host.controls == [["chaos", "kill", "node1"], ["clock", "advance", "3d"]])
+    #expect(host.controls == [.fault(["kill", "node1"]), .clock(.advance(.seconds(3 * 86_400)))])
     #expect(report.steps.map(\.verdict) == [.passed, .failed, .failed])
   }
 
   @Test("a prompt of a node that the lab lacks fails, and says which there are")
   func missingNode() throws {
-    let report = try run("[root@nowhere ~]# docker ps", on: ScriptedHost(nodes: ["node1", "node2"]))
+    let report = try run("[root@nowhere ~]# docker ps", on: ScriptedBackend(nodes: ["node1", "node2"]))
     #expect(report.text.includes("there is no node nowhere: the lab has node1, node2"))
     #expect(report.failed == 1)
   }
 
   @Test("a failure shows its file, its line and the lines that differ")
   func report() throws {
-    let host = ScriptedHost(nodes: []) { _, _ in .printed("a\nB\nc\n") }
+    let host = ScriptedBackend(nodes: []) { _, call in call.print("a\nB\nc\n") }
     let report = try run("$ docker ps\na\nb\nc\n$ true", on: host)
     #expect(
       report.text
@@ -158,7 +163,7 @@ import Testing
   func bless() throws {
     let text = "# T\n```console\n$ docker ps\nold\nolder\n$ echo kept...\nkept...\n```\nend\n"
     let document = try LabDocument(text)
-    let runner = LabRunner(document, file: "x", on: ScriptedHost(nodes: []) { _, _ in .printed("new\n") })
+    let runner = LabRunner(document, file: "x", on: ScriptedBackend(nodes: []) { _, call in call.print("new\n") })
     let report = runner.run()
     #expect(
       try document.blessed(with: report.steps).text

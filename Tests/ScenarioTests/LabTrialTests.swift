@@ -6,17 +6,17 @@ import Testing
 
 @Suite struct LabTrialTests {
   /// A host with one number in it: `docker set N`, `docker get`, and `docker seed` for what differs from seed to seed.
-  private static func host(_ seed: UInt64) -> ScriptedHost {
+  private static func host(_ seed: UInt64) -> ScriptedBackend {
     var number = "0"
-    return ScriptedHost(nodes: ["node1"], seed: seed) { _, call in
-      let words = call.command.arguments
+    return ScriptedBackend(nodes: ["node1"], seed: seed) { _, call in
+      let words = call.words
       if words[1] == "set" { number = words[2] }
-      return .printed(words[1] == "get" ? number + "\n" : words[1] == "seed" ? "\(seed % 3)\n" : "")
+      return call.print(words[1] == "get" ? number + "\n" : words[1] == "seed" ? "\(seed % 3)\n" : "")
     }
   }
 
   private func trial(_ text: String, seeds: [UInt64] = [1]) throws -> LabTrial {
-    LabTrial.run(try LabDocument(text), file: "x.lab.md", seeds: seeds, makeHost: LabTrialTests.host)
+    try LabTrial.run(try LabDocument(text), file: "x.lab.md", seeds: seeds, makeBackend: LabTrialTests.host)
   }
 
   private let lab = """
@@ -126,7 +126,7 @@ import Testing
   @Test("what a check binds is forgotten, so that it can be asked again")
   func asksAgain() throws {
     var ids = ["aaaaabbbbbcccccdddddeeee1", "aaaaabbbbbcccccdddddeeee2"]
-    let host = ScriptedHost(nodes: []) { _, _ in .printed(ids.removeFirst() + "\n") }
+    let host = ScriptedBackend(nodes: []) { _, call in call.print(ids.removeFirst() + "\n") }
     let document = try LabDocument("```check a\n$ docker get\njigr3jrh19vidpiylgiu2pxs7\nelse: No.\n```\n")
     let runner = LabRunner(document, file: "x", on: host)
     for check in document.checks + document.checks { #expect(runner.judge(check).isPassed) }

@@ -1,7 +1,10 @@
 import EngineTypes
 import FoundationEssentials
+import InProcessBackend
 import Personas
 import SimBase
+import SimKernel
+import Simulation
 import Testing
 
 @testable import Scenario
@@ -27,7 +30,7 @@ struct RecordedBodiesTests {
   func agree() throws {
     let document = try LabDocument(Self.file("scenario.md"))
     let shelf = try PersonaShelf([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])
-    let lab = try SimulatedLab(document, seed: 7, shelf: shelf)
+    let lab = try InProcessBackend(document, seed: 7, shelf: shelf)
     let report = LabRunner(document, file: "scenario.md", on: lab).run()
     #expect(report.isPassed, "\(report.text)")
     var asked = 0
@@ -36,11 +39,11 @@ struct RecordedBodiesTests {
       let path = try #require(recorded["path"].string)
       let target = path.prefixMatch(of: /\/v\d/) == nil ? "/v1.51\(path)" : path
       let body = recorded["body"].string ?? (recorded["body"].isNull ? nil : recorded["body"].text)
-      let answer = try lab.ask(
+      let answer = try lab.simulation.send(
         EngineRequest(
           try #require(recorded["method"].string), target,
           headers: body == nil ? [] : [HTTPHeader("Content-Type", "application/json")], body: Array((body ?? "").utf8)),
-        of: "node\(try #require(recorded["node"].int))")
+        to: HostID(Int(try #require(recorded["node"].int)) - 1))
       asked += 1
       #expect(Int64(answer.status) == recorded["status"].int, "\(path)")
       let types = [answer.header("Content-Type") ?? "", recorded["type"].string ?? ""].map { $0.prefix { $0 != ";" } }

@@ -1,3 +1,4 @@
+import DockerCLI
 import FoundationEssentials
 import Shell
 import SimBase
@@ -69,18 +70,18 @@ import Testing
     #expect(document.commands.count >= 20)
     var expected: [String] = []
     var managers: [String] = []
-    let host = ScriptedHost(nodes: (1...4).map { "node\($0)" }) { _, call in
-      let words = call.command.arguments.dropFirst().joined(separator: " ")
+    let host = ScriptedBackend(nodes: (1...4).map { "node\($0)" }) { _, call in
+      let words = call.words.dropFirst().joined(separator: " ")
       var text = TranscriptTests.pipedOutputs[words]
       if words == "node ls --format {{.ManagerStatus}}" { text = managers.removeFirst() }
-      if let text { return .printed(TranscriptTests.renamed(text)) }
+      if let text { return call.print(TranscriptTests.renamed(text)) }
       var lines = expected.map(TranscriptTests.renamed)
       var status = 0
       if let last = lines.last, last.hasPrefix("[exit ") {
         status = Int(last.dropFirst(6).dropLast()) ?? 0
         lines.removeLast()
       }
-      return .printed(lines.map { $0 + "\n" }.joined(), status: status)
+      return call.print(lines.map { $0 + "\n" }.joined(), status: status)
     }
     managers = ["Unreachable\nReachable\nLeader\n\n", "Reachable\n\nLeader\nReachable\n"]
     let runner = LabRunner(document, file: name, on: host)
@@ -106,11 +107,11 @@ import Testing
   func catchesChanges() throws {
     let document = try TranscriptTests.document("01-form-a-swarm")
     var expected: [String] = []
-    let host = ScriptedHost(nodes: (1...4).map { "node\($0)" }) { _, call in
+    let host = ScriptedBackend(nodes: (1...4).map { "node\($0)" }) { _, call in
       let lines = expected.filter { !$0.hasPrefix("[exit") }.map(TranscriptTests.renamed)
-      let isChanged = call.command.arguments == ["docker", "service", "ls"]
+      let isChanged = call.words == ["docker", "service", "ls"]
       let text = lines.map { $0 + "\n" }.joined()
-      return .printed(isChanged ? text.replacing("1/1", with: "0/1") : text, status: expected.count - lines.count)
+      return call.print(isChanged ? text.replacing("1/1", with: "0/1") : text, status: expected.count - lines.count)
     }
     let runner = LabRunner(document, file: "01.md", on: host)
     for command in document.commands {
@@ -130,11 +131,11 @@ import Testing
   func stackFiles() throws {
     let document = try TranscriptTests.document("04-stack")
     var seen: [String] = []
-    let host = ScriptedHost(nodes: (1...4).map { "node\($0)" }) { _, call in
-      if call.command.arguments.prefix(3) == ["docker", "stack", "deploy"] {
-        seen.append(call.files.tree.text("/tmp/stackdemo/docker-compose.yml") ?? "")
+    let host = ScriptedBackend(nodes: (1...4).map { "node\($0)" }) { _, call in
+      if call.words.prefix(3) == ["docker", "stack", "deploy"] {
+        seen.append(String(decoding: (try? call.program.readFile("docker-compose.yml")) ?? [], as: UTF8.self))
       }
-      return .printed("")
+      return call.print("")
     }
     _ = LabRunner(document, file: "04.md", on: host).run()
     #expect(seen.count == 2)
@@ -146,7 +147,7 @@ import Testing
   @Test("a secret reaches the program through its pipe")
   func secretInput() throws {
     let document = try TranscriptTests.document("08-secrets-configs")
-    let host = ScriptedHost(nodes: ["node1", "node2"])
+    let host = ScriptedBackend(nodes: ["node1", "node2"])
     _ = LabRunner(document, file: "08.md", on: host).run()
     let inputs = host.calls.filter { $0.words.last == "-" }.map(\.input)
     #expect(inputs == ["s3cret", "other", "again", "listen 80"])

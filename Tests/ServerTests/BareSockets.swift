@@ -1,4 +1,4 @@
-@testable import HTTPServer
+@testable import HTTP
 
 #if canImport(Darwin)
   import Darwin

@@ -26,7 +26,7 @@ import Testing
     let events = try lab.client().open(EngineRequest("GET", "/events"))  // A tick a second makes the way long.
     let request = EngineRequest(
       "POST", "/clock/advance", headers: [HTTPHeader("Host", "swarmlab")], body: Array(#"{"for":"30000d"}"#.utf8))
-    let connection = try SocketConnection(to: SocketAddressText("unix://" + lab.folder.sockets.control))
+    let connection = try SocketConnection(to: EngineAddress("unix://" + lab.folder.sockets.control))
     try connection.write(
       Array("POST /clock/advance HTTP/1.1\r\nHost: swarmlab\r\nContent-Length: \(request.body.count)\r\n\r\n".utf8)
         + request.body)
@@ -116,12 +116,12 @@ import Testing
   func deadNode() throws {
     let lab = try TestLab(nodes: 2)
     let hosts = [lab.folder.sockets.host("node2"), "tcp://\(lab.plan.loopback(of: 1)):2375"]
-    let kept = try SocketClient(host: hosts[0])
+    let kept = try BlockingClient(host: hosts[0])
     #expect(try kept.send(EngineRequest("GET", "/_ping")).status == 200)
     #expect(try lab.control("POST", "/chaos", ["words": ["kill", "node2"]]).status == 200)
     for host in hosts {
       let error = #expect(throws: EngineUnreachable.self) {
-        try SocketClient(host: host).send(EngineRequest("GET", "/_ping"))
+        try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
       }
       #expect(error?.reason.hasPrefix("dial ") == true, "\(String(describing: error))")
     }
@@ -130,7 +130,7 @@ import Testing
     let nodes = try lab.control("GET", "/status").document["nodes"]
     #expect(nodes[0]["up"] == true && nodes[1]["up"] == false)
     #expect(try lab.control("POST", "/chaos", ["words": ["restart", "node2"]]).status == 200)
-    for host in hosts { #expect(try SocketClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
+    for host in hosts { #expect(try BlockingClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
   }
 
   @Test("a swarm is formed before the doors open: a manager, and all nodes Ready")

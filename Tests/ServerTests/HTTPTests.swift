@@ -15,7 +15,7 @@ import Testing
   func twoDoors() throws {
     let lab = try TestLab(nodes: 2)
     for host in ["unix://" + lab.folder.sockets.node("node2"), "tcp://" + lab.plan.loopback(of: 1) + ":2375"] {
-      let answer = try SocketClient(host: host).send(EngineRequest("GET", "/_ping"))
+      let answer = try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 200 && answer.text == "OK")
       #expect(answer.header("Api-Version") == "1.51")
       #expect(answer.header("Date")?.hasSuffix("GMT") == true)

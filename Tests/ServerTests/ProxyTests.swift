@@ -1,25 +1,31 @@
 import EngineTypes
+import NIOCore
+import NIOEmbedded
+import NIOHTTP1
 import SimBase
 import Testing
 
 @testable import EngineTransport
-@testable import HTTPServer
+@testable import HTTP
 @testable import LabStore
 @testable import PortProxy
 
 @Suite struct ProxyTests {
-  private static func read(_ text: String) throws -> ProxyRequest? { try ProxyRequest.read(Array(text.utf8)) }
+  private static func read(_ text: String) throws -> ProxyRequest? {
+    let channel = EmbeddedChannel(handler: ByteToMessageHandler(HTTPRequestDecoder()))
+    try channel.writeInbound(ByteBuffer(string: text))
+    guard case .head(let head)? = try channel.readInbound(as: HTTPServerRequestPart.self) else { return nil }
+    return try ProxyRequest(head)
+  }
 
   @Test("a request for an address goes on as the address's own server knows it")
   func rewriting() throws {
     let text =
-      "GET http://Node1:8080/a?b HTTP/1.1\r\nHost: Node1:8080\r\nProxy-Connection: Keep-Alive\r\nConnection: x\r\n\r\nbody"
+      "GET http://Node1:8080/a?b HTTP/1.1\r\nHost: Node1:8080\r\nProxy-Connection: Keep-Alive\r\nConnection: x\r\n\r\n"
     let request = try #require(try ProxyTests.read(text))
     #expect(request.host == "node1" && request.port == 8_080 && !request.isConnect)
-    let onward = "GET /a?b HTTP/1.1\r\nHost: Node1:8080\r\nConnection: close\r\n\r\nbody"
+    let onward = "GET /a?b HTTP/1.1\r\nHost: Node1:8080\r\nConnection: close\r\n\r\n"
     #expect(String(decoding: request.onward, as: UTF8.self) == onward)
-    let bytes = Array(text.utf8)
-    for end in 0..<bytes.count - 4 { #expect(try ProxyRequest.read(Array(bytes[..<end])) == nil) }
   }
 
   @Test(
@@ -45,12 +51,14 @@ import Testing
   @Test(
     "what is no request for an address is refused in words",
     arguments: [
-      "GET / HTTP/1.1\r\n\r\n", "nonsense\r\n\r\n", "\r\n\r\n", "GET http:// HTTP/1.1\r\n\r\n",
+      "GET / HTTP/1.1\r\n\r\n", "nonsense\r\n\r\n", "GET http:// HTTP/1.1\r\n\r\n",
       "GET http://a:0/ HTTP/1.1\r\n\r\n", "GET http://a:b:c/ HTTP/1.1\r\n\r\n", "CONNECT :1 HTTP/1.1\r\n\r\n",
     ])
-  func refusals(text: String) {
-    let refusal = #expect(throws: ProxyRequest.Refusal.self) { try ProxyTests.read(text) }
-    #expect(refusal?.status == 400)
+  func refusals(text: String) throws {
+    let lab = try TestLab()
+    let connection = try lab.call(#require(try lab.control("GET", "/ports").document["proxy"].string))
+    try connection.write(Array(text.utf8))
+    #expect(String(decoding: connection.read(), as: UTF8.self).hasPrefix("HTTP/1.1 400 "))
   }
 
   @Test("the proxy leads to the lab's nodes by name and address, and nowhere else")

@@ -3,7 +3,7 @@ import SimBase
 import Testing
 
 @testable import EngineTransport
-@testable import HTTPServer
+@testable import HTTP
 @testable import LabServer
 @testable import LabStore
 
@@ -141,7 +141,7 @@ extension TestLab {
 
   /// A connection to a place on this machine.
   func call(_ place: String) throws -> SocketConnection {
-    try SocketConnection(to: SocketAddressText("tcp://" + place))
+    try SocketConnection(to: EngineAddress("tcp://" + place))
   }
 
   /// A connection to a port that is published for it.

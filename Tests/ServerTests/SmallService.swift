@@ -4,7 +4,7 @@ import NIOPosix
 import SimBase
 
 @testable import EngineTransport
-@testable import HTTPServer
+@testable import HTTP
 
 /// A service of a few paths behind a door of its own: it answers, echoes over a hijacked connection, and floods.
 final class SmallService: HTTPService {
@@ -82,7 +82,8 @@ final class SmallDoor {
   deinit { group.shutdownGracefully { _ in } }
 
   /// A client of it, the authority's own unless told otherwise.
-  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> SocketClient {
-    try SocketClient(host: "tcp://\(host):\(port)", credentials: credentials)
+  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> BlockingClient
+  {
+    try BlockingClient(host: "tcp://\(host):\(port)", credentials: credentials)
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 import Testing
 
 @testable import EngineTransport
-@testable import HTTPServer
+@testable import HTTP
 @testable import LabServer
 @testable import LabStore
 @testable import OSSupport

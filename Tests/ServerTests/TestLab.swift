@@ -103,12 +103,12 @@ final class TestLab {
   }
 
   /// A client of a node, over its unix socket.
-  func client(_ node: String = "node1") throws -> SocketClient {
-    try SocketClient(host: "unix://" + folder.sockets.node(node))
+  func client(_ node: String = "node1") throws -> BlockingClient {
+    try BlockingClient(host: "unix://" + folder.sockets.node(node))
   }
 
   /// A client of the control socket.
-  func control() throws -> SocketClient { try SocketClient(host: "unix://" + folder.sockets.control) }
+  func control() throws -> BlockingClient { try BlockingClient(host: "unix://" + folder.sockets.control) }
 
   /// Asks the control socket, and gives the status and the document.
   func control(_ method: String, _ path: String, _ body: JSON = .null) throws -> (status: Int, document: JSON) {
@@ -120,7 +120,7 @@ final class TestLab {
 
   /// A bare connection to a node.
   func connect(_ node: String = "node1") throws -> SocketConnection {
-    try SocketConnection(to: SocketAddressText("unix://" + folder.sockets.node(node)))
+    try SocketConnection(to: EngineAddress("unix://" + folder.sockets.node(node)))
   }
 
   /// What the journal holds.

@@ -14,7 +14,7 @@ import Testing
     let address = try command.run("dashboard").out
     #expect(up.out.contains("Dashboard: \(address)"))
     let (_, place, key) = try #require(address.firstMatch(of: /http:..(127.0.0.1:\d+)(.\w{24}.)/)).output
-    let client = try SocketClient(host: "tcp://\(place)")
+    let client = try BlockingClient(host: "tcp://\(place)")
     #expect(try client.send(EngineRequest("GET", "/events")).status == 403)
 
     let feed = try client.open(EngineRequest("GET", key + "events"))
@@ -24,7 +24,7 @@ import Testing
       heard += String(decoding: more, as: UTF8.self)
     }
     #expect(heard.matches(of: /event: (\w+)/).prefix(3).map(\.1) == ["lab", "scene", "clock"])
-    let history = try SocketClient(host: "tcp://\(place)").send(EngineRequest("GET", key + "history"))
+    let history = try BlockingClient(host: "tcp://\(place)").send(EngineRequest("GET", key + "history"))
     #expect(try JSON.parse(history.body)["frames"].text.contains("worker1 is killed"))
 
     #expect(try command.run("stop").code == 0)

@@ -312,7 +312,7 @@ import Testing
     let result = try up("services:\n  manager:\n    image: docker:dind\n    depends_on:\n      - registry\n")
     #expect(result.code == 1)
     let sentence = "service \"manager\" depends on undefined service \"registry\": invalid compose project"
-    #expect(result.error.contains(sentence) && result.error.contains("Remove `registry` from `depends_on`"))
+    #expect(result.error.contains(sentence) && result.error.contains("docker compose says the same"))
   }
 
   @Test("the repository's compose file makes a manager and three workers, bare")

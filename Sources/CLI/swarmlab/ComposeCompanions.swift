@@ -19,7 +19,7 @@ struct ComposeCompanions {
     if status != 0 {
       throw LabError.refused("\(services.joined(separator: ", ")) could not be started, the nodes run.")
     }
-    let laptop = try SocketClient(host: host)
+    let laptop = try BlockingClient(host: host)
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
     let path = "/v1.51/containers/json?all=1&filters=" + DateRewriting.percentEncoded(filters)
     let containers = (try? laptop.send(EngineRequest("GET", path))).flatMap { try? JSON.parse($0.body) }?.array ?? []

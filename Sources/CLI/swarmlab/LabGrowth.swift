@@ -9,14 +9,14 @@ import SimBase
 /// and joins the swarm as a person would have it join.
 struct LabGrowth {
   private let folder: LabFolder
-  private let laptop: SocketClient
+  private let laptop: BlockingClient
   private let status: JSON
   /// The words of `chaos ls` about frozen nodes, which would never answer.
   private let frozen: [Substring]
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
-    laptop = try SocketClient(host: folder.laptopHost())
+    laptop = try BlockingClient(host: folder.laptopHost())
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -89,7 +89,7 @@ struct LabGrowth {
       "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
   }
 
-  private func client(of name: String) throws -> SocketClient { try SocketClient(host: folder.sockets.host(name)) }
+  private func client(of name: String) throws -> BlockingClient { try BlockingClient(host: folder.sockets.host(name)) }
 
   private func swarmInfo(of name: String) throws -> JSON { try ask(client(of: name), "GET", "/v1.51/info")["Swarm"] }
 
@@ -115,7 +115,7 @@ struct LabGrowth {
     }
   }
 
-  private func ask(_ client: SocketClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
+  private func ask(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
     let answer: EngineResponse
     do {

@@ -25,14 +25,7 @@ enum Terminal {
   private static func put(_ text: String, _ file: Int32) { put(Array(text.utf8), file) }
 
   /// Bytes on a descriptor, all of them unless nobody reads any more.
-  static func put(_ bytes: [UInt8], _ file: Int32) {
-    var done = 0
-    while done < bytes.count {
-      let count = bytes.withUnsafeBytes { posixWrite(file, $0.baseAddress?.advanced(by: done), bytes.count - done) }
-      if count < 0 && errno != EINTR { return }
-      done += max(0, count)
-    }
-  }
+  static func put(_ bytes: [UInt8], _ file: Int32) { _ = Files.writeAll(file, bytes) }
 
   /// Rows with their columns aligned, three blanks apart, as docker prints tables.
   static func table(_ rows: [[String]]) {
@@ -96,6 +89,3 @@ enum Terminal {
     return called.hasSuffix("/swarmlab") && !hasProgram("swarmlab") ? called : "swarmlab"
   }
 }
-
-/// The system's `write`, under a name that no method of ours hides.
-private func posixWrite(_ file: Int32, _ buffer: UnsafeRawPointer?, _ count: Int) -> Int { write(file, buffer, count) }

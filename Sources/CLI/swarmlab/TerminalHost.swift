@@ -12,6 +12,8 @@ import OSSupport
 /// What the built-in docker runs in when a person calls it: this process's terminal, files and environment.
 final class TerminalHost: CLIHost {
   private let variables: [String: String?]
+  /// What is read in place of these files.
+  var substitutes: [String: [UInt8]] = [:]
 
   /// A host whose environment is this process's, but for some variables; nil unsets one.
   init(variables: [String: String?]) { self.variables = variables }
@@ -19,9 +21,7 @@ final class TerminalHost: CLIHost {
   func write(_ bytes: [UInt8], to stream: CLIStream) { Terminal.put(bytes, TerminalHost.file(stream)) }
 
   func readInput() -> [UInt8]? {
-    var chunk = [UInt8](repeating: 0, count: 1 << 16)
-    let count = read(0, &chunk, chunk.count)
-    return count > 0 ? Array(chunk[..<count]) : nil
+    (try? Files.readSome(0, retryOnInterrupt: false)).flatMap { $0.isEmpty ? nil : $0 }
   }
 
   func isTerminal(_ stream: CLIStream) -> Bool { isatty(TerminalHost.file(stream)) == 1 }
@@ -36,6 +36,7 @@ final class TerminalHost: CLIHost {
 
   func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
     do {
+      if let bytes = substitutes[path] { return bytes }
       return try Files.read(path)
     } catch {
       throw FileTrouble(reason: TerminalHost.reason(error))
@@ -93,13 +94,13 @@ final class TerminalHost: CLIHost {
   }
 
   func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
-    try SocketClient(host: host ?? "unix:///var/run/docker.sock")
+    try BlockingClient(host: host ?? "unix:///var/run/docker.sock")
   }
 
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient {
-    try SocketClient(host: host ?? "unix:///var/run/docker.sock", credentials: credentials, verifying: verifying)
+    try BlockingClient(host: host ?? "unix:///var/run/docker.sock", credentials: credentials, verifying: verifying)
   }
 
   func converse(with stream: any EngineStream) { TerminalBridge.join(stream) }

@@ -83,3 +83,15 @@ public enum ComposeCommandLine {
     do throws(FlagTrouble) { return try parser.parse(words) } catch { throw error.failure }
   }
 }
+
+extension ComposeCommandLine {
+  /// The services that `up` would start of a file, in the file's order and in long forms.
+  package static func services(of file: String, project: String, in host: any CLIHost) throws(Failure) -> [JSON.Field] {
+    let session = Session(host: host, globals: GlobalOptions())
+    let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, Notices(session))
+    let services = try loader.load().services
+    return try (loader.model()["services"].fields ?? []).compactMap { field in
+      services[field.key].map { JSON.Field(field.key, $0.json) }
+    }
+  }
+}

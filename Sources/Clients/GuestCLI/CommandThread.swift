@@ -1,11 +1,5 @@
 import OSSupport
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// A command that is under way on a thread of its own, which stands still whenever nobody has told it what it wants to know.
 ///
 /// It spares the command the way from its beginning at every step, no more: who has none begins anew. One side runs at a
@@ -41,37 +35,16 @@ final class CommandThread: @unchecked Sendable {
   }
 }
 
-/// Whose turn it is.
-final class Turns: @unchecked Sendable {
+/// Lets the world and a command run in turn.
+final class Turns: Sendable {
   enum Side {
     case world
     case command
   }
 
-  private var side = Side.world
-  private var lock = pthread_mutex_t()
-  private var bell = pthread_cond_t()
+  private let world: BinarySemaphore = BinarySemaphore()
+  private let command: BinarySemaphore = BinarySemaphore()
 
-  init() {
-    pthread_mutex_init(&lock, nil)
-    pthread_cond_init(&bell, nil)
-  }
-
-  deinit {
-    pthread_cond_destroy(&bell)
-    pthread_mutex_destroy(&lock)
-  }
-
-  func pass(to next: Side) {
-    pthread_mutex_lock(&lock)
-    side = next
-    pthread_cond_broadcast(&bell)
-    pthread_mutex_unlock(&lock)
-  }
-
-  func await(_ own: Side) {
-    pthread_mutex_lock(&lock)
-    while side != own { pthread_cond_wait(&bell, &lock) }
-    pthread_mutex_unlock(&lock)
-  }
+  func pass(to side: Side) { (side == .world ? world : command).signal() }
+  func await(_ side: Side) { (side == .world ? world : command).wait() }
 }

@@ -57,6 +57,23 @@ public enum ChildProcess {
     return child
   }
 
+  /// Starts a program of the PATH whose standard input and output are the other end of the returned socket.
+  package static func start(connectedTo words: [String]) throws(LabError) -> (socket: Int32, child: pid_t) {
+    #if canImport(Darwin)
+      let type = SOCK_STREAM
+    #else
+      let type = Int32(SOCK_STREAM.rawValue)
+    #endif
+    var ends: [Int32] = [0, 0]
+    if socketpair(AF_UNIX, type, 0, &ends) != 0 { throw .system(doing: "make", "a socket", errno) }
+    defer { close(ends[1]) }
+    do { return (ends[0], try start("/usr/bin/env", ["env"] + words, files: [ends[1], ends[1], STDERR_FILENO])) } catch
+    {
+      close(ends[0])
+      throw error
+    }
+  }
+
   /// Ends a child if it still runs, and lets the system forget it.
   package static func end(_ child: pid_t) {
     kill(child, SIGKILL)

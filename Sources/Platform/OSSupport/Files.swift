@@ -1,3 +1,5 @@
+import SystemPackage
+
 #if canImport(Darwin)
   import Darwin
 #else
@@ -8,19 +10,21 @@
 public enum Files {
   /// The whole file.
   public static func read(_ path: String) throws(LabError) -> [UInt8] {
-    let file = open(path, O_RDONLY | O_CLOEXEC)
-    if file < 0 { throw .system(doing: "read", path, errno) }
-    defer { close(file) }
-    var bytes: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 1 << 16)
-    while true {
-      let count = chunk.withUnsafeMutableBytes { Glue.read(file, $0.baseAddress, $0.count) }
-      if count < 0 {
-        if errno == EINTR { continue }
-        throw .system(doing: "read", path, errno)
+    try naming("read", path) {
+      let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
+      return try file.closeAfter {
+        var bytes: [UInt8] = []
+        while case let more = try readSome(file.rawValue), !more.isEmpty { bytes += more }
+        return bytes
       }
-      if count == 0 { return bytes }
-      bytes.append(contentsOf: chunk[..<count])
+    }
+  }
+
+  /// Waits for the next bytes of a descriptor; empty at its end.
+  package static func readSome(_ file: Int32, retryOnInterrupt: Bool = true) throws -> [UInt8] {
+    try [UInt8](unsafeUninitializedCapacity: 1 << 16) { buffer, count in
+      count = try FileDescriptor(rawValue: file)
+        .read(into: UnsafeMutableRawBufferPointer(buffer), retryOnInterrupt: retryOnInterrupt)
     }
   }
 
@@ -29,23 +33,28 @@ public enum Files {
     throws(LabError)
   {
     let draft = path + ".new"
-    let file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
-    if file < 0 { throw .system(doing: "write", path, errno) }
-    let written = writeAll(file, bytes)
-    let isWhole = written && (!synced || fsync(file) == 0)
-    let failure = errno
-    close(file)
-    if !isWhole {
-      unlink(draft)
-      throw .system(doing: "write", path, failure)
-    }
-    if rename(draft, path) != 0 {
-      let failure = errno
-      unlink(draft)
-      throw .system(doing: "write", path, failure)
+    try naming("write", path) {
+      var isRenamed = false
+      defer { if !isRenamed { unlink(draft) } }
+      let file = try FileDescriptor.open(
+        FilePath(draft), .writeOnly, options: [.create, .truncate, .closeOnExec],
+        permissions: FilePermissions(rawValue: mode))
+      try file.closeAfter {
+        try file.writeAll(bytes)
+        if synced, fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) }
+      }
+      if rename(draft, path) != 0 { throw Errno(rawValue: errno) }
+      isRenamed = true
     }
     // The name is the folder's: without this a power cut may bring the old file back. Not every file system can do it.
     if synced { try? sync(folder(of: path)) }
+  }
+
+  /// Gives the system's error the name of the file.
+  private static func naming<Result>(_ action: String, _ path: String, _ body: () throws -> Result) throws(LabError)
+    -> Result
+  {
+    do { return try body() } catch { throw .system(doing: action, path, (error as? Errno)?.rawValue ?? EIO) }
   }
 
   /// The path from the root, without what does not count in it.
@@ -67,22 +76,17 @@ public enum Files {
 
   /// Waits until the file's bytes are on the disk.
   package static func sync(_ path: String) throws(LabError) {
-    let file = open(path, O_RDONLY | O_CLOEXEC)
-    if file < 0 { throw .system(doing: "sync", path, errno) }
-    defer { close(file) }
-    if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
+    try naming("sync", path) {
+      let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
+      try file.closeAfter { if fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) } }
+    }
   }
 
   /// Writes all the bytes; false, with `errno` set, where that fails.
   package static func writeAll(_ file: Int32, _ bytes: [UInt8]) -> Bool {
-    var done = 0
-    while done < bytes.count {
-      let count = bytes.withUnsafeBytes { Glue.write(file, $0.baseAddress?.advanced(by: done), bytes.count - done) }
-      if count < 0 {
-        if errno == EINTR { continue }
-        return false
-      }
-      done += count
+    do { try FileDescriptor(rawValue: file).writeAll(bytes) } catch {
+      errno = (error as? Errno)?.rawValue ?? EIO
+      return false
     }
     return true
   }
@@ -187,25 +191,6 @@ public enum Files {
       if name != "." && name != ".." { names.append(name) }
     }
     return names
-  }
-}
-
-/// Names that Swift's own members would hide.
-package enum Glue {
-  package static func read(_ file: Int32, _ buffer: UnsafeMutableRawPointer?, _ count: Int) -> Int {
-    #if canImport(Darwin)
-      Darwin.read(file, buffer, count)
-    #else
-      Glibc.read(file, buffer, count)
-    #endif
-  }
-
-  package static func write(_ file: Int32, _ buffer: UnsafeRawPointer?, _ count: Int) -> Int {
-    #if canImport(Darwin)
-      Darwin.write(file, buffer, count)
-    #else
-      Glibc.write(file, buffer, count)
-    #endif
   }
 }
 

@@ -1,27 +1,35 @@
-import Shell
+import Control
 import SimBase
 
-// What a lab's commands, checks and files mean, whether they run in process or on a running lab.
-
 extension Unifier {
-  /// Holds what a command has printed against what the lab shows. No status says that it was hung up on.
-  package mutating func judge(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep
-  {
-    var step = step(command, of: file, failing: LabRunner.lines(output, status))
-    // The lab's own verbs talk to the author: what they print counts only where the lab shows it.
+  /// Compares what a command has printed with what the lab shows. No status says that it was hung up on.
+  mutating func judge(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep {
+    var step = LabStep(
+      file: file, line: command.line, place: command.place, script: substituted(command.script),
+      expected: command.expected.map(substituted), actual: Self.lines(output, status), status: status, verdict: .failed)
+    let actual = command.expected.contains(where: Self.isClockLine) ? step.actual : step.actualWithoutClock
+    // What the lab's own verbs print counts only where the lab shows it.
     let counts = !command.isOwnVerb || !Unifier.tidy(command.expected).isEmpty
-    if counts ? agrees(expected: command.expected, actual: step.actual, isUnordered: command.isUnordered) : status == 0
-    {
+    if counts ? agrees(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
       step.verdict = .passed
     }
     return step
   }
 
-  /// The step of a command that has failed with these lines.
-  func step(_ command: LabCommand, of file: String, failing actual: [String]) -> LabStep {
-    LabStep(
-      file: file, line: command.line, place: command.place, script: substituted(command.script),
-      expected: command.expected.map(substituted), actual: actual, verdict: .failed)
+  /// The lines of an output with the line for its status. A command without an answer has no other line.
+  private static func lines(_ output: [UInt8], _ status: Int?) -> [String] {
+    guard let status else { return ["[no answer]"] }
+    var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
+      // A progress line goes back to its beginning before it ends: `\r\r\n`.
+      String(decoding: line.reversed().drop { $0 == UInt8(ascii: "\r") }.reversed(), as: UTF8.self)
+    }
+    if lines.last == "" { lines.removeLast() }
+    return lines + (status == 0 ? [] : ["[exit \(status)]"])
+  }
+
+  /// Whether `swarmlab clock` has printed a line. Like progress, it counts only where a lab shows it.
+  fileprivate static func isClockLine(_ line: String) -> Bool {
+    ClockVerb.lineBeginnings.contains { line.hasPrefix($0.trimmed() + "  ") }
   }
 
   /// The IDs, tokens and drawn names of a text.
@@ -30,34 +38,19 @@ extension Unifier {
   }
 }
 
+extension LabStep {
+  var actualWithoutClock: [String] { actual.filter { !Unifier.isClockLine($0) } }
+}
+
 extension LabCommand {
   /// Whether it acts on the lab itself.
   package var isOwnVerb: Bool { script.hasPrefix("swarmlab ") }
-}
 
-extension LabPlace {
-  /// The words for a node that is not one of these; nil where it is.
-  package func lack(among nodes: [String]) -> String? {
-    if self == .laptop || nodes.contains(name) { return nil }
-    return "there is no node \(name): the lab has \(nodes.isEmpty ? "none" : nodes.joined(separator: ", "))"
-  }
-}
+  private var lastLine: String { expected.last { !$0.trimmed().isEmpty }?.trimmed() ?? "" }
 
-extension LabCheck {
-  /// Has its questions asked, and tells which goals are not reached.
-  package func finding(by ask: (LabCommand) -> LabStep) -> LabFinding {
-    let asked = goals.map { LabFinding.Failure(sentence: $0.sentence, step: ask($0.command)) }
-    return LabFinding(name: name, line: line, goals: goals.count, failures: asked.filter { $0.step.verdict == .failed })
-  }
-}
+  /// Whether the book shows it without an end.
+  package var isEndless: Bool { lastLine == "[no answer]" }
 
-extension LabFile {
-  /// Writes it, with the folders above it and with the names that are bound.
-  package func write(into files: LabFiles, from directory: String, by unifier: Unifier, at now: Instant)
-    throws(FileError)
-  {
-    let path = FileTree.absolute(path, from: directory)
-    try files.tree.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: now)
-    try files.tree.write(path, Array(unifier.substituted(text).utf8), at: now)
-  }
+  /// Whether it has succeeded, or failed as the book shows.
+  package func ends(with status: Int?) -> Bool { status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine }
 }

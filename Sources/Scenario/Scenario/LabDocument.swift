@@ -1,3 +1,4 @@
+import Control
 import Engine
 import Shell
 import SimBase
@@ -56,6 +57,21 @@ public enum LabNodes: Sendable, Equatable {
   /// A swarm that is formed already.
   case formed(managers: Int, workers: Int)
 
+  /// How many of them are managers from the start.
+  public var managers: Int { if case .formed(let managers, _) = self { managers } else { 0 } }
+
+  /// All machines, with the usual addresses where the file gives none.
+  public var all: [(name: String, address: String)] {
+    switch self {
+    case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.usualAddress($0)) }
+    case .formed(let managers, let workers):
+      let names = (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
+      return names.enumerated().map {
+        ($1, IPv4Address(raw: IPv4Address(192, 168, 99, 100).raw + UInt32($0)).description)
+      }
+    }
+  }
+
   /// So many bare machines `node1`, `node2`, … at 10.99.0.11 and up.
   public static func count(_ count: Int) -> LabNodes {
     .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.usualAddress($0)) })
@@ -77,34 +93,6 @@ public struct LabNode: Sendable, Equatable {
 
   /// The address of a bare machine that is given none, by its place from 0.
   package static func usualAddress(_ place: Int) -> String { "10.99.0.\(11 + place)" }
-}
-
-/// Where a command runs.
-public enum LabPlace: Sendable, Hashable, Comparable {
-  /// The machine that the lab itself runs on, which has the lab's own verbs.
-  case laptop
-  /// A node by its name.
-  case node(String)
-
-  /// The name for people.
-  public var name: String {
-    switch self {
-    case .laptop: "laptop"
-    case .node(let name): name
-    }
-  }
-
-  /// What stands before a command there: `node1#`.
-  package var prompt: String { name + (self == .laptop ? "$" : "#") }
-
-  /// The laptop first, then nodes by name.
-  public static func < (a: LabPlace, b: LabPlace) -> Bool {
-    switch (a, b) {
-    case (.laptop, .node): true
-    case (.node(let one), .node(let other)): one < other
-    default: false
-    }
-  }
 }
 
 /// Something that a lab does, or asks of the student.

@@ -1,3 +1,4 @@
+import Control
 import SimBase
 
 /// A command that was run, and how it was judged.
@@ -8,6 +9,8 @@ public struct LabStep: Sendable, Equatable {
     case passed
     /// It did not.
     case failed
+    /// The backend cannot do what it asks for, and says why.
+    case skipped(String)
   }
 
   /// The lab's file.
@@ -22,13 +25,22 @@ public struct LabStep: Sendable, Equatable {
   public var expected: [String]
   /// What it printed, `[exit 1]` included.
   public var actual: [String]
+  /// Its exit status; nil where it was hung up on.
+  public var status: Int?
   /// The judgement.
   public var verdict: Verdict
+
+  /// Whether `lab bless` writes its output down: it differs, or the lab does not show what its own verb has printed.
+  public var needsBlessing: Bool {
+    verdict == .failed
+      || verdict == .passed && Unifier.tidy(expected).isEmpty && !Unifier.tidy(actualWithoutClock).isEmpty
+  }
 
   /// The step as a reader of a failure needs it: where, what, and the lines that differ.
   public var text: String {
     let head = "\(file):\(line): \(place.prompt) \(script)"
     if verdict == .passed { return head }
+    if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
     let lines = Difference.lines(Unifier.tidy(expected), Unifier.tidy(actual))
     return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
   }
@@ -42,27 +54,27 @@ public struct LabReport: Sendable, Equatable {
   public var file: String
   /// What was run, in order.
   public var steps: [LabStep]
-  /// The seed that it ran on.
-  public var seed: UInt64
-  /// The hash of its history.
-  public var traceHash: String
-  /// Invariants of a swarm that did not hold: each is a fault of the simulator's.
-  public var violations: [String] = []
+  package var summary: RunSummary
 
-  /// How many steps printed what was expected.
-  public var passed: Int { steps.count - failed }
-  /// How many did not.
-  public var failed: Int { steps.reduce(0) { $0 + ($1.verdict == .failed ? 1 : 0) } }
-  /// Whether every step passed and every invariant held.
-  public var isPassed: Bool { failed == 0 && violations.isEmpty }
-  /// The failures, in order.
   public var failures: [LabStep] { steps.filter { $0.verdict == .failed } }
+  public var skips: [LabStep] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }
+  public var passed: Int { steps.count { $0.verdict == .passed } }
+  public var failed: Int { failures.count }
 
-  /// Failures with their differences, the count, and the line that says which history this was.
+  /// Whether no step failed and every invariant held.
+  public var isPassed: Bool { failed == 0 && summary.violations.isEmpty }
+
+  /// Failures with their differences, what was skipped, the counts, and which history this was.
   public var text: String {
-    let lines = failures.map(\.text) + violations.map { "law broken: \($0)" }
-    return (lines + ["\(passed) passed, \(failed) failed", "trace \(traceHash) seed \(seed)"])
-      .joined(separator: "\n") + "\n"
+    let lines =
+      steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
+    return (lines + [Self.counts(passed, failed, skips.count)] + traceLine).joined(separator: "\n") + "\n"
+  }
+
+  var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }
+
+  static func counts(_ passed: Int, _ failed: Int, _ skipped: Int) -> String {
+    "\(passed) passed, \(failed) failed" + (skipped > 0 ? ", \(skipped) skipped" : "")
   }
 }
 
@@ -113,7 +125,7 @@ extension LabDocument {
   public func blessed(with steps: [LabStep]) throws(LabFileError) -> SavedText {
     var text = source
     for command in commands.reversed() {
-      guard let step = steps.first(where: { $0.line == command.line }), step.verdict == .failed else { continue }
+      guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }
       let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
       if !text.replace(range, with: step.actual) {
         throw LabFileError(

@@ -1,77 +1,92 @@
+import Control
+import OSSupport
 import Shell
 import SimBase
 
-/// Runs a lab, one command after another, and judges what each prints.
+/// Keeps how far a lab file has come on a lab that outlives the runner.
+package protocol ProgressStore: AnyObject {
+  /// What the file's IDs and tokens are called in this lab, as far as a text needs them.
+  func unifier(for text: String) -> Unifier
+  /// An item has been carried out. A file has no step.
+  func note(_ item: LabItem, _ step: LabStep?)
+}
+
+/// Runs a lab file on a backend, one command after another, and judges what each prints.
 ///
-/// Every prompt is a shell session that goes on from command to command: variables, functions and directories stay. A
-/// command costs 40 virtual milliseconds, a CLI's start, and so does each further program that it runs; one that has not ended after its time limit is hung up on, as
-/// by ^C, and counts as `[no answer]`. Background jobs go on while time passes; what they print stands before the next
-/// output of their prompt.
-public final class LabRunner {
-  /// How a lab is run.
-  public struct Options: Sendable {
+/// Every prompt is a shell that goes on from command to command. A command that has not ended after its time limit is hung
+/// up on, as by ^C, and counts as `[no answer]`. Background jobs go on while time passes; what they print stands before the
+/// next output of their prompt.
+package final class LabRunner {
+  package struct Options: Sendable {
     /// How long a command may take before it is hung up on.
-    public var commandTimeout = Duration.seconds(90)
-    /// What starting a command costs.
-    public var commandCost = Duration.milliseconds(40)
+    package var commandTimeout: Duration = .seconds(90)
 
-    /// The usual settings.
-    public init() {}
+    package init() {}
   }
 
-  /// The lab.
-  public let document: LabDocument
+  package let document: LabDocument
+  package let prompts: Prompts
+  package let options: Options
+  /// What checks have asked that the backend cannot do.
+  private(set) var skippedChecks: [String] = []
   private let file: String
-  private let host: any LabHost
-  private let options: Options
-  private var unifier = Unifier()
-  private var sessions: [LabPlace: LabSession] = [:]
-  private var next = 0
-  /// How many programs the present command has run.
-  private var programsRun = 0
+  private weak var progress: (any ProgressStore)?
+  private var unifier: Unifier = Unifier()
+  private var next: Int = 0
   private var steps: [LabStep] = []
+  /// As it was at `close`. Nil before that, and for ever where the prompts are somebody else's.
+  private var finalSummary: RunSummary?
+  private var ownsPrompts: Bool = false
 
-  /// A run of a lab on a host that has its machines already.
-  public init(_ document: LabDocument, file: String, on host: any LabHost, options: Options = Options()) {
-    self.document = document
-    self.file = file
-    self.host = host
-    self.options = options
+  /// A run with prompts of its own, on a backend that has its nodes already.
+  package convenience init(
+    _ document: LabDocument, file: String, on backend: any ClusterBackend, options: Options = Options()
+  ) {
+    self.init(document, file: file, at: Prompts(on: backend), progress: nil, options: options)
+    ownsPrompts = true
   }
 
-  /// Runs the whole lab; `each` sees every step when it is done.
-  public func run(each: (LabStep) -> Void = { _ in }) -> LabReport {
+  package init(
+    _ document: LabDocument, file: String, at prompts: Prompts, progress: (any ProgressStore)?,
+    options: Options = Options()
+  ) {
+    (self.document, self.file, self.prompts, self.progress, self.options) = (document, file, prompts, progress, options)
+  }
+
+  deinit { close() }
+
+  package var backend: any ClusterBackend { prompts.backend }
+
+  /// Ends the background jobs, and lets the backend clean up.
+  package func close() {
+    guard ownsPrompts, finalSummary == nil else { return }
+    finalSummary = backend.summary
+    prompts.close()
+    backend.close()
+  }
+
+  /// Runs the whole lab and closes it; `each` sees every step when it is done.
+  package func run(each: (LabStep) -> Void = { _ in }) -> LabReport {
     while let step = step() { each(step) }
+    close()
     return report
   }
 
   /// What has been done so far.
-  public var report: LabReport {
-    LabReport(
-      title: document.title, file: file, steps: steps, seed: host.seed, traceHash: host.traceHash,
-      violations: host.violations)
+  package var report: LabReport {
+    LabReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
   }
 
-  /// Does the next thing that the lab says; nil at its end. Files are written on the way.
-  public func step() -> LabStep? {
-    while next < document.items.count {
-      let item = document.items[next]
-      next += 1
-      switch item {
-      case .file(let file): write(file)
-      case .check, .solution, .wrong: break
-      case .command(let command):
-        let step = run(command)
-        steps.append(step)
-        return step
-      }
-    }
-    return nil
+  /// Runs the next command, and writes the files before it; nil at the end.
+  package func step() -> LabStep? {
+    let count = steps.count
+    while steps.count == count, next < document.items.count, backend.failure == nil { advance(toItem: next + 1) }
+    return steps.count > count ? steps.last : nil
   }
 
   /// Does what comes before the item of this index.
   func advance(toItem index: Int) {
-    while next < index, next < document.items.count {
+    while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {
       case .file(let file): write(file)
       case .command(let command): steps.append(run(command))
@@ -81,92 +96,85 @@ public final class LabRunner {
     }
   }
 
+  // MARK: Commands and files
+
+  /// A command with what earlier output has bound.
+  package func script(of command: LabCommand) -> String { bindings(for: command.script).substituted(command.script) }
+
+  /// Runs a command at its prompt and judges it, wherever the lab stands.
+  package func run(_ command: LabCommand) -> LabStep { run(command, limit: options.commandTimeout) }
+
+  /// The same with another time limit, or as somebody has typed it.
+  package func run(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabStep {
+    var bound = bindings(for: command.script)
+    let step = run(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
+    unifier = bound
+    progress?.note(.command(command), step)
+    return step
+  }
+
+  private func run(
+    _ command: LabCommand, as typed: String? = nil, at session: PromptSession, limit: Duration?,
+    binding unifier: inout Unifier
+  ) -> LabStep {
+    let earlier = backend.summary.skips
+    if !command.isOwnVerb { prompts.scheduler.wait(atMost: Prompts.startTime) }
+    let (output, status) = session.run(typed ?? unifier.substituted(command.script), limit: limit)
+    var step = unifier.judge(command, of: file, printing: output, status: status)
+    if let skip = backend.summary.skips.dropFirst(earlier.count).first {
+      step.verdict = .skipped(skip.reason)
+    } else if step.verdict == .failed, let cause = earlier.first(where: \.changesCluster) {
+      step.verdict = .skipped("it differs after a skipped command (\(cause.reason))")
+    }
+    return step
+  }
+
+  /// Writes a file at its place, wherever the lab stands. Returns the error, if there is one.
+  @discardableResult
+  package func write(_ file: LabFile) -> String? {
+    let session = prompts.session(at: file.place)
+    let (path, text) = (
+      FileTree.absolute(file.path, from: session.directory), bindings(for: file.text).substituted(file.text)
+    )
+    session.files.sync()
+    do {
+      try session.files.tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
+      try session.files.tree.write(path, Array(text.utf8), at: backend.now)
+    } catch { return "\(file.path): \(error.sentence)" }
+    session.files.push()
+    if let error = session.files.error.take() { return "\(file.path): \(error)" }
+    progress?.note(.file(file), nil)
+    return nil
+  }
+
+  private func bindings(for text: String) -> Unifier { progress?.unifier(for: text) ?? unifier }
+
   // MARK: Checks
 
-  /// Asks a check's questions, and tells which goals are not reached.
-  public func judge(_ check: LabCheck) -> LabFinding {
-    // What a question binds is forgotten: a check that is asked twice must mean the same twice.
-    let saved = unifier
-    defer { unifier = saved }
-    return check.finding(by: run)
+  /// Asks a check's questions, and tells which goals are not reached. One that has to wait makes a paced clock jump.
+  package func judge(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> LabFinding {
+    // What a question binds or sets is forgotten: a check that is asked twice must mean the same twice, and a student
+    // may be busy at the prompt itself.
+    var unifier = bindings(for: check.goals.map(\.command.script).joined(separator: "\n"))
+    var copies: [LabPlace: PromptSession] = [:]
+    var finding = LabFinding(name: check.name, line: check.line, goals: check.goals.count, failures: [])
+    for goal in check.goals where backend.failure == nil || finding.isPassed {
+      let place = goal.command.place
+      let session = copies[place] ?? prompts.session(at: place).copyForCheck()
+      copies[place] = session
+      let step = backend.hurrying(after: delay) {
+        run(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
+      }
+      if step.verdict == .failed { finding.failures.append(LabFinding.Failure(sentence: goal.sentence, step: step)) }
+      if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
+    }
+    for place in copies.keys.sorted() { copies[place]?.close() }
+    if let reason = finding.skipReason {
+      skippedChecks.append("\(file):\(check.line): check \(check.name) skipped: \(reason)")
+    }
+    return finding
   }
 
   /// Does what a solution says; what it prints does not count.
-  public func perform(_ script: LabScript) { for command in script.commands { _ = run(command) } }
-
-  // MARK: Steps
-
-  /// Writes a file at its place, wherever the lab stands.
-  func write(_ file: LabFile) {
-    let session = session(at: file.place)
-    try? file.write(into: session.files, from: session.shell.directory, by: unifier, at: host.now)
-  }
-
-  /// A command with what earlier output has bound.
-  func script(of command: LabCommand) -> String { unifier.substituted(command.script) }
-
-  /// Runs a command at its prompt and judges it, wherever the lab stands.
-  func run(_ command: LabCommand) -> LabStep {
-    let script = unifier.substituted(command.script)
-    if let lack = command.place.lack(among: host.nodeNames) { return unifier.step(command, of: file, failing: [lack]) }
-    if !command.isOwnVerb { advance(by: options.commandCost) }
-    programsRun = 0
-    let (output, status) = session(at: command.place).run(script, until: host.now + options.commandTimeout)
-    return unifier.judge(command, of: file, printing: output, status: status)
-  }
-
-  /// The lines of an output with the line for its status. A command without an answer has no other line.
-  static func lines(_ output: [UInt8], _ status: Int?) -> [String] {
-    guard let status else { return ["[no answer]"] }
-    var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
-      // A progress line goes back to its beginning before it ends: `\r\r\n`.
-      String(decoding: line.reversed().drop { $0 == UInt8(ascii: "\r") }.reversed(), as: UTF8.self)
-    }
-    if lines.last == "" { lines.removeLast() }
-    return lines + (status == 0 ? [] : ["[exit \(status)]"])
-  }
-
-  private func session(at place: LabPlace) -> LabSession {
-    if let session = sessions[place] { return session }
-    let session = LabSession(place, host: host, runner: self)
-    sessions[place] = session
-    return session
-  }
-
-  // MARK: What sessions ask of it
-
-  /// Lets time pass, and background jobs with it.
-  func advance(by span: Duration) {
-    let end = host.now + span
-    while true {
-      let due = sessions.values.filter { $0.alarm.map { $0 <= end } ?? false }
-        .min { ($0.alarm ?? .distantFuture, $0.place) < ($1.alarm ?? .distantFuture, $1.place) }
-      guard let due, let alarm = due.alarm else { break }
-      if alarm > host.now { host.advance(by: alarm - host.now) }
-      due.wake()
-    }
-    if end > host.now { host.advance(by: end - host.now) }
-  }
-
-  /// Runs a program for a session.
-  func run(_ call: LabCall) -> LabAnswer {
-    let words = call.command.arguments
-    if call.place == .laptop, words.first == "swarmlab" { return control(Array(words.dropFirst()), call.limit) }
-    if call.place == .laptop, let inner = NodeExec(words), host.firstNodeNames.contains(inner.node) {
-      return session(at: .node(inner.node)).run(inner, call)
-    }
-    // A command's cost is its first program's; each further one, as in a loop, starts anew.
-    if programsRun > 0 { advance(by: options.commandCost) }
-    programsRun += 1
-    return host.run(call)
-  }
-
-  private func control(_ words: [String], _ limit: Instant) -> LabAnswer {
-    guard words.first == "wait", words.count == 2 else { return host.control(words, limit: limit) }
-    guard let span = Duration(span: words[1]), span >= .zero else {
-      return .ended([LabOutput(.error, "swarmlab wait: not a duration: \(words[1]) (try 5s or 1m30s)\n")], status: 64)
-    }
-    advance(by: span)
-    return .ended([], status: 0)
-  }
+  func perform(_ script: LabScript) { for command in script.commands where backend.failure == nil { _ = run(command) } }
 }

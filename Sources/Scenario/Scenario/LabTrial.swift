@@ -1,3 +1,4 @@
+import Control
 import SimBase
 
 /// What a check found.
@@ -19,12 +20,16 @@ public struct LabFinding: Sendable, Equatable {
   /// The goals that are not reached, in order.
   public var failures: [Failure]
 
+  /// Why the backend cannot tell of some goal.
+  public var skipReason: String?
+
   /// Whether all goals are reached.
-  public var isPassed: Bool { failures.isEmpty }
+  public var isPassed: Bool { failures.isEmpty && skipReason == nil }
 
   /// One line for a check that is passed; else a sentence for each goal that is not reached.
   public var text: String {
-    isPassed ? "\(name): done" : failures.map { "\(name): \($0.sentence)" }.joined(separator: "\n")
+    let sentences = isPassed ? ["done"] : failures.map(\.sentence) + (skipReason.map { ["skipped: " + $0] } ?? [])
+    return sentences.map { "\(name): \($0)" }.joined(separator: "\n")
   }
 }
 
@@ -55,73 +60,84 @@ public struct LabTrial: Sendable, Equatable {
   /// The commands of the transcript over all seeds.
   public var agreements: [Agreement]
 
+  /// The checks that the backend cannot ask, a line each.
+  public var skippedChecks: [String] = []
+
   /// Whether the lab holds.
   public var isPassed: Bool {
     transcript.failed == 0 && faults.isEmpty && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
   }
 
-  /// Tries a lab on these seeds, the first of which is the transcript's own. Each run gets a host of its own.
-  public static func run(
+  /// Tries a lab on these seeds, the first of which is the transcript's own. Each run gets a backend of its own, once
+  /// the one before is closed.
+  package static func run(
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
-    makeHost: (_ seed: UInt64) throws -> any LabHost
-  ) rethrows -> LabTrial {
-    precondition(!seeds.isEmpty, "a trial needs a seed")
-    var trial: LabTrial?
+    makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
+  ) throws -> LabTrial {
     var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
-    var faults: [String] = []
+    var (transcript, faults, skipped) = (LabReport?.none, [String](), [String]())
     for seed in seeds {
-      let runner = LabRunner(document, file: file, on: try makeHost(seed), options: options)
-      faults += try prove(document, runner, "\(file):", "seed \(seed)", options) { try makeHost(seed) }
+      func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
+      let asksIndependence = document.hasIndependentExercises && transcript == nil
+      let runner = try fresh()
+      faults += prove(runner, "\(file):", "seed \(seed)")
       let report = runner.report
-      faults += report.violations.map { "\(file): seed \(seed): law broken: \($0)" }
-      if document.hasIndependentExercises, trial == nil {
-        faults += try dependences(solved: runner) {
-          LabRunner(document, file: file, on: try makeHost(seed), options: options)
+      if asksIndependence {
+        for check in document.checks { faults += require(check, on: runner, "at the end of the lab") }
+      }
+      runner.close()
+      skipped += runner.skippedChecks
+      faults += report.summary.violations.map { "\(file): seed \(seed): invariant broken: \($0)" }
+      for case (let index, .check(let check)) in document.items.enumerated() {
+        for wrong in document.wrongSolutions(of: check) {
+          let other = try fresh()
+          defer { other.close() }
+          replay(document, before: index, on: other)
+          other.perform(wrong)
+          if !other.judge(check).isPassed { continue }
+          faults.append(
+            "\(file):\(check.line): check \(check.name) passes after the wrong solution of line \(wrong.line) (seed \(seed))"
+          )
         }
       }
+      if asksIndependence { faults += try dependences(of: document, fresh: fresh) }
       for (place, step) in report.steps.enumerated() {
         agreements[place].runs += 1
-        if step.verdict == .passed { continue }
+        if step.verdict != .failed { continue }
         agreements[place].differing.append(seed)
         agreements[place].firstDifference = agreements[place].firstDifference ?? step
       }
-      if trial == nil { trial = LabTrial(file: file, transcript: report, faults: [], agreements: []) }
+      transcript = transcript ?? report
     }
-    guard var done = trial else { preconditionFailure("no seed was tried") }
-    done.faults = faults
-    done.agreements = agreements
-    return done
+    guard let transcript else { preconditionFailure("a trial needs a seed") }
+    return LabTrial(
+      file: file, transcript: transcript, faults: faults, agreements: agreements, skippedChecks: Set(skipped).sorted())
   }
 
   /// Runs the whole lab, with every check's solution in the check's place, and tells what is wrong with the checks.
-  private static func prove(
-    _ document: LabDocument, _ runner: LabRunner, _ file: String, _ seed: String, _ options: LabRunner.Options,
-    makeHost: () throws -> any LabHost
-  ) rethrows -> [String] {
+  private static func prove(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
     var faults: [String] = []
-    for (index, item) in document.items.enumerated() {
-      guard case .check(let check) = item else { continue }
+    for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.advance(toItem: index)
       let head = "\(file)\(check.line): check \(check.name)"
       if runner.judge(check).isPassed { faults.append("\(head) passes before its solution (\(seed))") }
-      guard let solution = document.solution(of: check) else {
+      guard let solution = runner.document.solution(of: check) else {
         faults.append("\(head) has no solution")
         continue
       }
       runner.perform(solution)
-      let after = runner.judge(check)
-      faults += after.failures.map { "\(head) fails after its solution (\(seed)): \($0.sentence)\n\($0.step.text)" }
-      for wrong in document.wrongSolutions(of: check) {
-        let other = LabRunner(document, file: runner.report.file, on: try makeHost(), options: options)
-        replay(document, before: index, on: other)
-        other.perform(wrong)
-        if other.judge(check).isPassed {
-          faults.append("\(head) passes after the wrong solution of line \(wrong.line) (\(seed))")
-        }
-      }
+      faults += require(check, on: runner, "after its solution")
     }
-    runner.advance(toItem: document.items.count)
+    runner.advance(toItem: runner.document.items.count)
     return faults
+  }
+
+  /// A line for each goal of a check that is not reached.
+  static func require(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
+    let (file, seed) = (runner.report.file, runner.report.summary.seed)
+    return runner.judge(check).failures.map {
+      "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.sentence)\n\($0.step.text)"
+    }
   }
 
   /// Brings a fresh run to where a check stands, earlier checks solved.
@@ -136,7 +152,7 @@ public struct LabTrial: Sendable, Equatable {
 
   /// What is wrong, the share of agreement where it is not whole, and a verdict.
   public var text: String {
-    var lines = transcript.failures.map(\.text) + faults
+    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + faults
     for agreement in agreements where !agreement.differing.isEmpty && agreement.runs > 1 {
       let share = "\(agreement.runs - agreement.differing.count)/\(agreement.runs)"
       let seeds = agreement.differing.prefix(5).map(String.init).joined(separator: ", ")
@@ -145,8 +161,13 @@ public struct LabTrial: Sendable, Equatable {
       lines.append("\(file):\(agreement.command.line): agrees on \(share) seeds\(mark), not on \(seeds)\(more)")
       if agreement.command.isRequired, let step = agreement.firstDifference { lines.append(step.text) }
     }
-    lines.append("\(transcript.passed) passed, \(transcript.failed) failed; \(faults.count) faults in checks")
-    lines.append("trace \(transcript.traceHash) seed \(transcript.seed)")
+    // A command that must agree on every seed has failed if it differs on one.
+    let unsteady = zip(transcript.steps, agreements).count {
+      $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
+    }
+    let counts = LabReport.counts(
+      transcript.passed - unsteady, transcript.failed + unsteady, transcript.skips.count + skippedChecks.count)
+    lines += ["\(counts); \(faults.count) faults in checks"] + transcript.traceLine
     return lines.joined(separator: "\n") + "\n"
   }
 }

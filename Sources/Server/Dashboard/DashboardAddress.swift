@@ -1,5 +1,5 @@
 import Crypto
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport

@@ -1,5 +1,5 @@
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import NIOPosix
@@ -15,8 +15,8 @@ package final class DashboardServer: HTTPService {
   private unowned let server: any DashboardHost
   private let feed: DashboardFeed
   private let past: HistoryEndpoint
-  private let bookPath: String
-  private var desks: [TerminalRelay] = []
+  private let lessonPath: String
+  private var relays: [TerminalRelay] = []
 
   /// What the page may ask of the control socket's API.
   private static let commands: Set<String> = [
@@ -29,7 +29,7 @@ package final class DashboardServer: HTTPService {
     address = try DashboardAddress(of: folder)
     feed = DashboardFeed(server)
     past = HistoryEndpoint(folder: folder.path, loop: server.loop)
-    bookPath = folder.bookPath
+    lessonPath = folder.lessonPath
     let endpoint = ListenerPolicy(node: nil, pages: OriginGuard(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
     // No half-closure: a browser that closes its side has gone, and what it asked for ends.
@@ -67,10 +67,10 @@ package final class DashboardServer: HTTPService {
     case ("GET", "/events"): feed.admit(connection)
     case ("GET", "/history"): past.tell(connection, until: server.world.now())
     case ("GET", "/desk"):
-      desks.removeAll(where: \.isClosed)
-      if let desk = TerminalRelay(request, from: connection, bookPath: bookPath, loop: server.loop) {
-        desks.append(desk)
-      }
+      relays.removeAll(where: \.isClosed)
+      let relay = TerminalRelay(lessonPath: lessonPath, loop: server.loop)
+      relays.append(relay)
+      connection.upgrade(toWebSocket: relay, orRefuse: "the desk is a web socket, for the dashboard's terminals")
     case ("GET", "/next"):
       let events = server.world.timeline?.eventsUntilNews ?? 0
       connection.answer(.page("application/json"), Array("{\"events\":\(events)}\n".utf8))
@@ -83,19 +83,16 @@ package final class DashboardServer: HTTPService {
   /// The lab stops, and leaves no process behind.
   package func stop() {
     past.stop()
-    for desk in desks { desk.close() }
+    for desk in relays { desk.close() }
   }
 
   package func hungUp(_ connection: HTTPConnection) {
     feed.dismiss(connection)
     past.forget(connection)
-    desks.first { $0.page === connection }?.close()
     server.hungUp(connection)
   }
 
-  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {
-    desks.first { $0.page === connection }?.receive(bytes)
-  }
+  package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
 
   package func closedWriting(_ connection: HTTPConnection) {}
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}

@@ -1,8 +1,6 @@
-import EngineAPI
-import EngineTypes
-import HTTPServer
 import NIOCore
 import NIOPosix
+import NIOWebSocket
 import OSSupport
 
 #if canImport(Darwin)
@@ -16,35 +14,32 @@ import OSSupport
 /// The process starts when the page first says something or the lab has a book to show, and ends with the
 /// connection. If the server dies, its input ends, and so does it.
 final class TerminalRelay: ChannelInboundHandler {
-  typealias InboundIn = ByteBuffer
+  typealias InboundIn = WebSocketFrame
 
-  let page: HTTPConnection
   private let loop: any EventLoop
-  private var socket = WebSocket(isBinary: true)
+  private let lessonPath: String
+  private var page: (any Channel)?
   private var child: (id: pid_t, pipes: EventLoopFuture<any Channel>)?
-  private(set) var isClosed = false
+  private(set) var isClosed: Bool = false
 
-  /// Answers a page's handshake; nil, after a refusal, where the request is none.
-  init?(_ request: EngineRequest, from page: HTTPConnection, bookPath: String, loop: any EventLoop) {
-    guard let headers = WebSocket.headers(for: request) else {
-      page.refuse(400, "the desk is a web socket, for the dashboard's terminals")
-      return nil
-    }
-    (self.page, self.loop) = (page, loop)
-    page.begin(EngineResponse(status: 101, headers: headers))
-    awaitBook(at: bookPath)
+  init(lessonPath: String, loop: any EventLoop) { (self.lessonPath, self.loop) = (lessonPath, loop) }
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    page = context.channel
+    awaitBook(at: lessonPath)
   }
 
-  /// Takes what the page has sent.
-  func receive(_ bytes: [UInt8]) {
-    for event in socket.take(bytes) {
-      switch event {
-      case .bytes(let bytes):
-        start()
-        child?.pipes.whenSuccess { $0.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
-      case .ping(let bytes): page.send(WebSocket.pong(bytes))
-      case .closed: close()
-      }
+  func handlerRemoved(context: ChannelHandlerContext) { close() }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    let frame = unwrapInboundIn(data)
+    switch frame.opcode {
+    case .text, .binary, .continuation:
+      start()
+      child?.pipes.whenSuccess { $0.writeAndFlush(frame.unmaskedData, promise: nil) }
+    case .ping: send(.pong, frame.unmaskedData)
+    case .pong: break
+    default: close()
     }
   }
 
@@ -53,12 +48,14 @@ final class TerminalRelay: ChannelInboundHandler {
     if isClosed { return }
     isClosed = true
     if let child = child.take() { ChildProcess.end(child.id) }
-    page.send(WebSocket.close)
-    page.end()
+    var reason = ByteBuffer()
+    reason.write(webSocketErrorCode: .normalClosure)
+    send(.connectionClose, reason)
+    page.take()?.close(promise: nil)
   }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    page.send(socket.frame(Array(unwrapInboundIn(data).readableBytesView)))
+  fileprivate func send(_ opcode: WebSocketOpcode, _ data: ByteBuffer) {
+    page?.writeAndFlush(WebSocketFrame(fin: true, opcode: opcode, data: data), promise: nil)
   }
 
   private func awaitBook(at path: String) {
@@ -81,7 +78,9 @@ final class TerminalRelay: ChannelInboundHandler {
       let relay = NIOLoopBound(self, eventLoop: loop)
       let pipes = NIOPipeBootstrap(group: loop)
         .channelInitializer { channel in
-          channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(relay.value) }
+          channel.eventLoop.makeCompletedFuture {
+            try channel.pipeline.syncOperations.addHandler(ChildOutput(to: relay.value))
+          }
         }
         .takingOwnershipOfDescriptors(input: output.reading, output: input.writing)
       child = (id, pipes)
@@ -91,6 +90,17 @@ final class TerminalRelay: ChannelInboundHandler {
       close()
     }
   }
+}
+
+/// Sends what the process writes to the page.
+private final class ChildOutput: ChannelInboundHandler {
+  typealias InboundIn = ByteBuffer
+
+  private let relay: TerminalRelay
+
+  init(to relay: TerminalRelay) { self.relay = relay }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.send(.binary, unwrapInboundIn(data)) }
 }
 
 private func closeFile(_ file: Int32) { close(file) }

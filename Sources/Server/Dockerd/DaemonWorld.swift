@@ -1,7 +1,7 @@
 import Engine
 import EngineTypes
 import GuestCLI
-import HTTPServer
+import HTTP
 import LabServer
 import LabStore
 import NIOCore

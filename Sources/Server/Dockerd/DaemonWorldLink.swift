@@ -17,7 +17,7 @@ import SimBase
 /// ports, opens paths and starts processes for them, and all that must mean the same to both.
 struct DaemonWorldLink {
   private let folder: String
-  private let client: SocketClient
+  private let client: BlockingClient
 
   /// Makes that folder this process's own place: the socket in it then has a short path, however long `TMPDIR` is.
   init() throws(LabError) {
@@ -27,7 +27,7 @@ struct DaemonWorldLink {
     guard Files.isOwnFolder(folder), chmod(folder, 0o700) == 0, chdir(folder) == 0 else {
       throw .refused("failed to start daemon: \(folder) is not a folder of yours. Set TMPDIR to another place.")
     }
-    do { client = try SocketClient(host: "unix://" + DaemonWorld.socket) } catch { throw .refused(error.reason) }
+    do { client = try BlockingClient(host: "unix://" + DaemonWorld.socket) } catch { throw .refused(error.reason) }
   }
 
   /// What to say when the world has gone without a word.

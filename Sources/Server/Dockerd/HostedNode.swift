@@ -1,6 +1,6 @@
 import Engine
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabServer
 import LabStore
 import NIOCore

@@ -112,7 +112,7 @@ final class LegacyPlugins {
     guard let host = address(of: name) else { return goOn(.null, "plugin \(name.goQuoted) not found") }
     let accept = HTTPHeader("Accept", "application/vnd.docker.plugins.v1.2+json")
     let request = EngineRequest("POST", "/" + method, headers: [accept], body: Array(body.text.utf8))
-    thread.runIfActive(eventLoop: loop) { try SocketClient(host: host).send(request) }.assumeIsolated().whenComplete {
+    thread.runIfActive(eventLoop: loop) { try BlockingClient(host: host).send(request) }.assumeIsolated().whenComplete {
       result in
       guard case .success(let response) = result else { return goOn(.null, "\(method): no answer from \(host)") }
       let answer = (try? JSON.parse(response.body)) ?? .null

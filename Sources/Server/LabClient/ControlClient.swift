@@ -1,6 +1,6 @@
 import EngineTransport
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import OSSupport
 import SimBase
@@ -8,14 +8,17 @@ import SimBase
 /// Speaks to a running lab's control socket.
 public struct ControlClient {
   private let folder: LabFolder
-  private let client: SocketClient
+  private let client: any EngineClient
+
+  /// A client that waits as `client` does.
+  package init(_ folder: LabFolder, by client: any EngineClient) { (self.folder, self.client) = (folder, client) }
 
   /// A client of this lab; an error says so where nothing serves it.
   public init(_ folder: LabFolder) throws(LabError) {
     self.folder = folder
     try folder.checkRuns()
     do {
-      client = try SocketClient(host: "unix://" + folder.sockets.control)
+      client = try BlockingClient(host: "unix://" + folder.sockets.control)
     } catch {
       throw .refused(error.reason)
     }
@@ -27,23 +30,47 @@ public struct ControlClient {
   /// Asks for a deed, and waits until it is done.
   public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try send("POST", path, body) }
 
+  /// Posts a request whose answer is a line of JSON after another.
+  package func follow(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
+    let request = Self.request("POST", path, body)
+    let stream = try answering { () throws(EngineUnreachable) in try client.open(request) }
+    var rest: [UInt8] = []
+    while let more = stream.read() {
+      rest += more
+      guard stream.head.status < 300, let end = rest.lastIndex(of: 0x0A) else { continue }
+      JSON.parseStream(Array(rest[...end])).forEach(each)
+      rest.removeSubrange(...end)
+    }
+    try Self.check(EngineResponse(status: stream.head.status, body: rest))
+  }
+
+  package func send(_ request: EngineRequest) throws(LabError) -> EngineResponse {
+    let answer = try answering { () throws(EngineUnreachable) in try client.send(request) }
+    try Self.check(answer)
+    return answer
+  }
+
   private func send(_ method: String, _ path: String, _ body: JSON) throws(LabError) -> JSON {
-    var request = EngineRequest(method, path, headers: [HTTPHeader("Host", "swarmlab")])
-    if method == "POST" { request.body = Array(body.text.utf8) }
-    let answer: EngineResponse
-    do {
-      answer = try client.send(request)
-    } catch {
+    let answer = try send(Self.request(method, path, body))
+    return (try? JSON.parse(answer.body)) ?? .null
+  }
+
+  private static func request(_ method: String, _ path: String, _ body: JSON) -> EngineRequest {
+    EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
+  }
+
+  private func answering<Result>(_ call: () throws(EngineUnreachable) -> Result) throws(LabError) -> Result {
+    do { return try call() } catch {
       // The server may have ended between the question whether it runs and this one.
       throw folder.isRunning
         ? .refused("lab \(folder.name) does not answer: \(error.reason).") : .notRunning(folder.name)
     }
-    let document = (try? JSON.parse(answer.body)) ?? .null
-    if answer.status >= 300 {
-      let words = document["message"].string ?? "status \(answer.status)"
-      throw answer.status == 400 ? .malformed(words) : .refused(words)
-    }
-    return document
+  }
+
+  private static func check(_ answer: EngineResponse) throws(LabError) {
+    if answer.status < 400 { return }
+    let words = (try? JSON.parse(answer.body))?["message"].string ?? "status \(answer.status)"
+    throw answer.status == 400 ? .malformed(words) : .refused(words)
   }
 }
 

@@ -68,10 +68,7 @@ public struct ServerLauncher {
       // In short turns: a ^C between the question above and this wait would not break it.
       var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
       if poll(&wanted, 1, 200) <= 0 { continue }
-      var chunk = [UInt8](repeating: 0, count: 4_096)
-      let count = chunk.withUnsafeMutableBytes { Glue.read(file, $0.baseAddress, $0.count) }
-      if count > 0 { return Array(chunk[..<count]) }
-      if count == 0 || errno != EINTR { return nil }
+      return (try? Files.readSome(file)).flatMap { $0.isEmpty ? nil : $0 }
     }
   }
 

@@ -1,7 +1,7 @@
 import EngineTypes
-import SimBase
-import HTTPServer
+import HTTP
 import LabStore
+import SimBase
 
 /// A network command that somebody runs on a node or beside them, and waits for.
 final class CommandRun {

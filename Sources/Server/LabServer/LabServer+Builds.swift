@@ -1,6 +1,6 @@
 import BuildKit
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import SimBase

@@ -1,6 +1,6 @@
 import EngineAPI
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport

@@ -1,6 +1,6 @@
 import Dashboard
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport
@@ -189,7 +189,7 @@ extension LabServer: DashboardHost {
   }
 
   private func setSpeed(_ speed: Double?, _ connection: HTTPConnection) {
-    guard let speed, LabPlan.speeds.contains(speed) else {
+    guard let speed, ClockLimits.speeds.contains(speed) else {
       return refuse(connection, 400, "a speed is a number from 0.001 to 1000000")
     }
     if speed != 1, refuseForRealTime("run at another speed", connection) { return }
@@ -203,7 +203,7 @@ extension LabServer: DashboardHost {
       return refuse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
     }
     if world.now() + span > .zero + InputLimits.virtualTime {
-      return refuse(connection, 400, "a lab's clock has a limit of 100 years: advance it by less")
+      return refuse(connection, 400, ClockLimits.tooFar)
     }
     if refuseForRealTime("jump ahead", connection) { return }
     if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
@@ -212,7 +212,7 @@ extension LabServer: DashboardHost {
   }
 
   private func step(_ events: Int64, _ connection: HTTPConnection) {
-    guard (1...1_000_000).contains(events) else { return refuse(connection, 400, "a step takes 1 to 1000000 events") }
+    guard ClockLimits.steps.contains(events) else { return refuse(connection, 400, "a step takes 1 to 1000000 events") }
     if refuseForRealTime("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
@@ -230,7 +230,7 @@ extension LabServer: DashboardHost {
       return refuse(connection, 400, "a wait takes a span of time: 500ms, 5s, 2m")
     }
     if pace.isPaused {
-      return refuse(connection, 409, "the clock is paused, so the wait would never end: `swarmlab clock resume` first")
+      return refuse(connection, 409, ClockLimits.waitWhilePaused)
     }
     waiting.append((world.now() + span, connection))
     pump()

@@ -1,6 +1,6 @@
 import Engine
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport

@@ -1,5 +1,5 @@
 import EngineTypes
-import HTTPServer
+import HTTP
 import PortProxy
 
 extension LabServer {

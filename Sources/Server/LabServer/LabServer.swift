@@ -2,7 +2,7 @@ import BuildKit
 import Dashboard
 import EngineAPI
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport

@@ -40,8 +40,8 @@ final class LaptopFiles {
 
   /// What has to be shown before a request, given the sources that the laptop's containers have already.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
-    guard LaptopFiles.mayLook(request), request.header(EngineRequest.deskHeader) == nil else { return [] }
-    let old = hasDesk ? binds().filter(named.contains) : binds()
+    guard LaptopFiles.mayLook(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
+    let old = hasPrompts ? binds().filter(named.contains) : binds()
     let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUsers)
     name(sources)
     return sources.sorted().compactMap(update)
@@ -50,11 +50,11 @@ final class LaptopFiles {
   /// Begins in a lab's folder. What was mounted before any desk came is the user's own, whichever build served him.
   func open(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
-    if !hasDesk { name(Set(binds.filter(LaptopFiles.isUsers))) }
+    if !hasPrompts { name(Set(binds.filter(LaptopFiles.isUsers))) }
   }
 
   /// Once a desk has been at the lab, a stranger's lab file may have made containers, too.
-  private var hasDesk: Bool { folder.map { Files.exists($0.deskPath) } ?? false }
+  private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func name(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }

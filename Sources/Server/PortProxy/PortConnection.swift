@@ -1,5 +1,5 @@
 import EngineTypes
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import OSSupport
@@ -51,7 +51,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
   /// Puts one into a new channel whose client says first where he wants to go.
   static func installProxy(on channel: any Channel, _ lab: any PortHost, folder: String) throws {
     let connection = PortConnection(channel, lab, folder: folder, to: nil)
-    try channel.pipeline.syncOperations.addHandlers([ProxyHandler(connection, lab), connection])
+    try channel.pipeline.syncOperations.addHandlers(ProxyHandler(connection, lab).handlers + [connection])
   }
 
   // MARK: From the client

@@ -1,4 +1,5 @@
 import EngineTypes
+import HTTP
 import LabStore
 import NIOCore
 import NIOHTTP1
@@ -7,27 +8,37 @@ import NIOHTTP1
 ///
 /// The proxy leads into the lab and nowhere else: not to the internet, and not to programs of the laptop.
 final class ProxyHandler: ChannelInboundHandler {
-  typealias InboundIn = ByteBuffer
+  typealias InboundIn = HTTPServerRequestPart
   typealias InboundOut = ByteBuffer
 
   private let connection: PortConnection
   private let lab: any PortHost
-  private var head: [UInt8] = []
-  private var isRead = false
+  private let gate: HeadGate = HeadGate()
+  private var context: ChannelHandlerContext?
 
   init(_ connection: PortConnection, _ lab: any PortHost) { (self.connection, self.lab) = (connection, lab) }
 
+  /// It and the handlers that go before it.
+  var handlers: [any ChannelHandler] { [gate, ByteToMessageHandler(HTTPRequestDecoder()), self] }
+
+  func handlerAdded(context: ChannelHandlerContext) { self.context = context }
+  func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
+
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if isRead { return context.fireChannelRead(data) }
-    head.append(contentsOf: unwrapInboundIn(data).readableBytesView)
-    do throws(ProxyRequest.Refusal) {
-      guard let request = try ProxyRequest.read(head) else { return }
-      (head, isRead) = ([], true)
-      try forward(request, context)
-    } catch {
-      (head, isRead) = ([], true)
-      connection.answer(ProxyHandler.answer(error))
-    }
+    guard case .head(let head) = unwrapInboundIn(data) else { return }
+    gate.bypass = { [self] in self.context?.fireChannelRead(wrapInboundOut($0)) }
+    do { try forward(ProxyRequest(head), context) } catch { connection.answer(ProxyHandler.answer(error)) }
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    guard let error = error as? HTTPParserError else { return context.fireErrorCaught(error) }
+    // After the head the decoder sees no more, and misses the body.
+    if gate.bypass != nil { return }
+    gate.bypass = { _ in }
+    let (status, words) =
+      error == .headerOverflow
+      ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and that was no request of HTTP/1")
+    connection.answer(ProxyHandler.answer(ProxyRequest.Refusal(status: status, words: words)))
   }
 
   private func forward(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.Refusal) {

@@ -1,4 +1,4 @@
-import HTTPServer
+import HTTP
 import LabStore
 import NIOCore
 import NIOPosix

@@ -15,6 +15,8 @@ public struct CommandReport: Sendable {
   /// Its exit code; nil if it was still running when its time was up.
   public internal(set) var status: Int32?
 
+  public init() {}
+
   /// All that it wrote on one of its ways out.
   public func text(on stream: OutputStream = .output) -> String {
     String(decoding: output.filter { $0.stream == stream }.flatMap(\.bytes), as: UTF8.self)

@@ -88,6 +88,12 @@ public struct Simulation: Sendable {
     return events
   }
 
+  /// Handles the next events, whenever they are due.
+  public mutating func step(events: Int) {
+    for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
+    collect()
+  }
+
   /// Lets time pass until an instant, or until the world has an output.
   public mutating func advance(toOutputOr limit: Instant) {
     while run(until: limit, atMost: 1) > 0, !collect() {}

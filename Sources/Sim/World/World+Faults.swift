@@ -27,6 +27,11 @@ extension World {
     }
   }
 
+  /// Whether a command's faults change nothing.
+  public func areMoot(_ orders: [FaultParser.Order]) -> Bool {
+    !orders.isEmpty && orders.allSatisfy { isMoot($0.fault) }
+  }
+
   /// Whether what this fault is to break is broken already. To mend what is whole is not moot: it is as one wished.
   public func isMoot(_ fault: Fault) -> Bool {
     switch fault {

@@ -1,3 +1,4 @@
+import Control
 import EngineTypes
 import Scenario
 import Shell
@@ -5,10 +6,10 @@ import SimBase
 
 /// A terminal of the page: it decides whom a typed line is for, and keeps what the page has yet to be shown.
 final class PageTerminal {
-  let seat: Seat
+  let promptSession: PromptSession
   /// Whether the page has to hear of it.
   private(set) var hasNews = true
-  private let desk: Desk
+  private let session: LiveSession
   private var output: [UInt8] = []
   /// Lines that wait for the prompt.
   private var typed: [String] = []
@@ -22,39 +23,45 @@ final class PageTerminal {
   /// Of a flood the page gets the end, which is all that its screen would keep.
   private static let mostUnsent = 128 << 10
 
-  init(_ place: LabPlace, at desk: Desk) {
-    (self.desk, seat) = (desk, desk.seat(at: place))
-    seat.console.size = (120, 24)
-    seat.console.show = { [unowned self] in show($0) }
+  init(_ place: LabPlace, at session: LiveSession) {
+    (self.session, promptSession) = (session, session.prompts.session(at: place))
+    promptSession.console.size = (120, 24)
+    promptSession.console.show = { [unowned self] in show($0) }
   }
 
-  private var baton: Baton { desk.lab.baton }
+  private var scheduler: Scheduler { session.backend.scheduler }
 
   private var prompt: String {
     if !begun.isEmpty { return "> " }
-    let folder = seat.directory == seat.place.home ? "~" : seat.directory.split(separator: "/").last ?? "/"
-    return (seat.place == .laptop ? "[you@laptop \(folder)]$ " : "[root@\(seat.place.name) \(folder)]# ").printable
+    let folder =
+      promptSession.directory == promptSession.place.home
+      ? "~" : promptSession.directory.split(separator: "/").last ?? "/"
+    return
+      (promptSession.place == .laptop ? "[you@laptop \(folder)]$ " : "[root@\(promptSession.place.name) \(folder)]# ")
+      .printable
   }
 
   /// What is new for the page. There is no prompt while a command runs.
   func takeNews() -> JSON {
     defer { (output, hasNews) = ([], false) }
     return [
-      "place": .string(seat.place.name), "output": .string(Base64.text(output)),
+      "place": .string(promptSession.place.name), "output": .string(Base64.text(output)),
       "prompt": isTaken || isWorkingOff ? .null : .string(prompt),
     ]
   }
 
-  /// Has the page told of its prompt, which another desk may have moved.
+  /// Has the page told of its prompt, which another session may have moved.
   func renewPrompt() { hasNews = true }
 
   // MARK: Keys
 
   /// Gives a line to the program that reads, or else to the prompt.
   func type(_ line: String) {
-    if seat.console.partner != nil { interrupts = 0 }
-    if let partner = seat.console.partner { return baton.start { partner.write(Array((line + "\r").utf8)) } }
-    guard seat.isBusy, let shell = seat.shell, shell.isReading else { return enter(line) }
+    if promptSession.console.partner != nil { interrupts = 0 }
+    if let partner = promptSession.console.partner {
+      return scheduler.start { partner.write(Array((line + "\r").utf8)) }
+    }
+    guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return enter(line) }
     show(line + "\n")
     shell.send(.bytes(Array((line + "\n").utf8)))
   }
@@ -64,8 +71,8 @@ final class PageTerminal {
     typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     if isWorkingOff { return }
     isWorkingOff = true
-    baton.start { [self] in
-      while baton.wait(until: { !isTaken }), !typed.isEmpty { take(typed.removeFirst()) }
+    scheduler.start { [self] in
+      while scheduler.wait(for: { !self.isTaken }), !typed.isEmpty { take(typed.removeFirst()) }
       (isWorkingOff, hasNews) = (false, true)
     }
   }
@@ -73,54 +80,54 @@ final class PageTerminal {
   /// ^C. The second ends whatever runs; a container's own terminal is left at the third. `line` is what stood typed.
   func interrupt(_ line: String) {
     typed = []
-    guard seat.isBusy else {
+    guard promptSession.isBusy else {
       show(prompt + line.printable + "^C\n")
       return begun = []
     }
     interrupts += 1
-    if let partner = seat.console.partner, interrupts < 3 { return baton.start { partner.write([3]) } }
+    if let partner = promptSession.console.partner, interrupts < 3 { return scheduler.start { partner.write([3]) } }
     show("^C\n")
-    if interrupts == 1 { seat.shell?.send(.signal(2)) } else { seat.shell?.kill() }
+    if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
   }
 
   /// ^D.
   func endInput() {
-    if let partner = seat.console.partner { return baton.start { partner.write([4]) } }
-    if seat.isBusy { seat.endInput() }
+    if let partner = promptSession.console.partner { return scheduler.start { partner.write([4]) } }
+    if promptSession.isBusy { promptSession.endInput() }
   }
 
   // MARK: Commands
 
-  /// Runs a command of the book once the prompt is free; false if it was interrupted.
+  /// Runs a command of the lesson once the prompt is free; false if it was interrupted.
   func run(_ command: LabCommand, as script: String) -> Bool {
-    baton.wait { !isTaken && !isWorkingOff }
+    scheduler.wait { [self] in !isTaken && !isWorkingOff }
     begun = []
     show(prompt + script.printable + "\n")
     occupy(isScripted: true) {
-      _ = desk.run(command, as: script, Patience(limit: command.isEndless ? Patience.usual : nil))
+      _ = session.runner?.run(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
   }
 
   private func take(_ line: String) {
-    desk.catchUp()
+    session.catchUp()
     show(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
     if !ShellText.isWhole(script) { return }
     begun = []
     occupy(isScripted: false) {
-      if let command = desk.nextCommand(typedAs: script, at: seat.place) {
-        _ = desk.run(command, as: script, Patience())
+      if let command = session.nextCommand(typedAs: script, at: promptSession.place) {
+        _ = session.runner?.run(command, as: script, limit: nil)
       } else {
-        _ = seat.run(script, Patience())
-        desk.keep()
+        _ = promptSession.run(script, limit: nil)
+        session.keep()
       }
     }
   }
 
   private func occupy(isScripted: Bool, by work: () -> Void) {
-    (isTaken, interrupts, seat.console.isScripted) = (true, 0, isScripted)
+    (isTaken, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
     work()
     // A record separator: the screen knows whether the last line is ended.
     show([0x1E])

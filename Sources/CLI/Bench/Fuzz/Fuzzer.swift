@@ -1,8 +1,10 @@
 import EngineTypes
+import InProcessBackend
 import OSSupport
 import Personas
 import Scenario
 import SimBase
+import SimKernel
 import Simulation
 import World
 
@@ -14,7 +16,7 @@ import World
 
 /// Gives inputs to copies of a small swarm. A trap or a hang ends the process; `scripts/fuzz` reports it and goes on.
 struct Fuzzer {
-  private let cluster: SimulatedLab
+  private let cluster: InProcessBackend
   private var snapshot: Simulation
   private let cases: FuzzCases
 
@@ -22,10 +24,10 @@ struct Fuzzer {
     let text = String(decoding: try Files.read("Tests/Fuzz/samples.txt"), as: UTF8.self)
     let samples = text.split(separator: "\n\n").filter { !$0.hasPrefix("#") }.map(String.init)
     cases = FuzzCases(Array(samples.dropFirst()), seed: seed)
-    cluster = try SimulatedLab(LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n"), seed: 1)
-    snapshot = cluster.state
+    cluster = try InProcessBackend(LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n"), seed: 1)
+    snapshot = cluster.simulation
     _ = run(samples[0])
-    snapshot = cluster.state
+    snapshot = cluster.simulation
   }
 
   /// Fails unless every sample is accepted as it stands: one that is refused anyway tests little.
@@ -46,7 +48,7 @@ struct Fuzzer {
 
   /// Runs an input, lets time pass, and lists what came of it. Returns the refusal, if there is one.
   private func run(_ input: String) -> String? {
-    cluster.state = snapshot
+    cluster.reset(to: snapshot)
     let refusal: String?
     do {
       let words = input.split(separator: " ", maxSplits: 2).map(String.init)
@@ -57,7 +59,7 @@ struct Fuzzer {
       }
     } catch { return "\(error)" }
     if refusal != nil { return refusal }
-    cluster.advance(by: .seconds(7))
+    cluster.simulation.advance(by: .seconds(7))
     _ = try? send("POST", "/containers/new/stop")
     for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
       _ = try? send("GET", path)
@@ -68,18 +70,18 @@ struct Fuzzer {
   private func send(_ method: String, _ target: String, _ body: String = "") throws -> String? {
     var target = target
     if target.includes("VERSION") {
-      let object = try cluster.ask(
-        Simulation.request("GET", String(target.split(separator: "/update")[0])), of: "manager1")
+      let object = try cluster.simulation.send(
+        Simulation.request("GET", String(target.split(separator: "/update")[0])), to: HostID(0))
       target = target.replacing("VERSION", with: try JSON.parse(object.body)["Version"]["Index"].text)
     }
     var request = Simulation.request(method, target, [:])
     request.body = Array(body.utf8)
-    let answer = try cluster.ask(DateRewriting.rewrite(request, with: .fixed), of: "manager1")
+    let answer = try cluster.simulation.send(DateRewriting.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
     return target.hasPrefix("/containers/create") ? try send("POST", "/containers/new/start") : nil
   }
 
-  private func runScript(_ script: String, on host: SimulatedLab) throws -> String? {
+  private func runScript(_ script: String, on host: InProcessBackend) throws -> String? {
     let prompt = script.hasPrefix("swarmlab") ? "$" : "[root@manager1 ~]#"
     let document = try LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n```console\n\(prompt) \(script)\n```\n")
     var options = LabRunner.Options()
@@ -90,7 +92,7 @@ struct Fuzzer {
 
   private func runPersona(_ text: String) throws -> String? {
     let shelf = try PersonaShelf([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
-    let host = try SimulatedLab(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, shelf: shelf)
+    let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, shelf: shelf)
     return try runScript("docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
   }
 }

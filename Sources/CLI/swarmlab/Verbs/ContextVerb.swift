@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import DockerCLI
 import LabStore
 import OSSupport

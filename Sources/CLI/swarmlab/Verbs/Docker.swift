@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import LabClient
 import LabStore
 import OSSupport

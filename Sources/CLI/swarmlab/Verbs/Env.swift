@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import EngineTypes
 import LabClient
 import LabStore

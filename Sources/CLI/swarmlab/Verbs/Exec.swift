@@ -1,5 +1,6 @@
 import ArgumentParser
 import Compose
+import Control
 import DockerCLI
 import LabStore
 import OSSupport

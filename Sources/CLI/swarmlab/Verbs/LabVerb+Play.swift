@@ -9,8 +9,6 @@ import Scenario
   import Glibc
 #endif
 
-extension Desk: LiveLab {}
-
 extension LabVerb {
   /// Presents labs.
   struct Play: ParsableCommand {
@@ -38,7 +36,8 @@ extension LabVerb {
       // A file that is no lab must not come to light in the middle of a talk.
       let documents = try options.files.map(LabSources.read)
       for (file, document) in zip(options.files, documents) {
-        let performance = try performance(of: document, in: file)
+        let (performance, session) = try performance(of: document, in: file)
+        defer { withExtendedLifetime(session) {} }
         if let prompter { performance.prompter = prompter }
         guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
           Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
@@ -56,21 +55,22 @@ extension LabVerb {
     }
 
     /// A performance that stands where it is to begin. Its files are read once: they may be edited while it plays.
-    private func performance(of document: LabDocument, in file: String) throws -> LabPerformance {
+    private func performance(of document: LabDocument, in file: String) throws -> (LabPerformance, LiveSession?) {
       var start: LabSection?
       do throws(UnknownStep) { if let from { start = try document.section(from) } } catch {
         throw LabError.malformed("\(file): \(error.message)")
       }
       let (shelf, settings) = (try options.images.shelf(of: document, in: file), try options.settings)
       let seed = options.seed ?? LabSources.seed(of: document)
-      let desk = try name.map { try DeskOption.desk(in: DeskOption.folder($0), for: LabSources.book(file)) }
-      if let start { try desk?.go(to: start) { _ in } }
-      if let hindrance = desk?.hindrance { Terminal.complain(hindrance.printable) }
-      let performance = try LabPerformance(live: desk) {
-        LabRunner(document, file: file, on: try LabSources.host(document, seed: seed, shelf: shelf), options: settings)
+      let session = try name.map { try LiveOption.session(in: LiveOption.folder($0), for: LabSources.book(file)) }
+      if let start { try session?.go(to: start) { _ in } }
+      if let hindrance = session?.hindrance { Terminal.complain(hindrance.printable) }
+      let performance = try LabPerformance(live: session?.runner) {
+        LabRunner(
+          document, file: file, on: try LabSources.simulation(document, seed: seed, shelf: shelf), options: settings)
       }
       if let start { performance.skip(to: start) }
-      return performance
+      return (performance, session)
     }
 
     private static var stage: LabStage {

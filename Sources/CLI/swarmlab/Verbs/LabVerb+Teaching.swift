@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import LabClient
 import LabStore
 import LiveBackend
@@ -13,15 +14,15 @@ extension LabVerb {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Tell which exercises of a file are done in a running lab, and what is missing.",
       usage: "swarmlab lab check [--name <lab>] [<file>] [<exercise> ...]")
-    @OptionGroup var lab: DeskOption
+    @OptionGroup var lab: LiveOption
     @Argument(help: "The file, unless the lab knows it; then the exercises to check, all if none is named.")
     var words: [String] = []
 
     func run() throws {
-      let folder = try DeskOption.folder(lab.name)
+      let folder = try LiveOption.folder(lab.name)
       let file = words.first.flatMap { isFile($0, for: folder) ? $0 : nil }
       let exercises = words.dropFirst(file == nil ? 0 : 1)
-      let book = try DeskOption.book(file, of: folder)
+      let book = try LiveOption.book(file, of: folder)
       let (name, known) = (file ?? book.path, book.document.checks.map(\.name))
       if known.isEmpty {
         throw LabError.undecided("\(name) has no exercises: they stand in blocks that begin with ```check.")
@@ -30,21 +31,22 @@ extension LabVerb {
         throw LabError.malformed(
           "\(name) has no exercise '\(exercise)'. It has \(known.joined(separator: ", ")).".printable)
       }
-      let desk = try Desk(folder, book: book)
-      let findings = book.document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }.map { check in
-        let finding = desk.judge(check)
+      let session = try LiveSession(folder, lesson: book)
+      let findings = book.document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }.compactMap {
+        check -> LabFinding? in
+        guard let finding = session.runner?.judge(check) else { return nil }
         Terminal.say(finding.text.printable)
         return finding
       }
       Terminal.say("\(findings.count(where: \.isPassed)) of \(findings.count) done")
       if findings.allSatisfy(\.isPassed) { return }
-      if let hindrance = desk.hindrance { Terminal.complain(hindrance.printable) }
+      if let hindrance = session.hindrance { Terminal.complain(hindrance.printable) }
       throw ExitCode(1)
     }
 
     /// Whether the first word names a file, and not an exercise of the file that the lab knows.
     private func isFile(_ word: String, for folder: LabFolder) -> Bool {
-      guard let known = Book(of: folder) else { return true }
+      guard let known = Lesson(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
       return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.name(of: word) != nil
     }
@@ -56,7 +58,7 @@ extension LabVerb {
       commandName: "goto",
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
       usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>")
-    @OptionGroup var lab: DeskOption
+    @OptionGroup var lab: LiveOption
     @Flag(help: "Make the lab anew first. All that was done in it is lost.") var fresh = false
     @Argument(help: "The file, unless the lab knows it; then a section's number or heading, an exercise, or `end`.")
     var words: [String]
@@ -69,17 +71,17 @@ extension LabVerb {
     }
 
     func run() throws {
-      let folder = try DeskOption.folder(lab.name)
-      let book = try DeskOption.book(words.dropLast().first, of: folder)
+      let folder = try LiveOption.folder(lab.name)
+      let book = try LiveOption.book(words.dropLast().first, of: folder)
       let step: LabSection
       do { step = try book.document.section(words[words.count - 1]) } catch { throw LabError.malformed(error.message) }
       if fresh { try renew(folder, for: book) }
-      try DeskOption.desk(in: folder, for: book).go(to: step) { Terminal.say($0.printable) }
+      try LiveOption.session(in: folder, for: book).go(to: step) { Terminal.say($0.printable) }
       Terminal.say("Lab \(folder.name) is at: \(step.title.printable)")
     }
 
     /// Replaces the lab by a new one with the book's machines. The dashboard keeps its address.
-    private func renew(_ folder: LabFolder, for book: Book) throws {
+    private func renew(_ folder: LabFolder, for book: Lesson) throws {
       try folder.folders.prepare()
       let old = try? folder.plan()
       // Before anything is lost: the book's machines or images may be refused.
@@ -104,7 +106,7 @@ extension LabVerb {
 }
 
 /// The option that picks the running lab in which a file is worked through.
-struct DeskOption: ParsableArguments {
+struct LiveOption: ParsableArguments {
   @Option(help: ArgumentHelp("Which running lab; in a lab's shell, that one.", valueName: "lab")) var name: String?
 
   /// The lab's folder, whether the lab is there or not.
@@ -115,16 +117,16 @@ struct DeskOption: ParsableArguments {
   }
 
   /// The file that is named, or else the one that the lab knows.
-  static func book(_ file: String?, of folder: LabFolder) throws -> Book {
-    if let book = try file.map(LabSources.book) ?? Book(of: folder.folders.existing(folder.name)) { return book }
+  static func book(_ file: String?, of folder: LabFolder) throws -> Lesson {
+    if let book = try file.map(LabSources.book) ?? Lesson(of: folder.folders.existing(folder.name)) { return book }
     throw LabError.malformed("lab \(folder.name) knows no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
   /// A desk that may act on the lab as the book says. The lab knows the book from here on.
-  static func desk(in folder: LabFolder, for book: Book) throws -> Desk {
-    let desk = try Desk(folder, book: book)
-    try desk.checkFit()
+  static func session(in folder: LabFolder, for book: Lesson) throws -> LiveSession {
+    let session = try LiveSession(folder, lesson: book)
+    try session.checkFit()
     try book.remember(in: folder)
-    return desk
+    return session
   }
 }

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Control
+import InProcessBackend
 import LiveBackend
 import OSSupport
 import Personas
@@ -11,9 +13,6 @@ struct LabVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
     subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
-
-  /// Its verbs.
-  static var innerVerbs: [String] { configuration.subcommands.map { $0._commandName } }
 
   /// Runs labs and shows what differs.
   struct Run: ParsableCommand {
@@ -58,7 +57,7 @@ struct LabVerb: ParsableCommand {
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
         let trial = try LabTrial.run(
           document, file: file, seeds: [own] + others, options: try options.settings
-        ) { seed in try LabSources.host(document, seed: seed, shelf: shelf) }
+        ) { seed in try LabSources.simulation(document, seed: seed, shelf: shelf) }
         if options.files.count > 1 { Terminal.say("\(file): \(document.title)") }
         Terminal.write(trial.text)
         failed = failed || !trial.isPassed
@@ -85,8 +84,9 @@ struct LabVerb: ParsableCommand {
         do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
           throw error.refusal(of: file)
         }
-        if report.failed > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
-        Terminal.say("\(file): \(report.failed) of \(report.steps.count) outputs rewritten")
+        let count = report.steps.count(where: \.needsBlessing)
+        if count > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
+        Terminal.say("\(file): \(count) of \(report.steps.count) outputs rewritten")
       }
     }
   }
@@ -122,7 +122,7 @@ struct LabRunOptions: ParsableArguments {
   /// A lab on a simulated cluster of its own, before its first command.
   func runner(of file: String) throws -> LabRunner {
     let document = try LabSources.read(file)
-    let host = try LabSources.host(
+    let host = try LabSources.simulation(
       document, seed: seed ?? LabSources.seed(of: document), shelf: images.shelf(of: document, in: file))
     return LabRunner(document, file: file, on: host, options: try settings)
   }
@@ -164,17 +164,17 @@ enum LabSources {
   }
 
   /// Reads a lab for a running lab to remember.
-  static func book(_ file: String) throws -> Book {
-    Book(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
+  static func book(_ file: String) throws -> Lesson {
+    Lesson(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
   }
 
   /// The seed that a lab's transcript holds on.
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// A simulated cluster for a lab.
-  static func host(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any LabHost {
+  static func simulation(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any ClusterBackend {
     do throws(FormingFailure) {
-      return try SimulatedLab(document, seed: seed, shelf: shelf)
+      return try InProcessBackend(document, seed: seed, shelf: shelf)
     } catch {
       throw LabError.refused("the lab's swarm could not be formed: \(error.reason)")
     }

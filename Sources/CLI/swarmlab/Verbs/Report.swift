@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import Dashboard
 import LabStore
 import OSSupport

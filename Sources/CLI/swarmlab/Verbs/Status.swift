@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import EngineTypes
 import LabClient
 import LabStore
@@ -30,7 +31,7 @@ struct Status: ParsableCommand {
     Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.say("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.say("dashboard     \(page)") }
-    ClockText.show(status)
+    Terminal.write(ClockVerb.text(of: status))
     if status["heldUp"].bool == true {
       Terminal.say("held up       a client has stopped reading, and what it is sent waits for it; time goes on")
     }
@@ -40,21 +41,6 @@ struct Status: ParsableCommand {
     Terminal.say("trace         \(status["trace"].string ?? "?")")
     Terminal.say("")
     NodeText.show(status)
-  }
-}
-
-/// The lines about a clock that several verbs print.
-enum ClockText {
-  static func show(_ clock: JSON) {
-    Terminal.say("virtual time  \(clock["now"].string ?? "?") s (\(clock["date"].string ?? "?"))")
-    let speed = clock["speed"].double ?? 1
-    let text = speed == speed.rounded() && speed < 1e15 ? String(Int64(speed)) : String(speed)
-    var pace = clock["paused"].bool == true ? "paused (speed \(text) when resumed)" : "\(text)x wall time"
-    if let target = clock["advancingTo"].string { pace += ", advancing to \(target) s" }
-    Terminal.say("pace          \(pace)")
-    if let slipped = clock["slipped"].string, slipped != "0s" {
-      Terminal.say("slipped       \(slipped): the world could not keep up with its pace")
-    }
   }
 }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Control
 import Engine
 import LabClient
 import LabServer
@@ -63,7 +64,7 @@ struct Up: ParsableCommand {
       throw ValidationError(
         "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
     }
-    if let speed, !(0.001...1_000_000).contains(speed) {
+    if let speed, !ClockLimits.speeds.contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
     if let speed, speed != 1, real.areWanted {
@@ -101,6 +102,11 @@ struct Up: ParsableCommand {
     folder.awaitEnd()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
     let book = try lesson.map(LabSources.book)
+    func opened(_ plan: LabPlan, _ isNew: Bool) {
+      // A session moves the files that an earlier build kept at the nodes' prompts.
+      if Files.exists(folder.progressPath) { _ = try? LiveSession(folder, lesson: nil) }
+      ready(folder, plan, isNew)
+    }
     let (hold, plan, isNew) = try take(folder, for: book)
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && book == nil { Terminal.complain("seed \(plan.seed)") }
@@ -110,13 +116,13 @@ struct Up: ParsableCommand {
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
-        try process.run(hold, allowingOtherUsers: allowOtherUsers) { ready(folder, plan, isNew) }
+        try process.run(hold, allowingOtherUsers: allowOtherUsers) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
         Terminal.progress("")
         if isNew, let file { try ComposeCompanions(file: file, services: companions(in: file)).start(beside: folder) }
-        ready(folder, plan, isNew)
+        opened(plan, isNew)
         if !isNew { _ = try grow(folder) }
       }
     } catch {
@@ -139,7 +145,7 @@ struct Up: ParsableCommand {
   }
 
   /// Takes the lab, and makes its folder if there is none. One that is there must be of the same make.
-  private func take(_ folder: LabFolder, for book: Book?) throws -> (LabLock, LabPlan, isNew: Bool) {
+  private func take(_ folder: LabFolder, for book: Lesson?) throws -> (LabLock, LabPlan, isNew: Bool) {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
@@ -165,7 +171,7 @@ struct Up: ParsableCommand {
   }
 
   /// Refuses to take a lab for another that is asked for.
-  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Book?) throws {
+  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Lesson?) throws {
     let asksForAnother =
       managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
       || real.areGiven || book != nil || empty
@@ -203,7 +209,7 @@ struct Up: ParsableCommand {
   }
 
   /// What a new lab is made of.
-  func newPlan(_ folder: LabFolder, for book: Book?, block: Int, seed: UInt64) throws -> LabPlan {
+  func newPlan(_ folder: LabFolder, for book: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
     let nodes: [LabPlan.Node]
     var leading = 0
     if let book {

@@ -1,3 +1,4 @@
+import Control
 import SimBase
 
 /// A lab that is being played: where it stands among its cues, and the way back onto its script.
@@ -23,7 +24,7 @@ public final class LabPerformance {
   var isLive: Bool { live != nil }
   /// Gets the notes of each section as it begins.
   public var prompter: ([String]) -> Void = { _ in }
-  private let live: (any LiveLab)?
+  private let live: LabRunner?
   /// The simulated cluster; it stays at its beginning where there is a running lab.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
@@ -34,7 +35,7 @@ public final class LabPerformance {
 
   /// A performance before its first cue, on a running lab if one is given. `fresh` makes a simulated cluster, the same
   /// one every time.
-  public init(live: (any LiveLab)? = nil, fresh: @escaping () throws -> LabRunner) throws {
+  package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
     (self.live, self.fresh, runner) = (live, fresh, try fresh())
     cues = runner.document.cues
   }
@@ -62,13 +63,13 @@ public final class LabPerformance {
 
   /// A command as it will run, without its prompt.
   func script(of command: LabCommand) -> String {
-    (live?.script(of: command) ?? runner.script(of: command)).printable
+    (live ?? runner).script(of: command).printable
   }
 
   /// Plays the next cue.
   func advance() throws -> Outcome {
     let cue = cues[position]
-    var outcome = live?.play(cue.kind) ?? Self.play(cue, on: runner)
+    var outcome = Self.play(cue, on: live ?? runner, isLive: isLive)
     if hasStrayed, !isLive, !rehearsed.isEmpty, !isAsRehearsed(outcome) {
       try rewind(to: position)
       outcome = Self.play(cue, on: runner)
@@ -95,17 +96,15 @@ public final class LabPerformance {
       own.place = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
       own.script = line.dropFirst(first.count).trimmed()
     }
-    // The lab's own verbs are the laptop's, at whichever prompt one stands.
-    if own.script.hasPrefix("swarmlab ") { own.place = .laptop }
     hasStrayed = true
-    return (live?.output(of: own).lines ?? runner.run(own).actual).map(\.printable)
+    return (live ?? runner).run(own).actual.map(\.printable)
   }
 
   /// Asks whether the exercise that was just set is done, and if it is, passes over its solution.
   func attempt(_ check: LabCheck) -> LabFinding {
     // Even looking takes time, and so makes another history.
     hasStrayed = true
-    let finding = live?.judge(check) ?? runner.judge(check)
+    let finding = (live ?? runner).judge(check)
     while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
     return finding
   }
@@ -127,18 +126,18 @@ public final class LabPerformance {
     position = index
   }
 
-  private static func play(_ cue: LabCue, on runner: LabRunner) -> Outcome {
+  private static func play(_ cue: LabCue, on runner: LabRunner, isLive: Bool = false) -> Outcome {
     switch cue.kind {
     case .passage: return Outcome()
-    case .file(let file):
-      runner.write(file)
-      return Outcome()
+    case .file(let file): return Outcome(lines: runner.write(file).map { [$0] } ?? [])
     case .command(let command):
       let step = runner.run(command)
-      return Outcome(lines: step.actual, difference: step.verdict == .failed ? step.text : nil)
+      // A running lab has a history of its own, so there only a failure counts as a difference from the file.
+      let isForeseen = isLive ? command.ends(with: step.status) : step.verdict != .failed
+      return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
     case .exercise(let check):
       // `lab test` asks here too: what is played is the very history that it has proved.
-      _ = runner.judge(check)
+      if !isLive { _ = runner.judge(check) }
       return Outcome()
     case .solution(let command): return Outcome(lines: runner.run(command).actual)
     case .verdict(let check):

@@ -1,3 +1,4 @@
+import Control
 import SimBase
 
 /// Plays a lab line by line, where there is no terminal: each command stands typed until an empty line runs it.

@@ -1,3 +1,4 @@
+import Control
 import SimBase
 
 /// Plays a lab on a terminal, before an audience: whichever keys the presenter hits, the prepared command appears.

@@ -1,4 +1,4 @@
-// The connection with the lab's desk: lines of JSON over a web socket. PageDesk.swift lists what is said.
+// The connection with the lab's desk: lines of JSON over a web socket. TerminalServer.swift lists what is said.
 import { labPath } from './address.js';
 
 // Connects, and does so again whenever the lab was away. `on` has a function for each kind of news, and `found` and

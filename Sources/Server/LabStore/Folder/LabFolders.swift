@@ -1,5 +1,5 @@
 import EngineTypes
-import HTTPServer
+import HTTP
 import OSSupport
 import SimBase
 
@@ -124,9 +124,9 @@ public struct LabFolder: Sendable {
   /// What shells that point into the lab find there: programs, and what their prompts say.
   public var shellPath: String { path + "/shell" }
   /// The lab file that is worked through in this lab.
-  public var bookPath: String { path + "/book" }
+  public var lessonPath: String { path + "/book" }
   /// How far that has come, and the files and variables of the page's terminals.
-  public var deskPath: String { path + "/desk" }
+  public var progressPath: String { path + "/desk" }
   /// The folders of the laptop that the user himself has mounted.
   package var mountsPath: String { path + "/mounts" }
   /// Stands in for a damaged `lab.json`.
@@ -166,8 +166,8 @@ public struct LabFolder: Sendable {
   /// becomes `unfinished` first, and what shows that there is a lab goes last.
   private var files: [String] {
     [
-      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, bookPath,
-      deskPath, mountsPath,
+      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, lessonPath,
+      progressPath, mountsPath,
       socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath,
     ]
   }

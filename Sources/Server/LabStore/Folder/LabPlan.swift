@@ -1,6 +1,6 @@
 import Engine
 import EngineTypes
-import HTTPServer
+import HTTP
 import OSSupport
 import Personas
 import RealContainers
@@ -146,7 +146,7 @@ extension LabPlan {
     guard let document = try? JSON.parse(bytes), let name = document["name"].string,
       let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
       let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array,
-      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), LabPlan.speeds.contains(speed)
+      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), ClockLimits.speeds.contains(speed)
     else { return nil }
     var read: [Node] = []
     for node in nodes {
@@ -199,9 +199,4 @@ extension LabPlan {
   public static func names(managers: Int, workers: Int) -> [String] {
     (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
   }
-}
-
-extension LabPlan {
-  /// The speeds that can be asked for.
-  package static let speeds = 0.001...1_000_000.0
 }

@@ -23,7 +23,7 @@ public struct LabSockets: Sendable {
   public func host(_ name: String) -> String { "unix://" + node(name) }
 
   /// What the socket of the laptop's own Docker is called, and that machine beside the lab's nodes.
-  static func laptopName(besides nodes: [String]) -> String {
+  package static func laptopName(besides nodes: [String]) -> String {
     ["host", "laptop", "laptop.docker"].first { !nodes.contains($0) } ?? "host.docker"
   }
 

@@ -108,8 +108,7 @@ extension WorldHandle {
       },
       verdict: { words in
         do throws(FaultParser.ParseError) {
-          let orders = try FaultParser.orders(words, in: box.world)
-          return !orders.isEmpty && orders.allSatisfy { box.world.isMoot($0.fault) } ? .moot : .effective
+          return box.world.areMoot(try FaultParser.orders(words, in: box.world)) ? .moot : .effective
         } catch {
           return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
         }

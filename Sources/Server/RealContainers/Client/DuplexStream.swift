@@ -1,3 +1,5 @@
+import EngineTypes
+import HTTP
 import NIOCore
 import NIOPosix
 
@@ -5,8 +7,6 @@ import NIOPosix
 @RealActor final class DuplexStream {
   private let channel: any Channel
   private let reader: NIOLoopBound<DuplexReader>
-  /// What was read too early, and comes first.
-  var unread: [UInt8] = []
 
   init(on loop: any EventLoop, _ connect: (ClientBootstrap) -> EventLoopFuture<any Channel>) async throws {
     let bootstrap = ClientBootstrap(group: loop).channelOption(.autoRead, value: false)
@@ -22,13 +22,23 @@ import NIOPosix
     }.get()
   }
 
+  /// Sends an HTTP request and returns the response's head. Its body, or the hijacked connection, is what `read` gives.
+  func send(_ request: EngineRequest) async throws -> EngineResponse {
+    try await channel.eventLoop.flatSubmit { [reader, channel] in
+      let head = channel.eventLoop.makePromise(of: EngineResponse.self)
+      channel.closeFuture.whenComplete { _ in head.succeed(EngineResponse(status: 502)) }
+      do {
+        let http = try HTTPClientHandler(on: channel, before: reader.value)
+        (http.onHead, http.onEnd) = (head.succeed, { _ in channel.close(promise: nil) })
+        http.send(request, host: "docker")
+      } catch { head.fail(error) }
+      return head.futureResult
+    }.get()
+  }
+
   /// The next bytes; nil at the end.
   func read() async -> [UInt8]? {
-    if !unread.isEmpty {
-      defer { unread = [] }
-      return unread
-    }
-    return try? await channel.eventLoop.flatSubmit { [reader, channel] in reader.value.next(on: channel) }.get()
+    try? await channel.eventLoop.flatSubmit { [reader, channel] in reader.value.next(on: channel) }.get()
   }
 
   func write(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }

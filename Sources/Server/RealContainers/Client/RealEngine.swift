@@ -69,24 +69,13 @@ public struct RealEngine: Sendable {
   {
     let socket = try await onThread { try LibCurl.shared.get().connect(to: settings.host) }
     let duct = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
-    var text = "\(request.method) \(request.target) HTTP/1.1\r\nHost: docker\r\n"
-    for header in request.headers { text += "\(header.name): \(header.value)\r\n" }
-    text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\nContent-Length: \(request.body.count)\r\n\r\n"
-    duct.write(Array(text.utf8) + request.body)
-    var bytes: [UInt8] = []
-    var answer = EngineResponse(status: 502)
-    while let more = await duct.read() {
-      bytes += more
-      guard let gap = bytes.indices.first(where: { bytes[$0...].starts(with: "\r\n\r\n".utf8) }) else { continue }
-      answer = EngineResponse(head: Array(bytes[..<gap]))
-      answer.body = Array(bytes[(gap + 4)...])
-      break
-    }
+    var request = request
+    request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", kind)]
+    var answer = try await duct.send(request)
     guard answer.status < 300 else {
-      duct.close()
+      while let more = await duct.read() { answer.body += more }
       throw answer.trouble
     }
-    duct.unread = answer.body
     return duct
   }
 }

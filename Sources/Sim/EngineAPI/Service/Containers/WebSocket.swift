@@ -6,9 +6,9 @@ import SimSockets
 /// It is open from the handshake until the client's close frame; what the client sends after that is not read.
 ///
 /// Source: RFC 6455; golang.org/x/net `websocket/hybi.go` (one frame for each write, pings answered).
-package struct WebSocket: Sendable {
+struct WebSocket: Sendable {
   /// What a client's frames come to.
-  package enum Event: Equatable {
+  enum Event: Equatable {
     /// It wrote these bytes.
     case bytes([UInt8])
     /// It wants this back as a pong.
@@ -18,7 +18,7 @@ package struct WebSocket: Sendable {
   }
 
   /// The answer's headers to a handshake, or nil where the request is none.
-  package static func headers(for request: EngineRequest) -> [HTTPHeader]? {
+  static func headers(for request: EngineRequest) -> [HTTPHeader]? {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
@@ -33,19 +33,19 @@ package struct WebSocket: Sendable {
   private let isBinary: Bool
   private var reader = WebSocketReader()
 
-  package init(isBinary: Bool) { self.isBinary = isBinary }
+  init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Some bytes in a frame.
-  package func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(isBinary ? 0x82 : 0x81, bytes) }
+  func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(isBinary ? 0x82 : 0x81, bytes) }
 
   /// The frame that answers a ping.
-  package static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(0x8A, bytes) }
+  static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(0x8A, bytes) }
 
   /// The frame that ends the socket: all went well.
-  package static let close = WebSocketReader.bytes(0x88, [0x03, 0xE8])
+  static let close = WebSocketReader.bytes(0x88, [0x03, 0xE8])
 
   /// Takes in what the client sent, and gives out what that comes to.
-  package mutating func take(_ bytes: [UInt8]) -> [Event] {
+  mutating func take(_ bytes: [UInt8]) -> [Event] {
     guard let frames = reader.take(bytes) else { return [.closed] }
     return frames.compactMap { frame in
       switch frame.kind {

@@ -1,0 +1,72 @@
+import Control
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+import Simulation
+import Workloads
+import World
+
+extension InProcessBackend {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
+    switch command {
+    case .fault(let words):
+      let orders: [FaultParser.Order]
+      do { orders = try FaultParser.orders(words, in: simulation.world) } catch { throw error.labError }
+      let isMoot = simulation.world.areMoot(orders)
+      for order in orders { simulation.apply(order.fault, for: order.span) }
+      return ["moot": .bool(isMoot)]
+    case .listFaults:
+      return ["rows": .array(([FaultParser.listingHead] + FaultParser.listing(of: simulation.world)).map(JSON.strings))]
+    case .clock(let change): return try set(change, for: program)
+    case .wait(let span):
+      if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
+      program.sleep(try checked(span))
+      return .null
+    case .tool(let words, let place): return ["code": .int(Int64(run(words, at: place, for: program)))]
+    }
+  }
+
+  private func set(_ change: ControlCommand.Clock, for program: any Waiter) throws(LabError) -> JSON {
+    switch change {
+    case .status: break
+    case .pause, .resume: isPaused = change == .pause
+    case .speed(let factor): speed = factor
+    case .advance(let span):
+      if jumpTarget != nil { throw .refused("the clock is advancing already") }
+      jumpTarget = now + (try checked(span))
+      program.sleep(span)
+      jumpTarget = nil
+    case .step(let events):
+      isPaused = true
+      simulation.step(events: Int(events))
+    }
+    return [
+      "now": .string(now.description), "date": .string(date.rfc3339), "speed": .double(speed),
+      "paused": .bool(isPaused),
+      "slipped": "0s",
+    ]
+  }
+
+  private func checked(_ span: Duration) throws(LabError) -> Duration {
+    if now + span > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
+    return span
+  }
+
+  private func run(_ words: [String], at place: LabPlace, for program: any CLIHost & Waiter) -> Int32 {
+    let host = place == .laptop ? nil : simulation.world.host(named: place.name)
+    let id = simulation.start(words, at: host.map(Origin.node) ?? .outside)
+    defer { simulation.close(id) }
+    while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
+    {
+      let (hasEnded, report) = (
+        simulation.hasEnded(id), exchange(&simulation[response: id].report, with: CommandReport())
+      )
+      for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
+      for (path, bytes) in report.saved where !program.save(bytes, to: path) { return 1 }
+      if hasEnded { return report.status ?? 1 }
+    }
+    return 130
+  }
+}

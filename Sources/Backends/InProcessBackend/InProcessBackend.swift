@@ -1,0 +1,113 @@
+import Control
+import Engine
+import EngineTransport
+import EngineTypes
+import GuestCLI
+import Personas
+import Scenario
+import Shell
+import SimBase
+import SimKernel
+import Simulation
+import SwarmNode
+import World
+
+/// A simulation in this process. Its time passes only while all tasks wait, so a run depends on nothing but its seed.
+package final class InProcessBackend: ClusterBackend {
+  package var simulation: Simulation
+  package private(set) lazy var scheduler: Scheduler = Scheduler(self)
+  package let firstNodeNames: [String]
+
+  /// As in a running lab, a pause makes commands wait until they time out. The speed is only shown: there is no wall time.
+  var isPaused: Bool = false
+  var speed: Double = 1
+  /// Where `clock advance` is going, which it does in a pause too.
+  var jumpTarget: Instant?
+  private var timeInPauses: Duration = .zero
+
+  /// The machines that a lab asks for, in a swarm or in none, with the images that it allows.
+  package init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
+    var engine = (shelf ?? PersonaShelf(isStrict: document.hasStrictImages)).engine
+    engine.commands = .docker
+    let nodes = document.nodes.all.map {
+      WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
+    }
+    var plan = WorldPlan(seed: seed, nodes: nodes)
+    plan.engine = engine
+    (simulation, firstNodeNames) = (Simulation(plan, checker: Simulation.collectingChecker), nodes.map(\.name))
+    if document.nodes.managers > 0 { try simulation.form(managers: document.nodes.managers) }
+  }
+
+  /// Goes back to a copy of the simulation, with a running clock.
+  package func reset(to snapshot: Simulation) { (simulation, isPaused) = (snapshot, false) }
+
+  package var now: Instant { simulation.now }
+  package var elapsed: Instant { now + timeInPauses }
+  package var date: Timestamp { Epoch.fixed.date(now) }
+
+  package func idle(until alarm: Instant?, or timeout: Instant?) {
+    let limit = [alarm, timeout.map { $0 - timeInPauses }].compactMap { $0 }.min() ?? .distantFuture
+    if !isPaused || jumpTarget != nil || simulation.world.nextEventAt == now {
+      simulation.advance(toOutputOr: isPaused ? min(limit, jumpTarget ?? now) : limit)
+    } else if let timeout {
+      timeInPauses += timeout - elapsed
+    }
+  }
+
+  package var nodes: [ClusterNode] {
+    simulation.world.machines.map { host in
+      let node = simulation.world.plan.nodes[host.index]
+      return ClusterNode(name: node.name, address: node.ip, isUp: simulation.world[host].isUp)
+    }
+  }
+
+  package var summary: RunSummary {
+    var summary = RunSummary(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
+    summary.violations = simulation.violations
+    return summary
+  }
+
+  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
+    guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
+      throw EngineUnreachable(reason: "there is no node \(place.name)")
+    }
+    return SimulatedExchange(simulation.open(DateRewriting.rewrite(request, with: .fixed), at: host), on: self)
+  }
+
+  package func files(of node: String) -> FileTree? {
+    simulation.world.host(named: node).map { simulation.world.files(of: $0) }
+  }
+
+  package func apply(_ changes: FileChanges, to node: String) {
+    if let host = simulation.world.host(named: node) { simulation.accept(.files(host, changes)) }
+  }
+}
+
+private final class SimulatedExchange: EngineExchange {
+  private let id: RequestID
+  private let backend: InProcessBackend
+  /// What had come when it was closed.
+  private var last: ResponseBuffer?
+
+  init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
+
+  private var response: ResponseBuffer { last ?? backend.simulation[response: id] }
+
+  var head: EngineResponse? { response.head }
+  var hasBytes: Bool { last == nil && !response.body.isEmpty }
+  var isCongested: Bool { false }
+
+  var end: Result<Void, EngineUnreachable>? {
+    if !response.isEnded { return last == nil ? nil : .failure(EngineUnreachable(reason: "context canceled")) }
+    return response.wasCut ? .failure(EngineUnreachable(reason: "connection reset by peer")) : .success(())
+  }
+
+  func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }
+  func write(_ bytes: [UInt8]) { if last == nil { backend.simulation.write(bytes, to: id) } }
+  func closeWriting() { if last == nil { backend.simulation.closeWriting(id) } }
+
+  func close() {
+    last = response
+    backend.simulation.close(id)
+  }
+}

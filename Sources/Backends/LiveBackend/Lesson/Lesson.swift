@@ -1,0 +1,96 @@
+import Control
+import Crypto
+import Engine
+import EngineTypes
+import LabStore
+import OSSupport
+import Personas
+import Scenario
+import SimBase
+
+/// The lab file that is worked through in a running lab.
+package struct Lesson: Equatable {
+  /// What it says.
+  package let document: LabDocument
+  /// Where it lies; only its name if it came through the page.
+  package let path: String
+  /// The commands of its text and of its solutions, in the order of the file.
+  let commands: [LabCommand]
+  /// The same for lessons that do the same, whatever their prose: progress outlives a mended sentence.
+  let mark: String
+
+  /// A lab, and where it was read from.
+  package init(_ document: LabDocument, at path: String) {
+    (self.document, self.path) = (document, path)
+    let deeds = document.items.map { item -> [LabCommand] in
+      switch item {
+      case .command(let command): [command]
+      case .solution(let script): script.commands
+      case .file, .check, .wrong: []
+      }
+    }
+    commands = deeds.flatMap { $0 }
+    let text = deeds.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
+    mark = Base64.text(SHA256.digest(text.utf8))
+  }
+
+  /// The lesson that a lab knows: the file as it is now, or the lab's copy where the file is gone or broken.
+  package init?(of folder: LabFolder) {
+    guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
+    let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
+    let present = isAtHand ? try? LabDocument(SavedText(Files.read(path))) : nil
+    guard let document = present ?? (try? LabDocument(kept["text"].string ?? "")) else { return nil }
+    self.init(document, at: path)
+  }
+
+  /// Makes it the lesson that a lab knows.
+  package func remember(in folder: LabFolder) throws(LabError) {
+    let kept: JSON = ["path": .string(path), "text": .string(document.source.text)]
+    try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
+  }
+
+  package var managers: Int { document.nodes.managers }
+
+  /// The machines that it begins with. Those of a formed swarm have the usual addresses, and none here.
+  package func machines() throws(LabError) -> [LabNode] {
+    switch document.nodes {
+    case .formed(let managers, let workers):
+      return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
+    case .bare(var nodes):
+      for (index, node) in nodes.enumerated() {
+        let address = node.address ?? LabNode.usualAddress(index)
+        if IPv4Address(address) == nil {
+          throw .refused("\(path): '\(address)' of \(node.name) is no IPv4 address.".printable)
+        }
+        nodes[index].address = address
+      }
+      return nodes
+    }
+  }
+
+  /// How a lab's machines differ from those that it is written for; nil where they do not.
+  func misfit(with plan: LabPlan) -> String? {
+    let wanted: [LabNode]
+    do { wanted = try machines() } catch { return "\(error)" }
+    func words(_ names: [String], managers: Int) -> String {
+      let some = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
+      return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")
+    }
+    if wanted.map(\.name) != plan.nodes.map(\.name) || managers != plan.managers {
+      return "This file begins with \(words(wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
+        + "\(words(plan.nodes.map(\.name), managers: plan.managers))."
+    }
+    for (wanted, node) in zip(wanted, plan.nodes) {
+      if let address = wanted.address, address != node.address {
+        return "This file has \(node.name) at \(address), but lab \(plan.name) has it at \(node.address)."
+      }
+      if let daemon = document.daemons[node.name], !daemon.words.allSatisfy(node.daemon.words.contains) {
+        return
+          "This file starts \(node.name) with \(daemon.words.joined(separator: " ")), but lab \(plan.name) does not."
+      }
+    }
+    let lacksImages =
+      document.hasStrictImages && !plan.shelf.isStrict || document.personas != nil && plan.shelf.files.isEmpty
+    return lacksImages ? "This file says which images there are, but lab \(plan.name) was made without that." : nil
+  }
+}

@@ -1,0 +1,105 @@
+import Control
+import LabStore
+import OSSupport
+import Scenario
+import SimBase
+
+/// The way to a step of the lesson.
+extension LiveSession {
+  /// Refuses a lab that the lesson is not written for.
+  package func checkFit() throws(LabError) {
+    if let misfit { throw refusal(misfit) }
+  }
+
+  /// Does what lies between where the lab is and a step, and lets the clock jump wherever something waits.
+  ///
+  /// What the student has done by hand no session knows. So a command that finds its work done is passed over, and an
+  /// exercise is solved only if its check fails. `tell` hears a line for each thing that is done.
+  package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
+    guard let runner else { return }
+    let start = position
+    if start > step.firstItem {
+      throw refusal("Lab \(backend.plan.name) is past '\(step.title)', and cannot go back.")
+    }
+    var doubts: [String] = []
+    for item in items.prefix(step.firstItem).dropFirst(start) {
+      switch item {
+      case .command(let command): doubts += try hurry(command, by: runner, tell)
+      case .file(let file):
+        tell("\(file.place.name): \(file.path)")
+        if let trouble = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(trouble).") }
+      case .check(let check): try solve(check, by: runner, tell)
+      case .solution, .wrong: continue
+      }
+      keep(item)
+    }
+    if doubts.isEmpty { return }
+    let head =
+      "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
+    throw .undecided(([head] + doubts + [LiveSession.wayOut]).joined(separator: "\n").printable)
+  }
+
+  /// The command of the lesson that somebody has typed by hand, if it is the one that comes next.
+  func nextCommand(typedAs script: String, at place: LabPlace) -> LabCommand? {
+    func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
+    for case .command(let command) in items.dropFirst(position) {
+      return command.place == place && words(bound.substituted(command.script)) == words(script) ? command : nil
+    }
+    return nil
+  }
+
+  /// The index of the item that comes next. Students skip a block, and try one far ahead: it is the place before
+  /// which most is done and after which least.
+  private var position: Int {
+    var (best, lead) = ((place: 0, lead: 0), 0)
+    for (index, item) in items.enumerated() {
+      switch item {
+      case .command, .file: lead += done.contains(index) ? 2 : -1
+      case .check: lead += done.contains(index) ? 1 : 0
+      case .solution, .wrong: break
+      }
+      if lead > best.lead { best = (index + 1, lead) }
+    }
+    return best.place
+  }
+
+  /// Runs a command; a line about it if it fails.
+  private func hurry(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) -> [String]
+  {
+    tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
+    let step = backend.hurrying(after: .zero) { runner.run(command) }
+    let (lines, status) = (step.actual, step.status)
+    if let failure = backend.failure { throw failure }
+    func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
+    if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
+    let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
+    // Nothing that follows would work either. The lab stays before this command, to go on once it is mended.
+    if status == nil || says("Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
+      let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
+      let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
+      throw refusal(
+        "The command of line \(command.line) cannot be done: \(words)\nMend the lab (\(cure)) and try again.")
+    }
+    return ["  line \(command.line): \(words)"]
+  }
+
+  private func solve(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
+    var finding = runner.judge(check, hurryingAfter: .zero)
+    if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
+      for command in solution.commands { _ = try hurry(command, by: runner, tell) }
+      // This lab's history is not the author's, and may take longer to settle.
+      for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
+        _ = backend.hurrying(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
+        finding = runner.judge(check, hurryingAfter: .zero)
+      }
+      if !finding.isPassed {
+        throw refusal("The solution is not enough after what was done in this lab.\n\(finding.text)")
+      }
+    }
+    tell(finding.text)
+  }
+
+  private static let wayOut = "`swarmlab lab goto --fresh …` makes the lab anew; what was done in it is lost."
+
+  private func refusal(_ reason: String) -> LabError { .refused("\(reason)\n\(LiveSession.wayOut)".printable) }
+}

@@ -1,0 +1,121 @@
+import Control
+import Engine
+import EngineTransport
+import EngineTypes
+import LabStore
+import OSSupport
+import Scenario
+import Shell
+import SimBase
+
+/// Somebody's work on a running lab: its prompts, and perhaps a lesson whose commands run there.
+///
+/// `lab goto`, `lab check`, `lab play` and each page have a session of their own. What one has done, the others find in
+/// the lab's `StoredProgress`.
+package final class LiveSession: ProgressStore {
+  let backend: LiveBackend
+  let prompts: Prompts
+  private(set) var lesson: Lesson?
+  /// Runs the lesson's commands and checks.
+  package private(set) var runner: LabRunner?
+  private var stored: StoredProgress = StoredProgress()
+  private var stamp: FileStamp?
+
+  package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
+    backend = try LiveBackend(folder)
+    prompts = Prompts(on: backend, labName: folder.name)
+    // By this file the server knows that not all containers are the user's own, so it is there before any command.
+    if !Files.exists(folder.progressPath) { try stored.write(to: folder) }
+    catchUp()
+    try moveFilesToNodes()
+    prompts.storedState = { [unowned self] in stored.prompts[$0] }
+    if let lesson { open(lesson) }
+  }
+
+  func open(_ lesson: Lesson) {
+    (self.lesson, runner) = (lesson, LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self))
+    backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
+  }
+
+  /// Up to format 4 a node's prompt had files of its own. They become the node's, as soon as that is there.
+  private func moveFilesToNodes() throws(LabError) {
+    let before = stored
+    for (place, state) in before.prompts where place != .laptop {
+      guard let own = state.files, let present = backend.files(of: place.name) else { continue }
+      var merged = present
+      let first = PlaceFiles.first(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
+      merged.adopt(own, beyond: first, fresh: Engine.freshMachineFiles)
+      try backend.apply(FileChanges(from: present, to: merged), to: place.name)
+      stored.prompts[place]?.files = nil
+    }
+    if stored != before { try stored.write(to: backend.folder) }
+  }
+
+  var items: [LabItem] { lesson?.document.items ?? [] }
+  /// How far this lesson has come.
+  var progress: StoredProgress.Progress {
+    stored.progress.lesson == lesson?.mark ? stored.progress : .init(lesson: lesson?.mark ?? "")
+  }
+  var done: Set<Int> { progress.done }
+
+  /// Why the lab is not the one that the lesson is written for; nil where it is.
+  var misfit: String? {
+    let isOthers = done.isEmpty && !stored.progress.done.isEmpty
+    return lesson?.misfit(with: backend.plan)
+      ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
+  }
+
+  /// What may keep a check from passing though the student has done well.
+  package var hindrance: String? {
+    if backend.isPaused {
+      return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
+    }
+    return lesson?.misfit(with: backend.plan)
+  }
+
+  /// Asks an engine for facts; null where it has none within two seconds.
+  func get(_ path: String, at place: LabPlace) -> JSON {
+    guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
+    defer { exchange.close() }
+    var body: [UInt8] = []
+    while backend.scheduler.wait(atMost: .seconds(2), for: { exchange.hasBytes || exchange.end != nil }),
+      exchange.hasBytes
+    {
+      body += exchange.takeBytes()
+    }
+    return (try? JSON.parse(body)) ?? .null
+  }
+
+  // MARK: Stored progress
+
+  package func note(_ item: LabItem, _ step: LabStep?) {
+    guard case .command(let command) = item, let step else { return keep(item) }
+    let binds = command.expected.contains { !Unifier.variables(in: $0).isEmpty }
+    keep(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+  }
+
+  /// Takes in what other sessions have done.
+  func catchUp() {
+    let present = FileStamp(backend.folder.progressPath)
+    if present == stamp { return }
+    let read = StoredProgress(of: backend.folder)
+    for (place, state) in read.prompts where state != stored.prompts[place] { prompts.sessions[place]?.state = state }
+    (stored, stamp) = (read, present)
+  }
+
+  /// Writes down what the prompts remember, and that an item is done.
+  func keep(_ item: LabItem? = nil, printed: [String] = []) {
+    catchUp()
+    var (next, progress) = (stored, progress)
+    if let index = item.flatMap(items.firstIndex) { progress.done.insert(index) }
+    if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
+      progress.printed[index] = printed
+    }
+    if progress != self.progress { next.progress = progress }
+    for (place, session) in prompts.sessions { next.prompts[place] = session.state }
+    if next == stored || backend.failure != nil { return }
+    // With a full disk the work goes on from memory; the lab itself says so at the next change.
+    try? next.write(to: backend.folder)
+    (stored, stamp) = (next, FileStamp(backend.folder.progressPath))
+  }
+}

@@ -1,0 +1,83 @@
+import Control
+import EngineTypes
+import LabStore
+import OSSupport
+import Scenario
+import Shell
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// How far a lesson has come in a lab, and what its prompts remember. All sessions of the lab share it through a file.
+struct StoredProgress: Equatable {
+  struct Progress: Equatable {
+    /// The mark of the lesson.
+    var lesson = ""
+    /// The items that are done, by their index.
+    var done: Set<Int> = []
+    /// What commands that bind names have printed, by their index in `Lesson.commands`.
+    var printed: [Int: [String]] = [:]
+  }
+
+  var progress = Progress()
+  var prompts: [LabPlace: PromptState] = [:]
+
+  init() {}
+
+  /// The progress of a lab; an empty one where there is none that can be read.
+  init(of folder: LabFolder) {
+    var (archive, text) = (Archive(reading: (try? Files.read(folder.progressPath)) ?? []), [UInt8]())
+    archive.field(&text)
+    guard let kept = try? JSON.parse(text) else { return }
+    progress.lesson = kept["book"].string ?? ""
+    progress.done = Set((kept["done"].array ?? []).compactMap { $0.int.map(Int.init) })
+    for item in kept["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
+    for prompt in kept["seats"].array ?? [] {
+      var files = FileTree()
+      files.archive(&archive)
+      if !archive.isWhole { return }
+      var state = PromptState()
+      (state.files, state.directory) = (files == FileTree() ? nil : files, prompt["directory"].string)
+      (state.variables, state.functions) = (prompt["variables"].string ?? "", prompt["functions"].strings)
+      prompts[prompt["node"].string.map(LabPlace.node) ?? .laptop] = state
+    }
+  }
+
+  func write(to folder: LabFolder) throws(LabError) {
+    let states = Array(prompts)
+    let prompts = states.map { place, prompt -> JSON in
+      [
+        "node": place == .laptop ? .null : .string(place.name), "directory": prompt.directory.map(JSON.string) ?? .null,
+        "variables": .string(prompt.variables), "functions": .strings(prompt.functions),
+      ]
+    }
+    let kept: JSON = [
+      "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
+      "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
+    ]
+    var (archive, text) = (Archive(), Array(kept.text.utf8))
+    archive.field(&text)
+    for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
+    try Files.write(archive.exactBytes, to: folder.progressPath, synced: false)
+  }
+}
+
+/// Tells one state of a plain file from the next.
+struct FileStamp: Equatable {
+  private let numbers: [Int]
+
+  init?(_ path: String) {
+    var facts = stat()
+    guard stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else { return nil }
+    #if canImport(Darwin)
+      let time = facts.st_mtimespec
+    #else
+      let time = facts.st_mtim
+    #endif
+    numbers = [Int(truncatingIfNeeded: facts.st_ino), Int(facts.st_size), time.tv_sec, time.tv_nsec]
+  }
+}

@@ -1,0 +1,155 @@
+import Control
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import Shell
+import SimBase
+
+/// A lab that runs in another process, and at its own pace.
+package final class LiveBackend: ClusterBackend {
+  let folder: LabFolder
+  let plan: LabPlan
+  package private(set) lazy var scheduler: Scheduler = Scheduler(self)
+  /// None where the lab file makes its own machines.
+  package var firstNodeNames: [String]
+  package private(set) var failure: LabError?
+
+  private let control: ControlClient
+  /// The clock as it was last read, and when that was on the wall.
+  private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
+  private var knownNodes: [ClusterNode] = []
+  private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
+  private var exchanges: [any EngineExchange] = []
+  /// From when on the wall the clock is made to jump, and how far it has jumped since.
+  private var hurry: (from: Instant, jumped: Duration)?
+  private var jumped: Duration = .zero
+  /// How many commands move the clock or wait for it on the server.
+  private var clockChanges: Int = 0
+
+  package init(_ folder: LabFolder) throws(LabError) {
+    self.folder = try folder.folders.existing(folder.name)
+    control = try ControlClient(folder)
+    plan = try folder.plan()
+    firstNodeNames = plan.nodes.map(\.name)
+    ProcessFacts.raiseDescriptorLimit()
+  }
+
+  package var summary: RunSummary { RunSummary(seed: plan.seed) }
+
+  package var nodes: [ClusterNode] {
+    knownNodes = (ask("/status")["nodes"].array ?? []).map {
+      ClusterNode(name: $0["name"].string ?? "", address: $0["address"].string ?? "", isUp: $0["up"].bool ?? true)
+    }
+    return knownNodes
+  }
+
+  // MARK: Requests
+
+  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
+    // A name that the lab does not have never becomes a path.
+    if place.lack(among: knownNodes.map(\.name)) != nil, let lack = place.lack(among: nodeNames) {
+      throw EngineUnreachable(reason: lack)
+    }
+    let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
+    return try open(request.fromPrompt(), socket: folder.sockets.node(name))
+  }
+
+  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachable) -> any EngineExchange {
+    let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
+    exchanges = exchanges.filter { $0.end == nil } + [exchange]
+    return exchange
+  }
+
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
+    if case .wait(let span) = command, hurry != nil || !isPaused {
+      program.sleep(span)
+      return .null
+    }
+    let changesClock = if case .clock = command { 1 } else { 0 }
+    clockChanges += changesClock
+    defer { (clockChanges, clock.readAt) = (clockChanges - changesClock, .zero) }
+    let client = BlockingClient(program) { [self] request throws(EngineUnreachable) in
+      try open(request, socket: folder.sockets.control)
+    }
+    return try ControlClient(folder, by: client).perform(command, for: program)
+  }
+
+  package func files(of node: String) -> FileTree? {
+    let headers = [HTTPHeader("Swarmlab-Node", node), HTTPHeader("If-None-Match", knownFiles[node]?.mark ?? "")]
+    guard let answer = try? control.send(EngineRequest("GET", "/files", headers: headers)) else { return nil }
+    if let mark = answer.header("ETag"), let tree = FileTree(archived: answer.body) { knownFiles[node] = (mark, tree) }
+    return knownFiles[node]?.tree
+  }
+
+  package func apply(_ changes: FileChanges, to node: String) throws(LabError) {
+    _ = try control.send(
+      EngineRequest("POST", "/files", headers: [HTTPHeader("Swarmlab-Node", node)], body: changes.archived()))
+  }
+
+  private func ask(_ path: String) -> JSON {
+    do {
+      let answer = try control.get(path)
+      (clock, failure) = ((answer, wall), nil)
+      return answer
+    } catch {
+      (clock.readAt, failure) = (wall, error)
+      return .null
+    }
+  }
+
+  // MARK: Time
+
+  private var wall: Instant { Instant(nanoseconds: WallClock.system.monotonic()) }
+
+  private var presentClock: JSON {
+    if wall - clock.readAt > .milliseconds(5) { _ = ask("/clock") }
+    return clock.state
+  }
+
+  package var now: Instant { Instant(nanoseconds: Int64(presentClock["now"].string?.filter { $0 != "." } ?? "") ?? 0) }
+  package var elapsed: Instant { wall + jumped }
+  var isPaused: Bool { presentClock["paused"].bool ?? false }
+
+  /// It goes with virtual time, so that a program sees a jump as time that has passed.
+  package var date: Timestamp { zero + (now - .zero) }
+  private lazy var zero: Timestamp =
+    (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? WallClock.system.date()) + (.zero - now)
+
+  package func hurrying<Result>(after delay: Duration, _ body: () -> Result) -> Result {
+    let before = hurry
+    hurry = (wall + delay, .zero)
+    defer { hurry = before }
+    return body()
+  }
+
+  package func idle(until alarm: Instant?, or timeout: Instant?) {
+    var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
+    if let hurry, wall >= hurry.from || isPaused {
+      if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
+        jump(atMost: min(pause, alarm.map { $0 - now } ?? pause))
+      }
+      return
+    }
+    if let alarm {
+      // Anybody may change the pace meanwhile, so the clock is read five times a second.
+      let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
+      pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
+    }
+    scheduler.wakeup.wait(atMost: min(pause, hurry.map { $0.from - wall } ?? pause))
+  }
+
+  private func jump(atMost limit: Duration) {
+    // Real containers cannot be hurried. Paused, they will not answer however long one waits, so time-outs come early.
+    if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
+    // While an answer may come, strides grow with the way: a quick one costs little virtual time, a slow one little wall time.
+    let stride = Duration.milliseconds(min(250, 1 + (hurry?.jumped.milliseconds ?? 0) / 8))
+    let span = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
+    guard span > .zero, clockChanges == 0 else { return }
+    clock = (try? control.advance(by: span)).map { ($0, wall) } ?? (clock.state, .zero)
+    jumped += span
+    hurry?.jumped += span
+  }
+}

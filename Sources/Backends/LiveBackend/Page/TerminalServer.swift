@@ -1,0 +1,172 @@
+import Control
+import EngineTypes
+import LabStore
+import OSSupport
+import Scenario
+import SimBase
+
+/// The session of one open page, which speaks lines of JSON with it.
+///
+/// | The page says, in `do` | With | Meaning |
+/// |---|---|---|
+/// | `look` | `place`, `columns`, `rows` | a terminal is shown |
+/// | `type`, `enter` | `place`, `text` | a line for whoever reads; a command for the prompt |
+/// | `interrupt`, `end`, `complete` | `place`, `text` | ^C, ^D, Tab |
+/// | `click` | `line` | a block, a file or a check of the lesson |
+/// | `open` | `name`, `bytes` in base 64 | another lesson |
+/// | `more` | | it has drawn the last `terminals`; no others come before, so a flood cannot swamp it |
+///
+/// The session says, in `is`: `terminals`, `choices`, `lesson`, `progress`, `turn` (to a place), `clicked` and `trouble`.
+package final class TerminalServer {
+  private let session: LiveSession
+  private let write: ([UInt8]) -> Void
+  private var terminals: [LabPlace: PageTerminal] = [:]
+  private var wantsMore = true
+  /// The lines that were clicked and are not finished, in order.
+  private var clicks: [Int] = []
+  private var lessonStamps: [FileStamp?] = []
+  private var shownProgress: StoredProgress.Progress?
+  private var isPaused: Bool = false
+  private var shownPause = false
+
+  /// A session at a running lab, with the way to its page.
+  package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
+    (session, self.write) = (try LiveSession(folder, lesson: nil), write)
+  }
+
+  private var scheduler: Scheduler { session.backend.scheduler }
+
+  /// Does what the page says until it is gone.
+  package func serve(hearing read: @escaping () -> String?) {
+    followFolder()
+    scheduler.start(sendOutput)
+    scheduler.start { [self] in
+      while !scheduler.wait(atMost: .seconds(1)) { followFolder() }
+    }
+    while let line = scheduler.offload(read) { obey((try? JSON.parse(Array(line.utf8))) ?? .null) }
+  }
+
+  private func obey(_ wish: JSON) {
+    let (name, text) = (wish["place"].string ?? "laptop", wish["text"].string ?? "")
+    let place = name == "laptop" ? LabPlace.laptop : .node(name)
+    switch wish["do"].string {
+    case "look":
+      func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
+      // On a narrower terminal docker leaves its bars out, and this one scrolls sideways.
+      terminal(at: place).promptSession.console.size = (max(112, count("columns")), count("rows"))
+    case "type": terminal(at: place).type(text)
+    case "enter": terminal(at: place).enter(text)
+    case "interrupt": terminal(at: place).interrupt(text)
+    case "end": terminal(at: place).endInput()
+    case "complete":
+      scheduler.start { [self] in
+        let (word, choices) = session.complete(text, at: place)
+        say([
+          "is": "choices", "place": .string(name), "text": .string(text), "word": .string(word),
+          "choices": .strings(choices),
+        ])
+      }
+    case "click": click(Int(wish["line"].int ?? 0))
+    case "open": open(Base64.bytes(wish["bytes"].string ?? "") ?? [], named: wish["name"].string ?? "")
+    case "more": wantsMore = true
+    default: complain("The lab does not understand this page. Load the page again.")
+    }
+  }
+
+  private func say(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
+  private func complain(_ text: String) { say(["is": "trouble", "text": .string(text)]) }
+
+  // MARK: Terminals
+
+  private func terminal(at place: LabPlace) -> PageTerminal {
+    let terminal = terminals[place] ?? PageTerminal(place, at: session)
+    terminals[place] = terminal
+    return terminal
+  }
+
+  private func sendOutput() {
+    while scheduler.wait(for: { [self] in
+      wantsMore && (shownPause != isPaused || terminals.values.contains(where: \.hasNews))
+    }) {
+      (wantsMore, shownPause, isPaused) = (false, session.backend.isPaused, session.backend.isPaused)
+      let news = terminals.values.filter(\.hasNews).map { $0.takeNews() }
+      say(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
+    }
+  }
+
+  // MARK: The lesson
+
+  /// Shows what `lab goto`, another page or the author's editor has changed.
+  private func followFolder() {
+    if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
+    let stamps = [FileStamp(session.backend.folder.lessonPath), session.lesson.flatMap { FileStamp($0.path) }]
+    if stamps != lessonStamps, clicks.isEmpty {
+      lessonStamps = stamps
+      if let lesson = Lesson(of: session.backend.folder), lesson != session.lesson {
+        session.open(lesson)
+        shownProgress = nil
+        say(["is": "book", "parts": lesson.parts])
+      }
+    }
+    session.catchUp()
+    guard let lesson = session.lesson, shownProgress != session.progress else { return }
+    shownProgress = session.progress
+    for terminal in terminals.values { terminal.renewPrompt() }
+    let bound = session.bound
+    say([
+      "is": "progress", "misfit": session.misfit.map(JSON.string) ?? .null, "lab": .string(session.backend.plan.name),
+      "done": .array(
+        session.items.indices.filter(session.done.contains).map { .int(Int64(session.items[$0].firstLine)) }),
+      "scripts": .array(
+        lesson.commands.map {
+          [.int(Int64($0.line)), .string(bound.substituted(LabCommand.withoutRemark($0.script)).printable)]
+        }),
+    ])
+  }
+
+  private func open(_ bytes: [UInt8], named name: String) {
+    let document: LabDocument
+    do { document = try LabDocument(SavedText(bytes)) } catch {
+      return complain("\(name):\(error.line): \(error.message)")
+    }
+    if document.commands.isEmpty { return complain("\(name) is no lab: it has no block that begins with ```console.") }
+    // A name, never a path: the lab would read the file that lies there.
+    do { try Lesson(document, at: name.filter { $0 != "/" }).remember(in: session.backend.folder) } catch {
+      complain("\(error)")
+    }
+    followFolder()
+  }
+
+  /// Does what was clicked, after all that was clicked before. ^C drops the rest.
+  private func click(_ line: Int) {
+    clicks.append(line)
+    if clicks.count > 1 { return }
+    scheduler.start { [self] in
+      var goesOn = true
+      while let line = clicks.first {
+        var sentences: [String] = []
+        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &sentences) }
+        followFolder()
+        say(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(sentences)])
+        clicks.removeFirst()
+      }
+    }
+  }
+
+  /// Does an item, and adds what is amiss; false if it was interrupted.
+  private func perform(_ item: LabItem, _ sentences: inout [String]) -> Bool {
+    guard let runner = session.runner else { return false }
+    switch item {
+    case .command(let command):
+      let script = LabCommand.withoutRemark(runner.script(of: command))
+      say(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
+      return terminal(at: command.place).run(command, as: script)
+    case .file(let file): sentences += [runner.write(file)].compactMap { $0 }
+    case .check(let check):
+      let missing = runner.judge(check).failures.map(\.sentence)
+      if missing.isEmpty { session.keep(item) } else { sentences += missing + [session.hindrance].compactMap { $0 } }
+    case .solution, .wrong: break
+    }
+    return true
+  }
+}

@@ -1,0 +1,72 @@
+import EngineTypes
+import SimBase
+
+/// An `EngineClient` over exchanges that do not wait by themselves.
+package final class BlockingClient: EngineClient {
+  package typealias Opener = (EngineRequest) throws(EngineUnreachable) -> any EngineExchange
+
+  private let waiter: any Waiter
+  private let begin: Opener
+
+  package init(_ waiter: any Waiter, open: @escaping Opener) { (self.waiter, begin) = (waiter, open) }
+
+  package var now: Timestamp { waiter.date }
+
+  package func sleep(_ duration: Duration) { waiter.sleep(duration) }
+
+  package func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse {
+    try BlockingStream(begin(request), waiter).whole()
+  }
+
+  package func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>] {
+    let exchanges = requests.map { request in Result { () throws(EngineUnreachable) in try begin(request) } }
+    return exchanges.map { exchange in
+      Result { () throws(EngineUnreachable) in try BlockingStream(exchange.get(), waiter).whole() }
+    }
+  }
+
+  package func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
+    try BlockingStream(begin(request), waiter)
+  }
+}
+
+private final class BlockingStream: EngineStream {
+  let head: EngineResponse
+  private let exchange: any EngineExchange
+  private let waiter: any Waiter
+
+  /// Waits for the head.
+  init(_ exchange: any EngineExchange, _ waiter: any Waiter) throws(EngineUnreachable) {
+    _ = waiter.wait { exchange.head != nil || exchange.end != nil }
+    guard let head = exchange.head else {
+      defer { exchange.close() }
+      try exchange.end?.get()
+      throw EngineUnreachable(reason: "context canceled")
+    }
+    (self.head, self.exchange, self.waiter) = (head, exchange, waiter)
+  }
+
+  deinit { exchange.close() }
+
+  func whole() throws(EngineUnreachable) -> EngineResponse {
+    var response = head
+    while let more = read() { response.body += more }
+    try exchange.end?.get()
+    return response
+  }
+
+  func read() -> [UInt8]? {
+    if !waiter.wait(until: { [exchange] in exchange.hasBytes || exchange.end != nil }) { close() }
+    return exchange.hasBytes ? exchange.takeBytes() : nil
+  }
+
+  func readNow() -> [UInt8]? { exchange.end == nil || exchange.hasBytes ? exchange.takeBytes() : nil }
+
+  func write(_ bytes: [UInt8]) {
+    exchange.write(bytes)
+    if exchange.isCongested { _ = waiter.wait { [exchange] in !exchange.isCongested || exchange.end != nil } }
+  }
+
+  func closeWriting() { exchange.closeWriting() }
+  func close() { exchange.close() }
+}

@@ -1,0 +1,48 @@
+import EngineTypes
+import SimBase
+
+/// Where an engine is reached.
+package enum EngineAddress: Sendable, Equatable {
+  case unix(String)
+  case tcp(host: String, port: UInt16)
+  /// A program whose standard input and output are the connection, such as `docker system dial-stdio`.
+  case command([String])
+
+  /// Reads a `DOCKER_HOST`: `unix:///run/x.sock`, `tcp://host:2375` or `ssh://user@host:22/path/to/socket`.
+  package init(_ text: String) throws(EngineUnreachable) {
+    let error = EngineUnreachable(reason: "unable to parse docker host `\(text)`")
+    guard let slashes = text.firstRange(of: "://") else { throw error }
+    let (scheme, rest) = (text[..<slashes.lowerBound], text[slashes.upperBound...])
+    if scheme == "unix" {
+      self = .unix(String(rest))
+      return
+    }
+    let authority = rest.prefix { $0 != "/" }
+    let colon = authority.hasSuffix("]") ? nil : authority.lastIndex(of: ":")
+    let name = String(authority[..<(colon ?? authority.endIndex)].filter { $0 != "[" && $0 != "]" })
+    let port = colon.flatMap { UInt16(authority[$0...].dropFirst()) }
+    guard !name.isEmpty, colon == nil || port != nil else { throw error }
+    switch scheme {
+    case "tcp", "http": self = .tcp(host: name, port: port ?? 2_375)
+    case "ssh":
+      // Source: docker/cli `cli/connhelper`. The remote shell reads the words again.
+      let path = rest.dropFirst(authority.count)
+      guard path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-".contains($0) }) else { throw error }
+      let options = ["-o", "ConnectTimeout=30", "-T"] + (port.map { ["-p", String($0)] } ?? [])
+      let docker = ["docker"] + (path.count > 1 ? ["--host", "unix://" + path] : []) + ["system", "dial-stdio"]
+      self = .command(["ssh"] + options + ["--", name] + docker)
+    default: throw error
+    }
+  }
+
+  var hostHeader: String { if case .tcp(let host, let port) = self { "\(host):\(port)" } else { "api.moby.localhost" } }
+
+  /// The address in the words of Go's dialer.
+  var dialText: String {
+    switch self {
+    case .unix(let path): "unix \(path)"
+    case .tcp(let host, let port): "tcp \(host == "localhost" ? "127.0.0.1" : host):\(port)"
+    case .command(let words): "`\(words.joined(separator: " "))`"
+    }
+  }
+}

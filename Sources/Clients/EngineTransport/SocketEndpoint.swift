@@ -1,0 +1,112 @@
+import EngineTypes
+import HTTP
+import NIOCore
+import NIOPosix
+import OSSupport
+import TLS
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Connects to one engine, and keeps a connection between requests as the docker CLI does.
+///
+/// Its state is touched only on `loop`.
+package final class SocketEndpoint: @unchecked Sendable {
+  let address: EngineAddress
+  private let tls: TLSContext?
+  private var idle: ClientConnection?
+
+  /// The thread of all clients. It blocks every signal: those are for the threads that wait for them.
+  static let loop: any EventLoop = {
+    var (all, before) = (sigset_t(), sigset_t())
+    sigfillset(&all)
+    pthread_sigmask(SIG_BLOCK, &all, &before)
+    defer { pthread_sigmask(SIG_SETMASK, &before, nil) }
+    return MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+  }()
+
+  /// With credentials it speaks TLS over TCP. Without `verifying` it takes any server.
+  package init(_ address: EngineAddress, credentials: DockerCredentials? = nil, verifying: Bool = true)
+    throws(EngineUnreachable)
+  {
+    self.address = address
+    guard let credentials, case .tcp = address else {
+      tls = nil
+      return
+    }
+    do { tls = try TLSContext(.client(verifies: verifying), credentials) } catch {
+      throw EngineUnreachable(reason: error.reason)
+    }
+  }
+
+  deinit { idle?.channel.close(promise: nil) }
+
+  /// Sends a request. `wakeup` is signalled whenever the exchange has changed.
+  package func open(_ request: EngineRequest, waking wakeup: BinarySemaphore) throws(EngineUnreachable)
+    -> any EngineExchange
+  {
+    let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }
+    if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } })
+      || request.headers.contains(where: { !$0.name.allSatisfy(\.isASCII) })
+    {
+      throw EngineUnreachable(reason: "net/http: invalid header field value")
+    }
+    return SocketExchange(request, to: self, waking: wakeup)
+  }
+
+  func takeIdle() -> ClientConnection? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
+
+  func keep(_ connection: ClientConnection) {
+    idle?.channel.close(promise: nil)
+    idle = connection
+  }
+
+  func connect(then use: @escaping (Result<ClientConnection, EngineUnreachable>) -> Void) {
+    dial().assumeIsolated().flatMap { [self] in greet($0) }.flatMapThrowing { try ClientConnection($0) }
+      .whenComplete { [self] in use($0.mapError(describe)) }
+  }
+
+  private func dial() -> EventLoopFuture<any Channel> {
+    let bootstrap = ClientBootstrap(group: Self.loop).channelOption(.allowRemoteHalfClosure, value: true)
+    switch address {
+    case .unix(let path): return bootstrap.connect(unixDomainSocketPath: path)
+    case .tcp(let host, let port):
+      let numeric = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: Int(port))
+      return numeric.map { bootstrap.connect(to: $0) } ?? bootstrap.connect(host: host, port: Int(port))
+    case .command(let words):
+      do {
+        let (socket, child) = try ChildProcess.start(connectedTo: words)
+        let connecting = bootstrap.withConnectedSocket(socket)
+        connecting.flatMap(\.closeFuture).whenComplete { _ in ChildProcess.end(child) }
+        return connecting
+      } catch { return Self.loop.makeFailedFuture(error) }
+    }
+  }
+
+  private func greet(_ channel: any Channel) -> EventLoopFuture<any Channel> {
+    guard let tls, case .tcp(let host, _) = address else { return Self.loop.makeSucceededFuture(channel) }
+    let handshake = Self.loop.makePromise(of: Void.self)
+    do {
+      let handler = TLSHandler(client: try TLSSession(tls, peer: host), handshake: handshake)
+      try channel.pipeline.syncOperations.addHandler(handler)
+    } catch { handshake.fail(error) }
+    return handshake.futureResult.map { channel }
+  }
+
+  private func describe(_ error: any Error) -> EngineUnreachable {
+    if let error = error as? TLSError { return EngineUnreachable(reason: error.reason) }
+    let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
+    let words: String =
+      switch cause {
+      case let error as IOError: "connect: " + systemText(error.errnoCode)
+      case SocketAddressError.unixDomainSocketPathTooLong: "connect: invalid argument"
+      case is NIOConnectionError: "no such host"
+      case is ChannelError: "i/o timeout"
+      default: "\(cause)"
+      }
+    return EngineUnreachable(reason: "dial \(address.dialText): \(words)")
+  }
+}

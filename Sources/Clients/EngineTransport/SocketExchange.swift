@@ -1,0 +1,142 @@
+import EngineTypes
+import HTTP
+import NIOConcurrencyHelpers
+import NIOCore
+import OSSupport
+import TLS
+
+/// An exchange over a socket. The event loop fills it, and any thread may empty it.
+final class SocketExchange: EngineExchange, @unchecked Sendable {
+  private struct State {
+    var head: EngineResponse?
+    var bytes: [UInt8] = []
+    var end: Result<Void, EngineUnreachable>?
+    var unsent: Int = 0
+  }
+
+  /// How many bytes may wait in either direction.
+  private static let window: Int = 1 << 20
+
+  private let state: NIOLockedValueBox<State> = NIOLockedValueBox(State())
+  private let endpoint: SocketEndpoint
+  private let wakeup: BinarySemaphore
+  // Only on the loop.
+  private var connection: ClientConnection?
+  private var retry: EngineRequest?
+
+  init(_ request: EngineRequest, to endpoint: SocketEndpoint, waking wakeup: BinarySemaphore) {
+    (self.endpoint, self.wakeup) = (endpoint, wakeup)
+    SocketEndpoint.loop.execute { [self] in
+      guard let kept = endpoint.takeIdle() else { return connect(for: request) }
+      retry = request
+      send(request, on: kept)
+    }
+  }
+
+  var head: EngineResponse? { state.withLockedValue { $0.head } }
+  var hasBytes: Bool { state.withLockedValue { !$0.bytes.isEmpty } }
+  var end: Result<Void, EngineUnreachable>? { state.withLockedValue { $0.end } }
+  var isCongested: Bool { state.withLockedValue { $0.unsent > Self.window } }
+
+  func takeBytes() -> [UInt8] {
+    let bytes = state.withLockedValue { exchange(&$0.bytes, with: []) }
+    if bytes.count > Self.window { onChannel { _ = $0.setOption(.autoRead, value: true) } }
+    return bytes
+  }
+
+  func write(_ bytes: [UInt8]) {
+    state.withLockedValue { $0.unsent += bytes.count }
+    onChannel { [self] channel in
+      channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in self.change { $0.unsent -= bytes.count } }
+    }
+  }
+
+  func closeWriting() {
+    onChannel { channel in
+      channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(mode: .output, promise: nil) }
+    }
+  }
+
+  func close() {
+    change { $0.end = $0.end ?? .failure(EngineUnreachable(reason: "context canceled")) }
+    onChannel { $0.close(promise: nil) }
+  }
+
+  private func onChannel(_ body: @escaping @Sendable (any Channel) -> Void) {
+    SocketEndpoint.loop.execute { [self] in if let connection { body(connection.channel) } }
+  }
+
+  private func change(_ body: (inout State) -> Void) {
+    state.withLockedValue(body)
+    wakeup.signal()
+  }
+
+  // MARK: On the loop
+
+  private func connect(for request: EngineRequest) {
+    endpoint.connect { [self] result in
+      switch result {
+      case .success(let connection): send(request, on: connection)
+      case .failure(let error): finish(.failure(error))
+      }
+    }
+  }
+
+  private func send(_ request: EngineRequest, on connection: ClientConnection) {
+    if end != nil { return connection.channel.close(promise: nil) }
+    (self.connection, connection.exchange) = (connection, self)
+    connection.http.onHead = { [weak self] head in
+      self?.retry = nil
+      self?.change { $0.head = head }
+    }
+    connection.http.onEnd = { [weak self] in self?.finish(.success(()), keepingConnection: $0) }
+    connection.http.send(request, host: endpoint.address.hostHeader)
+  }
+
+  func receive(_ bytes: ByteBuffer) {
+    var isFull = false
+    change {
+      $0.bytes.append(contentsOf: bytes.readableBytesView)
+      isFull = $0.bytes.count > Self.window
+    }
+    if isFull { _ = connection?.channel.setOption(.autoRead, value: false) }
+  }
+
+  func finish(_ result: Result<Void, EngineUnreachable>, keepingConnection: Bool = false) {
+    if let connection = connection.take() {
+      connection.exchange = nil
+      _ = connection.channel.setOption(.autoRead, value: true)
+      if keepingConnection { endpoint.keep(connection) } else { connection.channel.close(promise: nil) }
+    }
+    // The server may have closed a kept connection meanwhile.
+    if let request = retry.take(), end == nil { return connect(for: request) }
+    change { $0.end = $0.end ?? result }
+  }
+}
+
+/// The last handler of a connection: it passes on to the exchange that uses the connection now.
+final class ClientConnection: ChannelInboundHandler {
+  typealias InboundIn = ByteBuffer
+
+  let channel: any Channel
+  let http: HTTPClientHandler
+  var exchange: SocketExchange?
+
+  init(_ channel: any Channel) throws {
+    (self.channel, http) = (channel, try HTTPClientHandler(on: channel))
+    try channel.pipeline.syncOperations.addHandler(self)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(unwrapInboundIn(data)) }
+  func channelInactive(context: ChannelHandlerContext) { end("EOF") }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { end((error as? TLSError)?.reason ?? "EOF") }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if case .inputClosed? = event as? ChannelEvent { end("EOF") }
+  }
+
+  private func end(_ reason: String) {
+    exchange?.finish(http.isHijacked ? .success(()) : .failure(EngineUnreachable(reason: reason)))
+    channel.close(promise: nil)
+  }
+}

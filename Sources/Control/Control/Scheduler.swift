@@ -1,0 +1,89 @@
+import NIOConcurrencyHelpers
+import OSSupport
+import SimBase
+
+/// The time that a scheduler's tasks wait in.
+package protocol SchedulerClock: AnyObject {
+  /// The cluster's clock.
+  var now: Instant { get }
+  /// The clock of time-outs, which goes on while the cluster's is paused.
+  var elapsed: Instant { get }
+
+  /// No task can run. Lets time pass until something may have changed, but not beyond `alarm` on the cluster's clock, or
+  /// `timeout` on the other.
+  func idle(until alarm: Instant?, or timeout: Instant?)
+}
+
+/// Runs blocking code as cooperative tasks: one at a time, until it waits.
+///
+/// The built-in command lines block, so each task has a thread. The next to run is always the one that has waited
+/// longest among those that can, so with a deterministic clock the order is deterministic, and tasks need no locks. The
+/// thread that makes the scheduler is its first task.
+package final class Scheduler {
+  private struct Waiting {
+    let resume: BinarySemaphore
+    var alarm: Instant?
+    var timeout: Instant?
+    let condition: () -> Bool
+  }
+
+  /// Other threads signal it when a task may be able to go on. A clock that waits for the wall waits on it.
+  package let wakeup: BinarySemaphore = BinarySemaphore()
+  private unowned let clock: any SchedulerClock
+  private var queue: [Waiting] = []
+
+  package init(_ clock: any SchedulerClock) { self.clock = clock }
+
+  /// Starts a task. It runs once the present one waits.
+  package func start(_ body: @escaping () -> Void) {
+    let resume = BinarySemaphore()
+    queue.append(Waiting(resume: resume) { true })
+    var body: (() -> Void)? = body
+    startThread { [self] in
+      resume.wait()
+      // What the task holds is released while it is still the one that runs.
+      body.take()?()
+      next().signal()
+    }
+  }
+
+  /// Lets the others run until a condition holds, the cluster's clock reaches `alarm`, or `span` has elapsed. Returns
+  /// whether the condition holds.
+  @discardableResult
+  package func wait(
+    until alarm: Instant? = nil, atMost span: Duration? = nil, for condition: @escaping () -> Bool = { false }
+  ) -> Bool {
+    if condition() { return true }
+    let own = BinarySemaphore()
+    queue.append(Waiting(resume: own, alarm: alarm, timeout: span.map { clock.elapsed + $0 }, condition: condition))
+    next().signal()
+    own.wait()
+    return condition()
+  }
+
+  /// Lets the others run during a call that blocks. The call must touch nothing that they see.
+  package func offload<Result: Sendable>(_ call: @escaping () -> Result) -> Result {
+    let result = NIOLockedValueBox<Result?>(nil)
+    startThread { [wakeup] in
+      let value = call()
+      result.withLockedValue { $0 = value }
+      wakeup.signal()
+    }
+    while true {
+      if let value = result.withLockedValue({ $0 }) { return value }
+      wait { result.withLockedValue { $0 != nil } }
+    }
+  }
+
+  private func next() -> BinarySemaphore {
+    while true {
+      let (alarm, timeout) = (queue.compactMap(\.alarm).min(), queue.compactMap(\.timeout).min())
+      let (now, elapsed) = (alarm == nil ? .zero : clock.now, clock.elapsed)
+      let ready = queue.firstIndex { task in
+        task.alarm.map { $0 <= now } == true || task.timeout.map { $0 <= elapsed } == true || task.condition()
+      }
+      if let ready { return queue.remove(at: ready).resume }
+      clock.idle(until: alarm, or: timeout)
+    }
+  }
+}

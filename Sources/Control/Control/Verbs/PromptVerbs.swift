@@ -1,0 +1,49 @@
+import ArgumentParser
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+
+/// `swarmlab` at a prompt of a lab file or of the page: the verbs that act on that prompt's cluster.
+package struct PromptVerbs: ParsableCommand {
+  package static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "swarmlab", abstract: "Act on this lab. Run the other verbs in your own terminal.",
+    discussion: ChaosVerb.faultTable, subcommands: [ChaosVerb.self, ClockVerb.self, LoadVerb.self, WaitVerb.self])
+
+  package init() {}
+
+  /// The words that may follow some others.
+  package static func choices(after words: [String]) -> [String] {
+    let verb = words.isEmpty ? self : verbs.first { [$0._commandName] == words }
+    return verb?.verbs.map { $0._commandName } ?? []
+  }
+
+  /// Runs a command line, and returns its exit status. `names` are those by which `--name` may call this lab.
+  package static func run(
+    _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & Waiter,
+    onlyLooking: Bool
+  ) -> Int {
+    do {
+      var parsed = try parseVerbs(words)
+      guard let verb = parsed as? any ControlVerb else {
+        try parsed.run()
+        return 0
+      }
+      guard (names + [LabName.standard]).contains(verb.lab.name) else {
+        throw LabError.malformed("--name \(verb.lab.name): this prompt reaches only its own lab; leave the option out.")
+      }
+      if onlyLooking, !verb.command.onlyLooks {
+        throw LabError.malformed("\(words.joined(separator: " ")): a check only looks; move this into its solution.")
+      }
+      program.write(Array(try verb.text(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      return 0
+    } catch let error as LabError {
+      program.write(Array("swarmlab: \(error)\n".utf8), to: .error)
+      return Int(error.exitCode)
+    } catch {
+      let (text, code) = (fullMessage(for: error, columns: 80), exitCode(for: error))
+      if !text.isEmpty { program.write(Array((text + "\n").utf8), to: code.isSuccess ? .output : .error) }
+      return Int(code.rawValue)
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import EngineTypes
+import NIOCore
+import NIOHTTP1
+import NIOWebSocket
+
+extension HTTPConnection {
+  /// Answers a WebSocket handshake, and gives the frames to a handler. Any other request is refused with this message.
+  package func upgrade(toWebSocket handler: some ChannelInboundHandler, orRefuse message: String) {
+    guard let channel = context?.channel else { return }
+    let upgrader = NIOWebSocketServerUpgrader(
+      shouldUpgrade: { channel, _ in channel.eventLoop.makeSucceededFuture([:]) },
+      upgradePipelineHandler: { channel, _ in channel.eventLoop.makeSucceededVoidFuture() })
+    upgrader.buildUpgradeResponse(channel: channel, upgradeRequest: head, initialResponseHeaders: [:]).assumeIsolated()
+      .flatMapThrowing { [self] headers in
+        let decoder = ByteToMessageHandler(WebSocketFrameDecoder(maxFrameSize: 16 << 20))
+        try channel.pipeline.syncOperations.addHandlers(
+          [WebSocketFrameEncoder(), decoder, WebSocketProtocolErrorHandler(), handler], position: .after(self))
+        begin(EngineResponse(status: 101, headers: headers.map { HTTPHeader($0.name, $0.value) }))
+      }
+      .whenFailure { [self] _ in refuse(400, message) }
+  }
+}

@@ -1,0 +1,29 @@
+import NIOCore
+
+/// Stands before an HTTP decoder where raw bytes may follow a message's head: a hijack, or a tunnel.
+///
+/// It feeds the decoder line by line, so that nothing behind the head is in the decoder when `bypass` is set. The decoder
+/// would drop such bytes if the peer closed right after them.
+package final class HeadGate: ChannelInboundHandler {
+  package typealias InboundIn = ByteBuffer
+  package typealias InboundOut = ByteBuffer
+
+  package var feedsLines: Bool = true
+  /// Gets all bytes from here on, in place of the decoder.
+  package var bypass: ((ByteBuffer) -> Void)?
+
+  package init() {}
+
+  package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    var bytes = unwrapInboundIn(data)
+    while bypass == nil, feedsLines, let end = bytes.readableBytesView.firstIndex(of: 0x0A),
+      let line = bytes.readSlice(length: end + 1 - bytes.readerIndex)
+    {
+      context.fireChannelRead(wrapInboundOut(line))
+    }
+    if bytes.readableBytes == 0 { return }
+    if let bypass { bypass(bytes) } else { context.fireChannelRead(wrapInboundOut(bytes)) }
+  }
+
+  package func handlerRemoved(context: ChannelHandlerContext) { bypass = nil }
+}

@@ -1,0 +1,27 @@
+import NIOConcurrencyHelpers
+import SimBase
+
+/// Lets one thread wake another. Signals that nobody has waited for yet count as one.
+package final class BinarySemaphore: Sendable {
+  private let lock: ConditionLock<Bool> = ConditionLock(value: false)
+
+  package init() {}
+
+  package func signal() {
+    lock.lock()
+    lock.unlock(withValue: true)
+  }
+
+  package func wait() {
+    lock.lock(whenValue: true)
+    lock.unlock(withValue: false)
+  }
+
+  /// Returns false if the time ran out.
+  @discardableResult
+  package func wait(atMost span: Duration) -> Bool {
+    guard lock.lock(whenValue: true, timeoutSeconds: Double(max(0, span.nanoseconds)) / 1e9) else { return false }
+    lock.unlock(withValue: false)
+    return true
+  }
+}

@@ -1,0 +1,50 @@
+import Control
+import OSSupport
+import Shell
+import SimBase
+
+/// The files that the shells and programs of a place work on.
+///
+/// A node's are a copy of the backend's, which `sync` keeps up to date. The laptop's exist only here: a lab file reaches
+/// none of the user's.
+package final class PlaceFiles {
+  package var tree: FileTree
+  /// Why the last change could not be stored.
+  var error: LabError?
+  private let place: LabPlace
+  private let backend: any ClusterBackend
+  /// The tree as the backend last had it.
+  private var base: FileTree?
+
+  private static let sizeLimit: Int = 256 << 20
+
+  init(at place: LabPlace, on backend: any ClusterBackend, _ tree: FileTree? = nil) {
+    (self.place, self.backend, self.tree) = (place, backend, tree ?? Self.first(at: place, backend.now))
+    self.tree.room = Self.sizeLimit - self.tree.size()
+  }
+
+  /// The files of a place where the backend has none.
+  package static func first(at place: LabPlace, _ now: Instant) -> FileTree {
+    var files = FileTree()
+    for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
+    try? files.write("/etc/hostname", Array("\(place.name)\n".utf8), at: now)
+    return files
+  }
+
+  /// Hands the backend what was changed here.
+  func push() {
+    guard let base, !tree.isCopy(of: base) else { return }
+    let changes = FileChanges(from: base, to: tree)
+    self.base = tree
+    if changes.isEmpty { return }
+    do { try backend.apply(changes, to: place.name) } catch { self.error = error }
+  }
+
+  /// Does that, and fetches what others have changed.
+  package func sync() {
+    push()
+    guard place != .laptop, let fresh = backend.files(of: place.name), base?.isCopy(of: fresh) != true else { return }
+    (tree, base) = (fresh, fresh)
+    tree.room = Self.sizeLimit - fresh.size()
+  }
+}

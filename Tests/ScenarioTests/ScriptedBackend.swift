@@ -1,0 +1,60 @@
+import Control
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A backend on which `docker` and `curl` say what a test tells them to.
+final class ScriptedBackend: ClusterBackend {
+  struct Call {
+    let place: LabPlace
+    let words: [String]
+    let program: any CLIHost & Waiter
+  }
+
+  lazy var scheduler = Scheduler(self)
+  var now = Instant.zero
+  let firstNodeNames: [String]
+  var summary: RunSummary
+  /// What ran: the place and the words.
+  var calls: [(place: String, words: [String], input: String)] = []
+  var controls: [ControlCommand] = []
+  private let answer: (ScriptedBackend, Call) -> Int
+
+  init(nodes: [String], seed: UInt64 = 7, answer: @escaping (ScriptedBackend, Call) -> Int = { _, _ in 0 }) {
+    (firstNodeNames, summary, self.answer) = (nodes, RunSummary(seed: seed, traceHash: "00000000deadbeef"), answer)
+  }
+
+  var elapsed: Instant { now }
+  var date: Timestamp { Timestamp(unixNanoseconds: 1_767_225_600_000_000_000 + now.nanoseconds) }
+  var nodes: [ClusterNode] { firstNodeNames.map { ClusterNode(name: $0, address: "") } }
+
+  func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
+  func runsItself(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
+
+  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
+    throw EngineUnreachable(reason: "no engine")
+  }
+
+  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> JSON {
+    switch command {
+    case .tool(let words, let place):
+      var input: [UInt8] = []
+      while words.last == "-", let more = program.readInput() { input += more }
+      calls.append((place.name, words, String(decoding: input, as: UTF8.self)))
+      return ["code": .int(Int64(answer(self, Call(place: place, words: words, program: program))))]
+    case .wait(let span): program.sleep(span)
+    default: controls.append(command)
+    }
+    return .null
+  }
+}
+
+extension ScriptedBackend.Call {
+  @discardableResult
+  func print(_ text: String, to stream: CLIStream = .output, status: Int = 0) -> Int {
+    program.write(Array(text.utf8), to: stream)
+    return status
+  }
+}
