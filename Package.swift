@@ -51,10 +51,12 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-nio-http2", exact: "1.46.0"),
+    .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0", traits: []),
+    .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
     // What swift-nio depends on.
     .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
     .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
-    .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
   ],
   targets: [
     module("Core", "SimBase", settings: alwaysOptimised),
@@ -97,10 +99,10 @@ let package = Package(
     module(
       "Platform", "HTTP", ["OSSupport", "TLS", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix"), nio("NIOWebSocket")]),
 
-    module("Clients", "DockerCLI", ["Archives", "EngineTypes", "YAML"]),
+    module("Clients", "DockerCLI", ["Archives", "EngineTypes", "GoTemplate", "YAML"]),
     module("Clients", "EngineTransport", ["HTTP"]),
-    module("Clients", "Compose", ["DockerCLI", "GoTemplate"]),
-    module("Clients", "DockerMachineCLI", ["DockerCLI", "GoTemplate"]),
+    module("Clients", "Compose", ["DockerCLI"]),
+    module("Clients", "DockerMachineCLI", ["DockerCLI"]),
     module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
 
     module(
@@ -110,7 +112,12 @@ let package = Package(
     module("Scenario", "Personas", ["Engine", "YAML"]),
     module("Scenario", "Scenario", ["Compose", "Control", "DockerMachineCLI"]),
 
-    module("Server", "BuildKit", ["Builder"]),
+    module(
+      "Server", "BuildKit",
+      [
+        "Builder", nio("NIOCore"), nio("NIOEmbedded"), library("NIOHTTP2", "swift-nio-http2"),
+        library("SwiftProtobuf", "swift-protobuf"),
+      ], exclude: ["Messages/buildkit.proto"]),
     module("Server", "RealContainers", ["BuildKit", "HTTP", "World"]),
     module("Server", "LabStore", ["GuestCLI", "Personas", "RealContainers", "Simulation"]),
     module("Server", "PortProxy", ["LabStore"]),
@@ -140,7 +147,7 @@ let package = Package(
     tests("ControlAPITests", ["SwarmManager"]),
     tests("DataplaneTests", ["Dataplane"]),
     tests("DispatcherTests", ["LeaderRig"]),
-    tests("DockerCLITests", ["DockerCLI", "GoTemplate"], resources: [.copy("Fixtures")]),
+    tests("DockerCLITests", ["DockerCLI"], resources: [.copy("Fixtures")]),
     tests("DockerMachineCLITests", ["DockerMachineCLI"]),
     tests("EngineAPITests", ["EngineAPI"], resources: [.copy("Fixtures")]),
     tests("EngineOperationTests", ["Simulation"], resources: [.copy("Fixtures")]),
@@ -156,7 +163,7 @@ let package = Package(
     tests("RealContainersTests", ["RealContainers"]),
     tests("ScenarioTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
-    tests("ServerTests", ["Dockerd", nio("NIOEmbedded")]),
+    tests("ServerTests", ["Dockerd"]),
     tests("ShellTests", ["Shell"]),
     tests("SimBaseTests", ["Archives", "Crypto"]),
     tests("SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),
@@ -164,7 +171,7 @@ let package = Package(
     tests("SimulationTests", ["Simulation"]),
     tests("SwarmlabTests", ["swarmlab"]),
     // SwiftPM warns of a pinned package that no target names.
-    tests("TidyTests", [library("Atomics", "swift-atomics"), library("SystemPackage", "swift-system")]),
+    tests("TidyTests", [library("Atomics", "swift-atomics")]),
     tests("TimelineTests", ["Simulation"]),
     tests("WorkerTests", ["SwarmWorker"]),
     tests("WorkloadsTests", ["Workloads"]),
@@ -172,3 +179,22 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// SwiftPM rebuilds a target only when a direct dependency has changed, but compiled code also depends on the layout of the
+// types of indirect ones. So all are made direct; otherwise a build after `git pull` can crash.
+func names(of dependencies: [Target.Dependency]) -> [String] {
+  dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
+}
+
+for target in package.targets {
+  var known = names(of: target.dependencies)
+  var next = 0
+  while next < known.count {
+    let indirect = names(of: package.targets.first { $0.name == known[next] }?.dependencies ?? [])
+    for name in indirect where !known.contains(name) {
+      known.append(name)
+      target.dependencies.append(.byName(name: name))
+    }
+    next += 1
+  }
+}

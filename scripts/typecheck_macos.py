@@ -19,6 +19,7 @@ ROOT = Path(__file__).resolve().parent.parent
 WORK = ROOT / ".build/macos"
 OWN = {path.name: path for path in ROOT.glob("Sources/*/*")}
 MODULES = {path.name: path for path in ROOT.glob(".build/checkouts/*/Sources/*")} | OWN
+MODULES |= {"SystemPackage": MODULES["System"], "Foundation": WORK / "Foundation"}
 
 DARWIN_HEADERS = """
     arpa/inet ctype dirent dlfcn errno fcntl fnmatch glob grp ifaddrs libgen limits math net/if net/if_dl netdb
@@ -35,6 +36,22 @@ DARWIN_OVERLAY = {
 }
 # The dependencies' C modules whose types show in their Swift declarations. The others are left empty.
 VISIBLE_C_MODULES = {"CNIOAtomics", "CNIOLLHTTP", "_AtomicsShims"}
+# swift-system marks its declarations with versions of its own.
+SYSTEM_VERSIONS = [
+    word
+    for version in sorted(set(re.findall(r'Available\("([\d.]+)"', (MODULES["System"] / "../../Package.swift").read_text())))
+    for word in ["-define-availability", f"System {version}:macOS 10.10"]
+]
+# Of Foundation the sources use only what swift-protobuf keeps bytes in.
+FOUNDATION = """
+public struct Data: RandomAccessCollection, RangeReplaceableCollection, Hashable, Sendable {
+  public init() {}
+  public var startIndex: Int { 0 }
+  public var endIndex: Int { 0 }
+  public subscript(index: Int) -> UInt8 { 0 }
+  public mutating func replaceSubrange(_ range: Range<Int>, with bytes: some Collection<UInt8>) {}
+}
+"""
 DECLARATIONS_ONLY = ["-emit-module", "-experimental-skip-all-function-bodies", "-suppress-warnings"]
 
 
@@ -98,6 +115,9 @@ def arguments_for(module: str) -> list[str]:
         flags += " own -enable-upcoming-feature ExistentialAny -enable-upcoming-feature MemberImportVisibility"
     else:
         flags += " dependency -enable-experimental-feature Lifetimes"
+    if module == "SystemPackage":
+        flags += " -D SYSTEM_PACKAGE -D SYSTEM_PACKAGE_DARWIN"
+        return flags.split() + SYSTEM_VERSIONS + [str(path) for path in sources(module)]
     if module == "NIOPosix":
         flags += " " + write("dispatch.swift", "public final class DispatchQueue: Sendable {}")
     return flags.split() + [str(path) for path in sources(module)]
@@ -127,6 +147,7 @@ def main() -> None:
     (WORK / "modules").mkdir(parents=True)
     make_sdk(sys.argv[1])
     make_standard_library()
+    write("Foundation/Data.swift", FOUNDATION)
     probe = write("probe.swift", "import Darwin\nlet file = epoll_create(1)\n")
     if "epoll_create" not in "".join(frontend("-typecheck", "-target", "arm64-apple-macosx15.0", probe)):
         sys.exit("macos: the check is broken: it did not reject a call that only Linux has")

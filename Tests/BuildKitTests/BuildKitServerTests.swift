@@ -5,7 +5,7 @@ import Testing
 
 @testable import BuildKit
 
-@Suite struct BuildDoorTests {
+@Suite struct BuildKitServerTests {
   private let shop = Workshop()
 
   @Test("a client is asked for what the Dockerfile names, without what is ignored") func fetching() {

@@ -1,7 +1,9 @@
 import EngineTypes
+import Foundation
 import SimBase
 import SimKernel
 import Simulation
+import SwiftProtobuf
 import World
 
 @testable import BuildKit
@@ -36,37 +38,36 @@ final class Workshop: BuildEngine {
   /// Builds, for at most a minute of the lab's time.
   @discardableResult
   func build(
-    _ dockerfile: String?, _ options: Table<String, String> = [:], to exporter: String? = "moby", session: String = "s"
+    _ dockerfile: String?, _ options: [String: String] = [:], to exporter: String? = "moby", session: String = "s"
   ) -> Build {
     files["Dockerfile"] = dockerfile
     builds += 1
     let (build, name) = (Build(), "build\(builds)")
     let status = control.call("/moby.buildkit.v1.Control/Status")
-    status.heard = { news in
-      for step in news.messages(1) where step.has(6) && !step.text(3).hasPrefix("[internal]") {
-        build.steps.append((step.number(4) == 1 ? "CACHED " : step.text(7).isEmpty ? "" : "ERROR ") + step.text(3))
+    status.on(PBStatusResponse.self) { news in
+      let step = news.vertex
+      if step.hasCompleted, !step.name.hasPrefix("[internal]") {
+        build.steps.append((step.cached ? "CACHED " : step.error.isEmpty ? "" : "ERROR ") + step.name)
       }
-      build.parts += news.messages(2).map { $0.text(1) }
-      build.output += news.message(3).text(4)
+      if news.hasPart { build.parts.append(news.part.id) }
+      build.output += String(decoding: news.log.data, as: UTF8.self)
     }
-    status.finish(with: [1: .text(name)])
+    status.finish(with: PBStatusRequest.with { $0.ref = name })
 
     let metadata = [HTTPHeader("buildkit-controlapi-buildid", name)]
     let gateway = control.call("/moby.buildkit.v1.frontend.LLBBridge/Solve", metadata)
-    gateway.heard = { build.image = $0.message(3).map(10)["containerimage.config"] }
+    gateway.on(PBGatewayResponse.self) { build.image = $0.result.metadata["containerimage.config"] }
     gateway.ended = { [self] fault in
       control.call("/moby.buildkit.v1.frontend.LLBBridge/Return", metadata)
-        .finish(with: [2: fault.map { .message([1: .number(2), 2: .text($0.message)]) }])
+        .finish(with: PBReturnRequest.with { if let fault { $0.error = fault.status } })
     }
-    var wish: Proto = [2: .text("dockerfile.v0")]
-    for (key, value) in options { wish.add(3, .entry(key, value)) }
-    gateway.finish(with: wish)
+    gateway.finish(with: PBGatewayRequest.with { ($0.frontend, $0.options) = ("dockerfile.v0", options) })
 
     let solve = control.call("/moby.buildkit.v1.Control/Solve")
     solve.ended = { build.fault = $0 }
-    solve.finish(with: [
-      1: .text(name), 5: .text(session), 13: exporter.map { .message([1: .text($0), 2: .entry("name", "made")]) },
-    ])
+    var request = PBSolveRequest.with { ($0.ref, $0.session) = (name, session) }
+    if let exporter { request.exporters = [.with { ($0.type, $0.options) = (exporter, ["name": "made"]) }] }
+    solve.finish(with: request)
     settle()
     return build
   }
@@ -89,9 +90,9 @@ final class Workshop: BuildEngine {
 
   private func serve(_ call: GRPCCall) {
     if call.method.hasSuffix("GetSecret") {
-      call.heard = { [self] request in
-        guard let secret = secrets[request.text(1)] else { return call.finish(GRPCError("not found")) }
-        call.finish(with: [1: .text(secret)])
+      call.on(PBSecretRequest.self) { [self] request in
+        guard let secret = secrets[request.id] else { return call.finish(GRPCError("not found")) }
+        call.finish(with: PBChunk.with { $0.data = Data(secret.utf8) })
       }
       return
     }
@@ -99,13 +100,14 @@ final class Workshop: BuildEngine {
     let wanted = call.headers.filter { $0.name == "followpaths" }.map(\.value)
     let listed = files.filter { wanted.isEmpty || wanted.contains($0.key) }
     for (path, text) in listed {
-      call.send([2: .message([1: .text(path), 2: .number(0o644), 5: .number(text.utf8.count)])])
+      call.send(
+        PBPacket.with { ($0.stat.path, $0.stat.mode, $0.stat.size) = (Data(path.utf8), 0o644, Int64(text.utf8.count)) })
     }
-    call.send([:])
-    call.heard = { packet in
-      guard packet.number(1) == 1 else { return call.finish(with: packet) }
-      for piece in [listed[packet.number(3)].value, ""] {
-        call.send([1: .number(2), 3: .number(packet.number(3)), 4: .text(piece)])
+    call.send(PBPacket())
+    call.on(PBPacket.self) { packet in
+      guard packet.kind == .request else { return call.finish(with: packet) }
+      for piece in [listed[Int(packet.id)].value, ""] {
+        call.send(PBPacket.with { ($0.kind, $0.id, $0.data) = (.data, packet.id, Data(piece.utf8)) })
       }
     }
   }

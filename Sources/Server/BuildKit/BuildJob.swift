@@ -1,6 +1,13 @@
 import Builder
 import EngineTypes
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// One build, from a client's first call to the image.
 ///
@@ -11,13 +18,13 @@ import SimBase
 final class BuildJob {
   let progress: BuildProgress
   private let server: BuildKitServer
-  private var control: (request: Proto, call: GRPCCall)?
-  private var gateway: (request: Proto, call: GRPCCall)?
+  private var control: (request: PBSolveRequest, call: GRPCCall)?
+  private var gateway: (request: PBGatewayRequest, call: GRPCCall)?
   /// How it has ended, once it has.
   private var outcome: Result<Void, GRPCError>?
   /// The ID of the result, and what the client is told of it.
   private var image: String?
-  private var exported: Proto = [:]
+  private var response: PBSolveResponse = PBSolveResponse()
   private var fetcher: ContextFetcher?
   private var hangUp: () -> Void = {}
 
@@ -27,21 +34,20 @@ final class BuildJob {
   }
 
   /// `ControlService.Solve`.
-  func begin(_ request: Proto, _ call: GRPCCall) {
+  func begin(_ request: PBSolveRequest, _ call: GRPCCall) {
     control = (request, call)
     if outcome != nil { return answer() }
     call.ended = { [self] in end($0) }
-    let (definition, frontend) = (2, 6)
-    if request.has(definition) || request.has(frontend) { return start(request.text(frontend), request.map(7)) }
+    if request.hasDefinition || !request.frontend.isEmpty { return start(request.frontend, request.options) }
     if let gateway { solve(gateway.request, gateway.call) }
   }
 
   /// `LLBBridge.Solve`.
-  func solve(_ request: Proto, _ call: GRPCCall) {
+  func solve(_ request: PBGatewayRequest, _ call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
     if fetcher != nil { return call.finish(GRPCError("a lab solves one Dockerfile at a time for a build")) }
     gateway = (request, call)
-    start(request.text(2), request.map(3))
+    start(request.frontend, request.options)
   }
 
   /// It is over, or its client has gone.
@@ -56,7 +62,7 @@ final class BuildJob {
   }
 
   private func answer() {
-    if case .failure(let fault)? = outcome { control?.call.finish(fault) } else { control?.call.finish(with: exported) }
+    if case .failure(let fault)? = outcome { control?.call.finish(fault) } else { control?.call.finish(with: response) }
   }
 
   private func stop() {
@@ -67,7 +73,7 @@ final class BuildJob {
 
   // MARK: Building
 
-  private func start(_ frontend: String, _ options: Table<String, String>) {
+  private func start(_ frontend: String, _ options: [String: String]) {
     guard let control else { return }
     do throws(GRPCError) { gather(try BuildRequest(control.request, frontend: frontend, options), all: false) } catch {
       conclude(.failure(error))
@@ -104,8 +110,8 @@ final class BuildJob {
     case .built(let id):
       image = id
       guard let names = wish.order.names?.compactMap({ try? ImageReference($0).canonical }) else { return }
-      for key in ["containerimage.digest", "containerimage.config.digest"] { exported.add(1, .entry(key, id)) }
-      if !names.isEmpty { exported.add(1, .entry("image.name", names.joined(separator: ","))) }
+      for key in ["containerimage.digest", "containerimage.config.digest"] { response.exported[key] = id }
+      if !names.isEmpty { response.exported["image.name"] = names.joined(separator: ",") }
     case .failed(let fault): conclude(.failure(GRPCError(fault, in: wish.filename, fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       stop()
@@ -140,6 +146,9 @@ extension GRPCError {
     let source: JSON = [
       "info": ["filename": .string(filename), "data": .string(Base64.text(Array(text.utf8)))], "ranges": .array(ranges),
     ]
-    details = [[1: .text("github.com/moby/buildkit/errdefs.Source+json"), 2: .text(source.text)]]
+    let detail = PBStatus.Detail.with {
+      ($0.type, $0.json) = ("github.com/moby/buildkit/errdefs.Source+json", source.text)
+    }
+    status.details = [Data(detail.bytes)]
   }
 }

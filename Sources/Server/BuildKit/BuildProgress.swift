@@ -1,6 +1,13 @@
 import Builder
 import Crypto
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// A build's news as BuildKit's clients draw them: steps are *vertexes*, with statuses and logs.
 ///
@@ -10,10 +17,10 @@ final class BuildProgress {
   private let engine: any BuildEngine
   private var watcher: GRPCCall?
   /// What was told before anybody watched.
-  private var untold: [Proto] = []
+  private var untold: [PBStatusResponse] = []
   private var isOver = false
-  private var step: (name: String, digest: Proto.Content, started: Proto.Content)?
-  private var partsStarted: [String: Proto.Content] = [:]
+  private var step: (name: String, digest: String, started: PBDate)?
+  private var partsStarted: [String: PBDate] = [:]
   private var lastDate = Timestamp(unixNanoseconds: 0)
 
   init(of build: String, _ engine: any BuildEngine) { (self.build, self.engine) = (build, engine) }
@@ -33,34 +40,40 @@ final class BuildProgress {
   func tell(_ news: BuildNews) {
     // Clients put steps in order by their dates, and many of a lab's take no time.
     lastDate = max(engine.date, lastDate + .nanoseconds(1))
-    let now = Proto.Content.date(lastDate)
+    let now = PBDate(lastDate)
     switch news {
     case .step(let name):
-      step = (name, .text("sha256:" + SHA256.hex(build + name)), now)
+      step = (name, "sha256:" + SHA256.hex(build + name), now)
       partsStarted = [:]
       tellStep()
-    case .output(let text): send([3: .message([1: step?.digest, 2: now, 3: .number(1), 4: .text(text)])])
+    case .output(let text):
+      send { ($0.log.vertex, $0.log.date, $0.log.stream, $0.log.data) = (step?.digest ?? "", now, 1, Data(text.utf8)) }
     case .progress(let name, let current, let total, let isDone):
       let started = partsStarted[name] ?? now
       partsStarted[name] = started
-      let status: Proto = [
-        1: .text(name), 2: step?.digest, 4: .number(current), 5: .number(total), 6: now, 7: started,
-        8: isDone ? now : nil,
-      ]
-      send([2: .message(status)])
+      send {
+        ($0.part.id, $0.part.vertex, $0.part.date, $0.part.started) = (name, step?.digest ?? "", now, started)
+        ($0.part.current, $0.part.total) = (Int64(current), Int64(total))
+        if isDone { $0.part.completed = now }
+      }
     case .done(let isCached): tellStep(completed: now, isCached: isCached)
     case .failed(let fault): tellStep(completed: now, error: fault.sentence)
     case .built, .needsWholeContext: break
     }
   }
 
-  private func tellStep(completed: Proto.Content? = nil, isCached: Bool = false, error: String = "") {
+  private func tellStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
     guard let (name, digest, started) = step else { return }
-    send([1: .message([1: digest, 3: .text(name), 4: .flag(isCached), 5: started, 6: completed, 7: .text(error)])])
+    send {
+      ($0.vertex.digest, $0.vertex.name, $0.vertex.started) = (digest, name, started)
+      ($0.vertex.cached, $0.vertex.error) = (isCached, error)
+      if let completed { $0.vertex.completed = completed }
+    }
     if completed != nil { step = nil }
   }
 
-  private func send(_ message: Proto) {
+  private func send(_ fill: (inout PBStatusResponse) -> Void) {
+    let message = PBStatusResponse.with(fill)
     if let watcher { watcher.send(message) } else { untold.append(message) }
   }
 }

@@ -2,6 +2,13 @@ import Builder
 import Crypto
 import EngineTypes
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// What a client asks for, as far as a lab can do it; the rest is refused here, with the way out.
 ///
@@ -25,12 +32,12 @@ struct BuildRequest {
   private static let configKey = "containerimage.config"
 
   /// The wish in a `ControlService.Solve` and the options for its frontend.
-  init(_ request: Proto, frontend: String, _ options: Table<String, String>) throws(GRPCError) {
+  init(_ request: PBSolveRequest, frontend: String, _ options: [String: String]) throws(GRPCError) {
     guard frontend == "dockerfile.v0" || options["source"]?.includes("docker/dockerfile") == true else {
       throw GRPCError(
         "a lab builds Dockerfiles on your disk and runs no other frontend: use `docker build` on a folder")
     }
-    if options.contains("requestid") {
+    if options["requestid"] != nil {
       throw GRPCError("a lab does not check or outline a Dockerfile: build it, without --check or --call")
     }
     if let context = options["context"] {
@@ -50,14 +57,14 @@ struct BuildRequest {
       kept[key] = String(decoding: id, as: UTF8.self)
     }
     order = BuildOrder(options: kept, names: try BuildRequest.names(in: request))
-    session = request.text(5)
+    session = request.session
     filename = options["filename"] ?? "Dockerfile"
   }
 
-  static func names(in request: Proto) throws(GRPCError) -> [String]? {
-    var exporters = request.messages(13).map { (type: $0.text(1), options: $0.map(2)) }
+  static func names(in request: PBSolveRequest) throws(GRPCError) -> [String]? {
+    var exporters = request.exporters.map { (type: $0.type, options: $0.options) }
     // Older clients have one at most.
-    if exporters.isEmpty, request.has(3) { exporters = [(request.text(3), request.map(4))] }
+    if exporters.isEmpty, !request.exporter.isEmpty { exporters = [(request.exporter, request.exporterOptions)] }
     var names: [String] = []
     for (type, options) in exporters {
       guard type == "moby" else {
@@ -71,13 +78,15 @@ struct BuildRequest {
   }
 
   /// An image as the gateway answers with it: `bake` may hand that to another build as a context.
-  static func result(_ id: String) -> Proto {
+  static func result(_ id: String) -> PBGatewayResponse {
     // The least that clients take for a graph of operations: a source with empty metadata, and an end that points to it.
-    let source: Proto = [3: .message([1: .text("docker-image://" + id)])]
-    let digest = "sha256:" + hexText(SHA256.digest(source.encoded))
-    let end: Proto = [1: .message([1: .text(digest)])]
-    var graph: Proto = [2: .entry(digest, "")]
-    for operation in [source, end] { graph.add(1, .message(operation)) }
-    return [3: .message([3: .message([1: .text(id), 2: .message(graph)]), 10: .entry(configKey, id)])]
+    let source = PBOperation.with { $0.source.name = "docker-image://" + id }.bytes
+    let digest = "sha256:" + hexText(SHA256.digest(source))
+    let end = PBOperation.with { $0.input.name = digest }.bytes
+    return .with {
+      ($0.result.ref.id, $0.result.metadata) = (id, [configKey: id])
+      $0.result.ref.definition.operations = [Data(source), Data(end)]
+      $0.result.ref.definition.metadata = [digest: PBEmpty()]
+    }
   }
 }

@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwiftProtobuf
 
 /// `docker buildx du` and `prune`, by the engine's own routes for its build cache.
 ///
@@ -9,22 +10,17 @@ struct CacheCall {
   let call: GRPCCall
 
   func list() {
-    withRecords { records in
-      var answer: Proto = [:]
-      for record in records { answer.add(1, .message(usage(record))) }
-      call.finish(with: answer)
-    }
+    withRecords { records in call.finish(with: PBUsageResponse.with { $0.records = records.map(usage) }) }
   }
 
-  func prune(_ request: Proto) {
-    let (conditions, unusedFor, sizeFields) = (request.texts(1), request.number(3), 4...6)
-    var filters = [JSON.Field("unused-for", [.string("\(unusedFor)ns")])]
-    for condition in conditions.flatMap({ $0.split(separator: ",") }) {
+  func prune(_ request: PBPruneRequest) {
+    var filters = [JSON.Field("unused-for", [.string("\(request.unusedNanoseconds)ns")])]
+    for condition in request.filters.flatMap({ $0.split(separator: ",") }) {
       // `type==regular`, `id~=abc`
       let name = condition.prefix { $0 != "=" && $0 != "~" }
       filters.append(JSON.Field(String(name), [.string(String(condition.dropFirst(name.count + 2)))]))
     }
-    if sizeFields.contains(where: request.has) {
+    if [request.reservedSpace, request.maxUsedSpace, request.minFreeSpace] != [0, 0, 0] {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     withRecords { records in
@@ -36,14 +32,15 @@ struct CacheCall {
     }
   }
 
-  private func usage(_ record: JSON) -> Proto {
-    func text(_ key: String) -> Proto.Content? { record[key].string.map { .text($0) } }
-    func number(_ key: String) -> Proto.Content? { record[key].int.map { .number(Int($0)) } }
-    func date(_ key: String) -> Proto.Content? { Timestamp(rfc3339: record[key].string ?? "").map { .date($0) } }
-    return [
-      1: text("ID"), 4: number("Size"), 6: date("CreatedAt"), 7: date("LastUsedAt"), 8: number("UsageCount"),
-      9: text("Description"), 10: text("Type"),
-    ]
+  private func usage(_ record: JSON) -> PBUsageRecord {
+    .with {
+      ($0.id, $0.summary) = (record["ID"].string ?? "", record["Description"].string ?? "")
+      ($0.type, $0.size, $0.uses) = (
+        record["Type"].string ?? "", record["Size"].int ?? 0, record["UsageCount"].int ?? 0
+      )
+      if let date = Timestamp(rfc3339: record["CreatedAt"].string ?? "") { $0.created = PBDate(date) }
+      if let date = Timestamp(rfc3339: record["LastUsedAt"].string ?? "") { $0.lastUsed = PBDate(date) }
+    }
   }
 
   private func withRecords(_ goOn: @escaping ([JSON]) -> Void) {

@@ -1,7 +1,7 @@
 /// Reads along what a client sends to a real BuildKit, and stops the call that would prune that engine's cache.
 public final class CallFilter {
   /// What to do with the client's bytes.
-  public enum Verdict: Equatable {
+  public enum Verdict: Equatable, Sendable {
     /// Send them on. They ask for builds of images with these names.
     case pass(building: [String])
     /// Answer with these bytes, and close the connection.
@@ -17,7 +17,7 @@ public final class CallFilter {
     write: { [unowned self] in lastFrame = $0 }, hangUp: { [unowned self] in refusal = refusal ?? [] },
     serve: { [unowned self] in inspect($0) })
 
-  /// A filter for a new connection.
+  /// A filter for a new connection. Use it on one thread.
   public init() {}
 
   /// Takes the client's next bytes.
@@ -29,7 +29,7 @@ public final class CallFilter {
 
   private func inspect(_ call: GRPCCall) {
     if call.method.hasSuffix("Control/Solve") {
-      call.heard = { [unowned self] in names += (try? BuildRequest.names(in: $0)) ?? [] }
+      call.on(PBSolveRequest.self) { [unowned self] in names += (try? BuildRequest.names(in: $0)) ?? [] }
     } else if call.method.hasSuffix("Control/Prune") {
       let headers = lastFrame
       call.finish(

@@ -1,5 +1,12 @@
 import EngineTypes
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// The methods that a client may call on one connection to `/grpc`.
 ///
@@ -14,26 +21,26 @@ final class ControlService {
 
   func serve(_ call: GRPCCall) {
     let method = call.method.split(separator: ".").last ?? ""
-    if method == "Control/Session" { return tunnel(call) }
-    call.heard = { [self] in answer(method, $0, call) }
-  }
-
-  private func answer(_ method: Substring, _ request: Proto, _ call: GRPCCall) {
     let build = call.headers.value(of: "buildkit-controlapi-buildid") ?? ""
+    let cache = CacheCall(engine: server.engine, call: call)
+    func answer(_ response: some Message) { call.on(PBEmpty.self) { _ in call.finish(with: response) } }
     switch method {
-    case "Control/Info": call.finish(with: [1: ControlService.version])
-    case "Control/ListWorkers": call.finish(with: [1: ControlService.worker])
-    case "Control/Solve": job(request.text(1)).begin(request, call)
-    case "Control/Status": job(request.text(1)).progress.watch(call)
-    case "Control/DiskUsage": CacheCall(engine: server.engine, call: call).list()
-    case "Control/Prune": CacheCall(engine: server.engine, call: call).prune(request)
-    case "LLBBridge/Ping": call.finish(with: ControlService.abilities)
-    case "LLBBridge/Solve": job(build).solve(request, call)
+    case "Control/Session": tunnel(call)
+    case "Control/Info": answer(PBInfoResponse.with { $0.version = Self.worker.version })
+    case "Control/ListWorkers": answer(PBWorkersResponse.with { $0.worker = Self.worker })
+    case "Control/Solve": call.on(PBSolveRequest.self) { [self] in job($0.ref).begin($0, call) }
+    case "Control/Status": call.on(PBStatusRequest.self) { [self] in job($0.ref).progress.watch(call) }
+    case "Control/DiskUsage": call.on(PBEmpty.self) { _ in cache.list() }
+    case "Control/Prune": call.on(PBPruneRequest.self, cache.prune)
+    case "LLBBridge/Ping": answer(Self.capabilities)
+    case "LLBBridge/Solve": call.on(PBGatewayRequest.self) { [self] in job(build).solve($0, call) }
     case "LLBBridge/Return":
-      call.finish(with: [:])
-      job(build).end(request.has(2) ? GRPCError(status: request.message(2)) : nil)
+      call.on(PBReturnRequest.self) { [self] request in
+        call.finish(with: PBEmpty())
+        job(build).end(request.hasError ? GRPCError(status: request.error) : nil)
+      }
     // A result is whole before a client hears of it, and a client's traces have no reader.
-    case "LLBBridge/Evaluate", "TraceService/Export": call.finish(with: [:])
+    case "LLBBridge/Evaluate", "TraceService/Export": answer(PBEmpty())
     case "Control/ListenBuildHistory", "Control/UpdateBuildHistory":
       call.finish(
         GRPCError("a lab keeps no records of builds: `docker history` tells how an image was made", .unimplemented))
@@ -51,29 +58,26 @@ final class ControlService {
 
   /// A session whose connection is the messages of a call.
   private func tunnel(_ call: GRPCCall) {
-    let link = server.openSession(call.headers, write: { call.send([1: .bytes($0)]) }, hangUp: { call.finish() })
-    call.heard = { link.receive($0.bytes(1)) }
+    let link = server.openSession(
+      call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) }, hangUp: { call.finish() })
+    call.on(PBChunk.self) { link.receive(Array($0.data)) }
     call.heardAll = link.close
     call.ended = { _ in link.close() }
   }
 
   /// The BuildKit in Docker 28.5.2.
-  private static let version = Proto.Content.message([1: .text("github.com/moby/buildkit"), 2: .text("v0.25.2")])
+  private static let worker: PBWorker = .with {
+    ($0.version.package, $0.version.version) = ("github.com/moby/buildkit", "v0.25.2")
+    ($0.id, $0.platform.architecture, $0.platform.os) = ("moby", "amd64", "linux")
+    $0.labels = ["org.mobyproject.buildkit.worker.moby.host-gateway-ip": "172.17.0.1"]
+  }
 
-  private static let worker = Proto.Content.message([
-    1: .text("moby"), 2: .entry("org.mobyproject.buildkit.worker.moby.host-gateway-ip", "172.17.0.1"),
-    3: .message([1: .text("amd64"), 2: .text("linux")]), 5: version,
-  ])
-
-  private static var abilities: Proto {
-    func ability(_ name: String) -> Proto.Content { .message([1: .text(name), 2: .flag(true)]) }
-    var answer: Proto = [2: ability("exporter.multiple"), 3: worker]
-    for name in [
+  private static let capabilities: PBPong = .with { pong in
+    func enabled(_ name: String) -> PBPong.Capability { .with { ($0.id, $0.enabled) = (name, true) } }
+    (pong.llb, pong.worker) = ([enabled("exporter.multiple")], worker)
+    pong.frontend = [
       "solve.base", "return", "returnmap", "importcaches", "proto.refarray", "reference.output", "frontend.inputs",
       "frontend.caps", "gateway.solve.evaluate", "gateway.evaluate",
-    ] {
-      answer.add(1, ability(name))
-    }
-    return answer
+    ].map(enabled)
   }
 }

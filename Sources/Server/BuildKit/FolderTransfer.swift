@@ -1,15 +1,18 @@
 import Archives
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// A folder on its way from a client: the client lists it, is asked for each file by its place in the list, and sends those
 /// in pieces, several at once.
 ///
 /// Source: tonistiigi/fsutil `send.go`, `types/wire.proto`, `types/stat.proto`.
 final class FolderTransfer {
-  private enum Packet: Int {
-    case entry, request, data, end
-  }
-
   /// Bits of Go's `os.FileMode`.
   private enum Mode {
     static let directory = 1 << 31
@@ -37,37 +40,37 @@ final class FolderTransfer {
   }
 
   /// Takes a packet; the answers come back.
-  func take(_ packet: Proto) -> [Proto] {
-    switch Packet(rawValue: packet.number(1)) {
-    case .entry where packet.has(2):
-      list(packet.message(2))
+  func take(_ packet: PBPacket) -> [PBPacket] {
+    switch packet.kind {
+    case .entry where packet.hasStat:
+      list(packet.stat)
       return []
     case .entry:
-      return coming.keys.sorted().map { [1: .number(Packet.request.rawValue), 3: .number($0)] } + farewell
+      return coming.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } } + farewell
     case .data:
-      let (place, piece) = (packet.number(3), packet.bytes(4))
+      let (place, piece) = (Int(packet.id), packet.data)
       contentBytes += piece.count
       coming[place]? += piece
       guard piece.isEmpty, let content = coming.removeValue(forKey: place) else { return [] }
       items[place]?.kind = .file(content)
       return farewell
-    case .request, .end, nil: return []
+    case .request, .end, .UNRECOGNIZED: return []
     }
   }
 
-  private var farewell: [Proto] { coming.isEmpty ? [[1: .number(Packet.end.rawValue)]] : [] }
+  private var farewell: [PBPacket] { coming.isEmpty ? [.with { $0.kind = .end }] : [] }
 
-  private func list(_ entry: Proto) {
-    let (path, mode, size, nanoseconds) = (entry.text(1), entry.number(2), entry.number(5), entry.number(6))
+  private func list(_ entry: PBPacket.Stat) {
+    let (path, mode) = (String(decoding: entry.path, as: UTF8.self), Int(entry.mode))
     if mode & Mode.special != 0 { return items.append(nil) }
     var item = TarArchive.Item(
-      path: path, kind: .directory, mode: UInt16(mode & 0o777), seconds: Int64(nanoseconds / 1_000_000_000))
+      path: path, kind: .directory, mode: UInt16(mode & 0o777), seconds: entry.modified / 1_000_000_000)
     for (go, unix) in Mode.others where mode & go != 0 { item.mode |= unix }
     if mode & Mode.link != 0 {
-      item.kind = .link(entry.text(7))
+      item.kind = .link(String(decoding: entry.link, as: UTF8.self))
     } else if mode & Mode.directory == 0 {
       coming[items.count] = []
-      listedBytes += Int(UInt32(clamping: size))
+      listedBytes += Int(UInt32(clamping: entry.size))
     }
     items.append(item)
   }

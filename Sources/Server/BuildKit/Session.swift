@@ -2,6 +2,13 @@ import Archives
 import Builder
 import EngineTypes
 import SimBase
+import SwiftProtobuf
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
 
 /// What one build asks of its client, one thing at a time: folders, an archive, secrets.
 ///
@@ -31,10 +38,14 @@ final class Session {
       key, values in
       values.map { HTTPHeader(key, DateRewriting.percentEncoded($0)) } + [HTTPHeader(key + "-encoded", "1")]
     }
+    if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
+      if !paths.isEmpty { return folder(name, only: [], without: patterns, then: goOn) }
+      return fail(SolveFault("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
+    }
     let transfer = FolderTransfer()
     let before = receivedBytes
     let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { goOn(transfer.archive) }
-    call.heard = { [self] packet in
+    call.on(PBPacket.self) { [self] packet in
       for answer in transfer.take(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
       checkSize(before + transfer.expectedBytes)
@@ -55,8 +66,8 @@ final class Session {
       receivedBytes += plain.count
       if checkSize(receivedBytes) { goOn(archive) }
     }
-    call.heard = { [self] piece in
-      bytes += piece.bytes(1)
+    call.on(PBChunk.self) { [self] piece in
+      bytes += piece.data
       checkSize(bytes.count)
     }
   }
@@ -66,11 +77,11 @@ final class Session {
     var secret: [UInt8]?
     let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")
     self.call = call
-    call.heard = { secret = $0.bytes(1) }
+    call.on(PBChunk.self) { secret = Array($0.data) }
     call.ended = { [self] fault in
       if let fault, fault.code == .canceled { fail(SolveFault(fault.message)) } else { goOn(secret) }
     }
-    call.finish(with: [1: .text(id)])
+    call.finish(with: PBSecretRequest.with { $0.id = id })
   }
 
   private func open(_ method: String, _ metadata: [HTTPHeader], for name: String, then goOn: @escaping () -> Void)

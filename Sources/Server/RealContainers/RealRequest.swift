@@ -210,9 +210,17 @@ extension RealRuntime {
     let duct = try await engine.upgrade(request, to: kind, on: loop)
     _ = client(.head(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", kind)])))
     Task {
-      let filter = request.target.hasPrefix("/grpc") ? CallFilter() : nil
+      let filter =
+        request.target.hasPrefix("/grpc")
+        ? NIOLoopBoundBox.makeEmptyBox(valueType: CallFilter.self, eventLoop: loop) : nil
+      defer { if let filter { loop.execute { filter.value = nil } } }
       reading: for await bytes in input {
-        switch filter?.take(bytes) ?? .pass(building: []) {
+        let verdict = try? await loop.submit { () -> CallFilter.Verdict in
+          guard let filter else { return .pass(building: []) }
+          if filter.value == nil { filter.value = CallFilter() }
+          return filter.value?.take(bytes) ?? .refuse([])
+        }.get()
+        switch verdict ?? .refuse([]) {
         case .pass(let names):
           if !names.isEmpty { images.expect(names, on: node) }
           duct.write(bytes)

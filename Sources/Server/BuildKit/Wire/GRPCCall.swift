@@ -1,114 +1,88 @@
 import EngineTypes
+import NIOCore
+import NIOHTTP2
 import SimBase
+import SwiftProtobuf
 
-/// A call of gRPC, ours or the other side's: messages both ways, and at last a status.
+/// A gRPC call, ours or the peer's: messages both ways, and at last a status.
 ///
 /// Source: grpc/grpc `doc/PROTOCOL-HTTP2.md`.
 final class GRPCCall {
-  let stream: Int
+  let stream: HTTP2StreamID
   /// What it was begun with.
   let headers: [HTTPHeader]
-  /// A message has come.
-  var heard: (Proto) -> Void = { _ in }
-  /// The caller will say no more.
+  /// The caller will send no more.
   var heardAll: () -> Void = {}
-  /// It is over.
   var ended: (GRPCError?) -> Void = { _ in }
 
-  // What its link has yet to send, and how much it may.
-  var unsent = ByteReader()
-  var trailers: [HTTPHeader]?
-  var window: Int
+  private weak var connection: GRPCConnection?
+  private var decode: ([UInt8]) throws -> Void = { _ in }
+  private var unread: ByteBuffer = ByteBuffer()
 
-  private weak var link: GRPCConnection?
-  private var unread = ByteReader()
-  private static let messageLimit = 16 << 20
+  private static let messageLimit: Int = 16 << 20
+  /// swift-nio-http2 sends headers in one frame, and peers take 16 KiB.
+  static let headerLimit: Int = 15_000
 
-  init(on link: GRPCConnection, stream: Int, headers: [HTTPHeader], window: Int) {
-    (self.link, self.stream, self.headers, self.window) = (link, stream, headers, window)
+  init(on connection: GRPCConnection, stream: HTTP2StreamID, headers: [HTTPHeader]) {
+    (self.connection, self.stream, self.headers) = (connection, stream, headers)
   }
 
-  /// `/moby.buildkit.v1.ControlService/Solve`.
+  /// `/moby.buildkit.v1.Control/Solve`.
   var method: String { headers.value(of: ":path") ?? "" }
 
-  func send(_ message: Proto) {
-    let bytes = message.encoded
-    unsent.append([0] + bigEndian(bytes.count, width: 4) + bytes)
-    link?.flush(self)
+  /// Sets who gets the messages that arrive.
+  func on<Request: Message>(_ type: Request.Type, _ handle: @escaping (Request) -> Void) {
+    decode = { handle(try Request(serializedBytes: $0)) }
   }
 
-  /// Says one last message.
-  func finish(with message: Proto) {
+  func send(_ message: some Message) {
+    var frame = ByteBuffer(integer: UInt8(0))
+    let bytes = message.bytes
+    frame.writeInteger(UInt32(bytes.count))
+    frame.writeBytes(bytes)
+    connection?.send(.data(.init(data: .byteBuffer(frame))), on: stream)
+  }
+
+  func finish(with message: some Message) {
     send(message)
     finish()
   }
 
-  /// Says no more. Whoever was called says how it went.
-  func finish(_ fault: GRPCError? = nil) {
-    trailers = fault?.trailers ?? [HTTPHeader("grpc-status", "0")]
-    link?.flush(self)
+  func finish(_ error: GRPCError? = nil) {
+    connection?.finish(self, trailers: error?.trailers ?? [HTTPHeader("grpc-status", "0")])
   }
 
-  func cancel(_ fault: GRPCError) { link?.reset(self, fault) }
+  func cancel(_ error: GRPCError) { connection?.reset(self, error) }
 
-  func receive(_ bytes: [UInt8]) {
-    unread.append(bytes)
-    while let length = unread.peek(4, at: 1) {
-      if length > GRPCCall.messageLimit { return cancel(GRPCError("a message is larger than 16 MiB")) }
-      if unread.count < 5 + length { return }
-      guard unread.take(5)?.first == 0, let message = unread.take(length).flatMap({ Proto($0) }) else {
+  func receive(_ bytes: ByteBuffer) {
+    unread.writeImmutableBuffer(bytes)
+    defer { unread.discardReadBytes() }
+    while let length = unread.getInteger(at: unread.readerIndex + 1, as: UInt32.self).map(Int.init) {
+      if length > Self.messageLimit { return cancel(GRPCError("a message is larger than 16 MiB")) }
+      if unread.readableBytes < 5 + length { return }
+      guard unread.readBytes(length: 5)?.first == 0, (try? decode(unread.readBytes(length: length) ?? [])) != nil else {
         return cancel(GRPCError("a message is compressed or broken"))
       }
-      heard(message)
     }
   }
 
   /// Tells that it is over, and lets go of all who listened.
-  func end(_ fault: GRPCError?) {
+  func end(_ error: GRPCError?) {
     let tell = ended
-    (heard, heardAll, ended, link) = ({ _ in }, {}, { _ in }, nil)
-    tell(fault)
+    (decode, heardAll, ended, connection) = ({ _ in }, {}, { _ in }, nil)
+    tell(error)
   }
 }
 
-/// Why a call has failed: a `google.rpc.Status`.
-struct GRPCError: Error {
-  enum Code: Int {
-    case canceled = 1
-    case unknown = 2
-    case unimplemented = 12
-  }
+extension Message {
+  /// Encoding fails only beyond 2 GiB.
+  var bytes: [UInt8] { (try? serializedBytes()) ?? [] }
+}
 
-  let code: Code
-  let message: String
-  /// Facts for programs, a `google.protobuf.Any` each.
-  var details: [Proto] = []
-
-  static var canceled: GRPCError { GRPCError("context canceled", .canceled) }
-
-  init(_ message: String, _ code: Code = .unknown) { (self.message, self.code) = (message, code) }
-
-  init(status: Proto) {
-    self.init(status.text(2), Code(rawValue: status.number(1)) ?? .unknown)
-    details = status.messages(3)
-  }
-
-  /// nil where all went well.
-  init?(trailers: [HTTPHeader]) {
-    let number = trailers.value(of: "grpc-status").flatMap { Int($0) }
-    if number == 0 { return nil }
-    var parts = (trailers.value(of: "grpc-message") ?? "").split(separator: "%", omittingEmptySubsequences: false)
-    var bytes = Array(parts.removeFirst().utf8)
-    for part in parts { bytes += [UInt8(part.prefix(2), radix: 16) ?? 0x3F] + Array(part.utf8.dropFirst(2)) }
-    self.init(String(decoding: bytes, as: UTF8.self), number.flatMap(Code.init) ?? .unknown)
-  }
-
-  var trailers: [HTTPHeader] {
-    var status: Proto = [1: .number(code.rawValue), 2: .text(message)]
-    for detail in details { status.add(3, .message(detail)) }
-    return [
-      HTTPHeader("grpc-status", "\(code.rawValue)"), HTTPHeader("grpc-message", DateRewriting.percentEncoded(message)),
-      HTTPHeader("grpc-status-details-bin", Base64.text(status.encoded, padded: false)),
-    ]
+extension PBDate {
+  init(_ date: Timestamp) {
+    let (whole, rest) = date.unixNanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
+    self.init()
+    (seconds, nanos) = (whole, Int32(rest))
   }
 }

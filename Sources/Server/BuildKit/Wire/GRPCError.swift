@@ -1,0 +1,41 @@
+import EngineTypes
+import SimBase
+import SwiftProtobuf
+
+/// Why a call has failed.
+struct GRPCError: Error {
+  enum Code: Int32 {
+    case canceled = 1
+    case unknown = 2
+    case unimplemented = 12
+  }
+
+  var status: PBStatus = PBStatus()
+  var code: Code { Code(rawValue: status.code) ?? .unknown }
+  var message: String { status.message }
+
+  static var canceled: GRPCError { GRPCError("context canceled", .canceled) }
+
+  init(_ message: String, _ code: Code = .unknown) { (status.message, status.code) = (message, code.rawValue) }
+
+  init(status: PBStatus) { self.status = status }
+
+  /// Nil where all went well.
+  init?(trailers: [HTTPHeader]) {
+    let number = trailers.value(of: "grpc-status").flatMap { Int32($0) }
+    if number == 0 { return nil }
+    var parts = (trailers.value(of: "grpc-message") ?? "").split(separator: "%", omittingEmptySubsequences: false)
+    var bytes = Array(parts.removeFirst().utf8)
+    for part in parts { bytes += [UInt8(part.prefix(2), radix: 16) ?? 0x3F] + Array(part.utf8.dropFirst(2)) }
+    self.init(String(decoding: bytes, as: UTF8.self), number.flatMap(Code.init) ?? .unknown)
+  }
+
+  /// What does not fit into a frame loses its details, and the end of its message.
+  var trailers: [HTTPHeader] {
+    let text = DateRewriting.percentEncoded(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
+    let details = Base64.text(status.bytes, padded: false)
+    let fits = text.utf8.count + details.utf8.count <= GRPCCall.headerLimit
+    return [HTTPHeader("grpc-status", "\(code.rawValue)"), HTTPHeader("grpc-message", text)]
+      + (fits ? [HTTPHeader("grpc-status-details-bin", details)] : [])
+  }
+}
