@@ -1,8 +1,8 @@
 # `make` alone lists the targets.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real browser \
-  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage history docs
+.PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real backend browser \
+  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
@@ -31,7 +31,7 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test --skip '$(SWEEPS)'
 
-test-all: test sweeps lint-scripts macos labs released history chaos fuzz kills clients real browser packages  ## `test`, then every other suite
+test-all: test sweeps lint-scripts macos labs released history chaos fuzz kills clients real backend browser packages  ## `test`, then every other suite
 
 sweeps:  ## the unit tests that go through many seeds
 	@sh scripts/unit --filter '$(SWEEPS)'
@@ -56,6 +56,9 @@ released: build  ## open the lab folders of earlier builds, and check that all i
 
 real: build  ## run real containers on a Docker of the test's own; needs root
 	@sh scripts/real
+
+backend: build  ## run labs with --backend on three Dockers of the test's own; needs root
+	@sh scripts/backend
 
 browser: build  ## test the dashboard in headless Chromium
 	@sh scripts/browser
@@ -99,6 +102,9 @@ bench-storage: build  ## measure folder size, memory and resume time at 1x and 1
 
 history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 	@sh scripts/history
+
+proto:  ## generate BuildKit's messages; needs protoc and protoc-gen-swift
+	@cd Sources/Server/BuildKit/Messages && protoc --swift_out=. buildkit.proto
 
 docs:  ## generate docs/COMMANDS.md
 	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/COMMANDS.md

@@ -126,6 +126,7 @@ let package = Package(
     module("Server", "LabServer", ["Dashboard", "PortProxy"]),
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
+    module("Backends", "RealSwarmBackend", ["Scenario", "Simulation"]),
     module("Backends", "InProcessBackend", ["GuestCLI", "Personas", "Scenario", "Simulation"]),
     module("Backends", "LiveBackend", ["LabClient", "Scenario"]),
 
@@ -133,7 +134,7 @@ let package = Package(
       name: "swarmlab-bench", dependencies: ["Chaos", "InProcessBackend"],
       path: "Sources/CLI/Bench", swiftSettings: standard),
     .executableTarget(
-      name: "swarmlab", dependencies: ["Chaos", "Dockerd", "InProcessBackend", "LiveBackend"],
+      name: "swarmlab", dependencies: ["Chaos", "Dockerd", "InProcessBackend", "LiveBackend", "RealSwarmBackend"],
       path: "Sources/CLI/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
@@ -161,6 +162,7 @@ let package = Package(
     tests("PersonasTests", ["Personas"]),
     tests("RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
     tests("RealContainersTests", ["RealContainers"]),
+    tests("RealSwarmBackendTests", ["RealSwarmBackend"]),
     tests("ScenarioTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
     tests("ServerTests", ["Dockerd"]),

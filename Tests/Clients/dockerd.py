@@ -3,6 +3,7 @@
 import contextlib
 import io
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -53,6 +54,10 @@ def busybox():
 class Dockerd:
     """An engine that has the image `busybox`, and has shown that it can run it."""
 
+    def __init__(self, enter=(), flags=()):
+        """`enter` are the words of a command that runs dockerd, and `flags` more for dockerd itself."""
+        self.enter, self.flags = list(enter), list(flags)
+
     def __enter__(self):
         # Its own folder in memory: overlays need a file system below them that is no overlay.
         self.root = tempfile.mkdtemp(dir="/run")
@@ -73,6 +78,10 @@ class Dockerd:
     def start(self):
         places = {"data-root": "data", "exec-root": "exec", "pidfile": "pid", "config-file": "daemon.json"}
         words = ["dockerd", "-H", self.host, "--iptables=false"] + [f"--{k}={self.root}/{v}" for k, v in places.items()]
+        words = self.enter + words + self.flags
+        # For whoever kills it and wants it back.
+        with open(self.root + "/start", "w") as script:
+            script.write("exec " + shlex.join(words))
         with open(self.root + "/log", "w+") as log:
             self.process = subprocess.Popen(words, stdout=log, stderr=log)
             for _ in range(600):

@@ -100,6 +100,24 @@ import Testing
     #expect(try bench.get("/containers/c1/json")["State"]["Running"] == true)
   }
 
+  @Test("a shell in a terminal recalls and edits a line") func lineEditing() throws {
+    var bench = try box(["Image": "busybox", "Cmd": ["sh"], "Tty": true, "OpenStdin": true])
+    let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdin=1&stdout=1", upgrades: true)
+    for (keys, answer) in [
+      ("echo $((6*7))\r", "42"), ("\u{1B}[A\u{1B}[D\u{1B}[D\u{7F}9\r", "54"), ("cho a\u{1}e\r", "a"),
+    ] {
+      bench.lab.write(Array(keys.utf8), to: stream)
+      #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("\r\n\(answer)\r\n"))
+    }
+  }
+
+  @Test("a client's close frame is answered with one") func webSocketClose() throws {
+    var bench = try box(["Image": "busybox", "Cmd": ["cat"], "OpenStdin": true])
+    let socket = bench.openWebSocket("/containers/c1/attach/ws?stream=1&stdin=1&stdout=1")
+    bench.lab.write([0x88, 0x82, 0, 0, 0, 0, 0x03, 0xE8], to: socket)
+    #expect(bench.read(socket, for: .seconds(1)) == [0x88, 2, 0x03, 0xE8])
+  }
+
   @Test("a web socket carries input and output in its own frames, and ends with a close frame")
   func webSocket() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh", "-c", "read x; echo got $x"], "OpenStdin": true])

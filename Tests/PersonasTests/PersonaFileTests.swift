@@ -4,6 +4,7 @@ import SimBase
 import SimServers
 import Testing
 import Workloads
+import YAML
 
 @testable import Personas
 
@@ -140,7 +141,7 @@ struct PersonaFileTests {
   @Test("two files may not describe one image")
   func twice() {
     let files = ["a.yml", "b.yml"].map { PersonaFile(name: $0, text: "image: web:1\n") }
-    #expect(throws: PersonaTrouble("b.yml", line: nil, "web:1 is described in a.yml already.")) {
+    #expect(throws: YAMLFileError("b.yml", line: nil, "web:1 is described in a.yml already.")) {
       try PersonaFile.entries(of: files)
     }
   }

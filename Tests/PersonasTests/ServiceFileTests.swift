@@ -3,6 +3,7 @@ import SimBase
 import SimServers
 import Testing
 import Workloads
+import YAML
 
 @testable import Personas
 
@@ -14,7 +15,7 @@ struct ServiceFileTests {
 
   private func site(_ text: String) throws -> WebSite {
     let service = try #require(try services("serves:\n  80:\n    " + text.replacing("\n", with: "\n    ")).first)
-    guard case .site(let site) = service.server else { throw PersonaTrouble("", line: nil, "no site") }
+    guard case .site(let site) = service.server else { throw YAMLFileError("", line: nil, "no site") }
     return site
   }
 

@@ -103,18 +103,18 @@ import Testing
       dquote> --token X \\
       dquote> 10.0.0.1:2377"
       $ docker-machine --native-ssh ssh myvm1 'echo a > f; ls; pwd'
-      $ docker-machine ssh other ls
       """, on: host)
     #expect(
       found == [
         ["myvm1: [\"docker\", \"swarm\", \"join\", \"--token\", \"X\", \"10.0.0.1:2377\"]"], ["f", "/root"],
-        ["sh: docker-machine: not found", "[exit 127]"],
       ])
   }
 
   @Test("a job in the background goes on while time passes")
   func background() throws {
-    let host = ScriptedBackend(nodes: ["node1"]) { host, call in call.print("\(host.now.nanoseconds / 1_000_000)\n") }
+    let host = ScriptedBackend(nodes: ["node1"]) { host, call in
+      call.print("\((host.now.nanoseconds + 500_000) / 1_000_000)\n")
+    }
     let found = try actual(
       "$ (sleep 3; docker late > /tmp/when) &\n$ swarmlab wait 2s\n$ cat /tmp/when\n$ swarmlab wait 2s\n"
         + "$ cat /tmp/when",

@@ -133,7 +133,8 @@ import Testing
     var seen: [String] = []
     let host = ScriptedBackend(nodes: (1...4).map { "node\($0)" }) { _, call in
       if call.words.prefix(3) == ["docker", "stack", "deploy"] {
-        seen.append(String(decoding: (try? call.program.readFile("docker-compose.yml")) ?? [], as: UTF8.self))
+        seen.append(
+          String(decoding: (try? call.program.readFile("/tmp/stackdemo/docker-compose.yml")) ?? [], as: UTF8.self))
       }
       return call.print("")
     }

@@ -1,4 +1,5 @@
 import EngineTypes
+import NIOCore
 import SimBase
 import Testing
 
@@ -26,7 +27,7 @@ import Testing
     try lab.ask("/unpublish?port=\(number)", of: "node1")
     try lab.ask("/unpublish?port=\(number)", of: "node2")
     #expect(try lab.answers(of: 1).isEmpty)
-    for place in places { #expect(throws: EngineUnreachable.self) { try lab.call(place) } }
+    for place in places { #expect(throws: IOError.self) { try lab.call(place) } }
     for client in clients { #expect(try client.echoed("still there") == "still there") }
   }
 
@@ -53,7 +54,7 @@ import Testing
     let places = try lab.answers(of: 0)[0]
     _ = try lab.control("POST", "/chaos", ["words": ["kill", "node1"]])
     #expect(try lab.answers(of: 0).isEmpty)
-    #expect(throws: EngineUnreachable.self) { try lab.call(places[0]) }
+    #expect(throws: IOError.self) { try lab.call(places[0]) }
     #expect(try lab.call(places[1]).echoed("x") == "x")
   }
 

@@ -1,4 +1,5 @@
 import EngineTypes
+import NIOCore
 import SimBase
 import Testing
 
@@ -46,7 +47,7 @@ import Testing
     #expect(run["code"] == 0 && run["output"].string?.includes("Welcome to nginx!") == true)
     _ = try send(lab, "DELETE", "/services/web")
     _ = try lab.control("POST", "/clock/advance", ["for": "30s"])
-    for place in places { #expect(throws: EngineUnreachable.self) { try lab.call(place) } }
+    for place in places { #expect(throws: IOError.self) { try lab.call(place) } }
   }
 
   @Test("a container's port is open as soon as its start is answered, and for the laptop alone if it was asked so")

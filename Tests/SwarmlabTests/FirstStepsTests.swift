@@ -89,7 +89,7 @@ import Testing
     let result = try command.script(
       """
       swarmlab lab copy all copies >&2
-      for file in "$ROOT"/labs/[0-9]*.lab.md "$ROOT/docker-compose.lab.yml"; do cmp "$file" "copies/${file##*/}"; done
+      for file in "$ROOT"/labs/*.lab.md "$ROOT"/labs/*.yml "$ROOT/docker-compose.lab.yml"; do cmp "$file" "copies/${file##*/}"; done
       echo mine >mine; swarmlab lab copy 101 mine || cat mine
       swarmlab lab ls | grep -c '^101-'
       swarmlab up --lab 101 >&2; swarmlab lab check | grep -c '^0 of'

@@ -4,7 +4,7 @@ import Testing
 @Suite struct RecoveryTests {
   /// Runs a script on a lab with the service `web`, whose folder is `$F`. Only what goes to descriptor 3 is its output.
   private func run(_ script: String) throws -> Command.Result {
-    try Command().script(
+    var result = try Command().script(
       """
       exec 3>&1 >/dev/null; ulimit -c 0; F=$SWARMLAB_HOME/lab
       signal() { kill -$1 "$(head -n 1 $F/pid)"; while swarmlab ls | grep -q running; do sleep 0.1; done; }
@@ -13,6 +13,9 @@ import Testing
       docker service create -d --name web --replicas 2 -p 18090:80 nginx
       \(script)
       """)
+    // Another test's lab may take the addresses while this one is stopped.
+    result.out = result.lines.filter { !$0.hasPrefix("its loopback addresses") }.joined(separator: "\n")
+    return result
   }
 
   @Test(

@@ -1,6 +1,7 @@
 import ArgumentParser
 import OSSupport
 import Personas
+import YAML
 
 /// Which images there are beside the built-in ones.
 struct ImageOptions: ParsableArguments {
@@ -22,7 +23,7 @@ struct ImageOptions: ParsableArguments {
     let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []
     for path in paths { files += try ImageOptions.files(at: path) }
-    do throws(PersonaTrouble) { return try PersonaShelf(files, isStrict: strict || strictImages) } catch {
+    do throws(YAMLFileError) { return try PersonaShelf(files, isStrict: strict || strictImages) } catch {
       throw LabError.refused(error.description)
     }
   }

@@ -1,7 +1,6 @@
 import ArgumentParser
-import Crypto
 import Engine
-import EngineTypes
+import EngineTransport
 import LabClient
 import LabStore
 import OSSupport
@@ -68,24 +67,18 @@ struct RealOptions: ParsableArguments {
 
   private var usualEngine: String {
     let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environment($0) }
-    let choices = variables + [dockerFile("config.json")["currentContext"].string]
+    let choices = variables + [DockerContext.currentName]
     return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"
   }
 
   private func host(_ text: String) throws -> String {
-    if text == "default" { return "unix:///var/run/docker.sock" }
     if text.hasPrefix("/") { return "unix://" + text }
-    let host = dockerFile("contexts/meta/\(SHA256.hex(text))/meta.json")["Endpoints"]["docker"]["Host"].string ?? text
+    let host = DockerContext(named: text)?.host ?? text
     guard host.hasPrefix("unix:///") || host.hasPrefix("tcp://") else {
       throw LabError.malformed(
         "'\(host)' is no engine that a lab can use: give a socket's whole path, tcp://HOST:PORT without TLS, or a context "
           + "that has one of these.")
     }
     return host
-  }
-
-  private func dockerFile(_ name: String) -> JSON {
-    let folder = Terminal.environment("DOCKER_CONFIG") ?? (Terminal.environment("HOME") ?? "") + "/.docker"
-    return (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null
   }
 }

@@ -78,9 +78,15 @@ package final class SocketEndpoint: @unchecked Sendable {
       return numeric.map { bootstrap.connect(to: $0) } ?? bootstrap.connect(host: host, port: Int(port))
     case .command(let words):
       do {
-        let (socket, child) = try ChildProcess.start(connectedTo: words)
-        let connecting = bootstrap.withConnectedSocket(socket)
-        connecting.flatMap(\.closeFuture).whenComplete { _ in ChildProcess.end(child) }
+        let (socket, errors, child) = try ChildProcess.start(connectedTo: words)
+        let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in
+          try channel.pipeline.syncOperations.addHandler(CommandErrorHandler(errors: errors))
+          return channel
+        }
+        connecting.flatMap(\.closeFuture).whenComplete { _ in
+          ChildProcess.end(child)
+          close(errors)
+        }
         return connecting
       } catch { return Self.loop.makeFailedFuture(error) }
     }
@@ -108,5 +114,26 @@ package final class SocketEndpoint: @unchecked Sendable {
       default: "\(cause)"
       }
     return EngineUnreachable(reason: "dial \(address.dialText): \(words)")
+  }
+}
+
+/// Turns the end of a connection into the last words of the program that carried it, such as ssh's `Permission denied`.
+private final class CommandErrorHandler: ChannelInboundHandler {
+  typealias InboundIn = ByteBuffer
+
+  private let errors: Int32
+
+  init(errors: Int32) { self.errors = errors }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if case .inputClosed? = event as? ChannelEvent, let words = lastWords() { context.fireErrorCaught(words) }
+    context.fireUserInboundEventTriggered(event)
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(lastWords() ?? error) }
+
+  private func lastWords() -> EngineUnreachable? {
+    let text = String(decoding: (try? Files.readSome(errors)) ?? [], as: UTF8.self)
+    return text.split(whereSeparator: \.isNewline).last.map { EngineUnreachable(reason: String($0)) }
   }
 }

@@ -129,7 +129,9 @@ final class ClientConnection: ChannelInboundHandler {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(unwrapInboundIn(data)) }
   func channelInactive(context: ChannelHandlerContext) { end("EOF") }
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { end((error as? TLSError)?.reason ?? "EOF") }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    end((error as? TLSError)?.reason ?? (error as? EngineUnreachable)?.reason ?? "EOF")
+  }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     if case .inputClosed? = event as? ChannelEvent { end("EOF") }

@@ -56,6 +56,9 @@ static const EmbeddedFile labs[] = {
 {"108-what-an-update-costs.lab.md", (Text){
 #embed "../../../labs/108-what-an-update-costs.lab.md"
 , 0}},
+{"dind.backend.yml", (Text){
+#embed "../../../labs/dind.backend.yml"
+, 0}},
 {"docker-compose.lab.yml", (Text){
 #embed "../../../docker-compose.lab.yml"
 , 0}},

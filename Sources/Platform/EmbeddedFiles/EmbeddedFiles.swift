@@ -2,7 +2,7 @@ import CEmbeddedFiles
 
 /// The files that are compiled into the binary, by file name.
 public enum EmbeddedFiles {
-  /// The lessons and tutorials of `labs/`, and `docker-compose.lab.yml`.
+  /// The lessons and tutorials of `labs/`, `dind.backend.yml` and `docker-compose.lab.yml`.
   public static let labs: [String: String] = read(embedded_labs())
   /// The dashboard's HTML, styles and scripts.
   public static let dashboard: [String: String] = read(embedded_dashboard())

@@ -57,8 +57,11 @@ public enum ChildProcess {
     return child
   }
 
-  /// Starts a program of the PATH whose standard input and output are the other end of the returned socket.
-  package static func start(connectedTo words: [String]) throws(LabError) -> (socket: Int32, child: pid_t) {
+  /// Starts a program of the PATH whose standard input and output are the other end of the returned socket. What
+  /// it writes to its standard error can be read from `errors` without waiting.
+  package static func start(connectedTo words: [String]) throws(LabError) -> (
+    socket: Int32, errors: Int32, child: pid_t
+  ) {
     #if canImport(Darwin)
       let type = SOCK_STREAM
     #else
@@ -66,12 +69,30 @@ public enum ChildProcess {
     #endif
     var ends: [Int32] = [0, 0]
     if socketpair(AF_UNIX, type, 0, &ends) != 0 { throw .system(doing: "make", "a socket", errno) }
-    defer { close(ends[1]) }
-    do { return (ends[0], try start("/usr/bin/env", ["env"] + words, files: [ends[1], ends[1], STDERR_FILENO])) } catch
-    {
-      close(ends[0])
+    let errors = (try? makePipe()) ?? (reading: -1, writing: -1)
+    defer { for file in [ends[1], errors.writing] { close(file) } }
+    _ = fcntl(errors.reading, F_SETFL, O_NONBLOCK)
+    do {
+      return (
+        ends[0], errors.reading, try start("/usr/bin/env", ["env"] + words, files: [ends[1], ends[1], errors.writing])
+      )
+    } catch {
+      for file in [ends[0], errors.reading] { close(file) }
       throw error
     }
+  }
+
+  /// Runs a line with `sh` in a folder, with this process's standard error. Returns whether it ended with 0 in time.
+  package static func runShell(_ line: String, in folder: String, limit: Duration) -> Bool {
+    let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, line]
+    guard let child = try? start("/bin/sh", words, files: [nil, nil, STDERR_FILENO]) else { return false }
+    var (status, waited) = (Int32(-1), Duration.zero)
+    while waitpid(child, &status, WNOHANG) == 0 {
+      if waited > limit { kill(-child, SIGKILL) }
+      usleep(10_000)
+      waited += .milliseconds(10)
+    }
+    return status == 0
   }
 
   /// Ends a child if it still runs, and lets the system forget it.

@@ -15,8 +15,14 @@ public enum Interrupt {
   /// Whether the user has pressed ^C since `watch`.
   public static var isRaised: Bool { raised.load(ordering: .relaxed) }
 
-  /// From here on the next ^C is taken note of.
-  public static func watch() {
+  /// Watches for ^C, `kill` and a closed terminal, and goes on when nobody reads the output: for work that must be undone.
+  package static func watchAll() {
+    for number in [SIGINT, SIGTERM, SIGHUP] { watch(number) }
+    signal(SIGPIPE, SIG_IGN)
+  }
+
+  /// From here on the next ^C, or the next of other signals, is taken note of.
+  public static func watch(_ number: Int32 = SIGINT) {
     var action = sigaction()
     #if canImport(Darwin)
       action.__sigaction_u.__sa_handler = { _ in Interrupt.raised.store(true, ordering: .relaxed) }
@@ -25,11 +31,11 @@ public enum Interrupt {
     #endif
     // Without SA_RESTART, so that a waiting read returns.
     action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND))
-    sigaction(SIGINT, &action, nil)
+    sigaction(number, &action, nil)
     // Whoever started this process may have kept signals from it, as some languages' libraries do.
     var signals = sigset_t()
     sigemptyset(&signals)
-    sigaddset(&signals, SIGINT)
+    sigaddset(&signals, number)
     pthread_sigmask(SIG_UNBLOCK, &signals, nil)
   }
 }

@@ -1,14 +1,15 @@
 import SimBase
 import SimServers
+import YAML
 
 /// Reads what a program asks of others: before it answers, or job after job.
 struct CallReader {
-  private let field: Field
+  private let field: YAMLField
 
-  init(_ field: Field) { self.field = field }
+  init(_ field: YAMLField) { self.field = field }
 
   /// Calls by their names, one after the other; each knows what those before it have brought.
-  func calls(_ scope: Template.Scope, at host: Field? = nil) throws(PersonaTrouble) -> [ServiceCall] {
+  func calls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
     var scope = scope
     var calls: [ServiceCall] = []
     for (name, value) in try field.pairs() {
@@ -18,7 +19,8 @@ struct CallReader {
     return calls
   }
 
-  private func call(_ name: String, _ field: Field, _ scope: Template.Scope, at host: Field?) throws(PersonaTrouble)
+  private func call(_ name: String, _ field: YAMLField, _ scope: Template.Scope, at host: YAMLField?)
+    throws(YAMLFileError)
     -> ServiceCall
   {
     if name.contains(where: { !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_" }) {
@@ -59,10 +61,10 @@ struct CallReader {
   // MARK: Workers
 
   /// A program without a port: `takes`, `calls`, `at`, `says`.
-  func worker() throws(PersonaTrouble) -> QueueWorker {
+  func worker() throws(YAMLFileError) -> QueueWorker {
     var scope = Template.Scope(hasRequest: false)
     let pairs = try field.pairs()
-    func value(_ key: String) -> Field? { pairs.first { $0.key == key }?.value }
+    func value(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
     for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
       throw value.unknown(["takes", "calls", "at", "says"])
     }

@@ -27,23 +27,16 @@ public struct PersonaFile: Sendable, Equatable {
   }
 
   /// The images in the order of the file. Throws at the first thing that cannot be read.
-  public func entries() throws(PersonaTrouble) -> [Entry] {
-    var documents: [Field] = []
-    do throws(YAMLTrouble) {
-      var stream = try YAMLStream(Array(text.utf8))
-      while let node = try stream.next() { documents.append(Field(node: node, path: "", file: name)) }
-    } catch {
-      throw PersonaTrouble(name, line: error.line, "not YAML: \(error.problem).")
-    }
-    documents.removeAll(where: \.isNothing)
-    if documents.isEmpty { throw PersonaTrouble(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
+  public func entries() throws(YAMLFileError) -> [Entry] {
+    let documents = try YAMLField.documents(of: text, file: name)
+    if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
     var entries: [Entry] = []
     for document in documents { entries.append(try PersonaReader(document).entry()) }
     return entries
   }
 
   /// The images of several files, in order. Throws where two describe one image.
-  public static func entries(of files: [PersonaFile]) throws(PersonaTrouble) -> [Entry] {
+  public static func entries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
     var all: [Entry] = []
     var seen = Table<String, String>()
     for file in files {
@@ -51,7 +44,7 @@ public struct PersonaFile: Sendable, Equatable {
         for tag in entry.persona.tags.isEmpty ? ["*"] : entry.persona.tags {
           let name = "\(entry.persona.name):\(tag)"
           if let other = seen[name] {
-            throw PersonaTrouble(file.name, line: nil, "\(name) is described in \(other) already.")
+            throw YAMLFileError(file.name, line: nil, "\(name) is described in \(other) already.")
           }
           seen[name] = file.name
         }
@@ -60,23 +53,4 @@ public struct PersonaFile: Sendable, Equatable {
     }
     return all
   }
-}
-
-/// What is wrong with a file of personas: which file, which line, what, and what to write instead.
-public struct PersonaTrouble: Error, Equatable, CustomStringConvertible {
-  /// The file's name.
-  public let file: String
-  /// The line, counted from 1; nil where it is about the whole file.
-  public let line: Int?
-  /// The sentence.
-  public let message: String
-
-  init(_ file: String, line: Int?, _ message: String) {
-    self.file = file
-    self.line = line
-    self.message = message
-  }
-
-  /// `web.yml:7: …`.
-  public var description: String { line.map { "\(file):\($0): \(message)" } ?? "\(file): \(message)" }
 }

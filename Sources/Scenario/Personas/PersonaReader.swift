@@ -2,14 +2,15 @@ import EngineTypes
 import SimBase
 import SimServers
 import Workloads
+import YAML
 
 /// Reads one image from its YAML document: first what it is made from, then what it says of itself, then what it does.
 struct PersonaReader {
-  private let document: Field
+  private let document: YAMLField
   private var persona = Persona("", layers: [])
   private var atHand = false
 
-  init(_ document: Field) { self.document = document }
+  init(_ document: YAMLField) { self.document = document }
 
   private static let keys = [
     "image", "tags", "from", "at-hand", "imported", "age", "size", "layers", "env", "entrypoint", "command", "user",
@@ -19,7 +20,7 @@ struct PersonaReader {
   ]
 
   /// The image.
-  consuming func entry() throws(PersonaTrouble) -> PersonaFile.Entry {
+  consuming func entry() throws(YAMLFileError) -> PersonaFile.Entry {
     let pairs = try document.pairs()
     for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknown(PersonaReader.keys) }
     // The order of the keys in the file is the writer's own; this one is ours.
@@ -34,7 +35,7 @@ struct PersonaReader {
 
   // MARK: What it is
 
-  private mutating func readIdentity(_ fields: Fields) throws(PersonaTrouble) {
+  private mutating func readIdentity(_ fields: Fields) throws(YAMLFileError) {
     guard let image = fields["image"] else { throw document.trouble("`image` is missing: which name it stands for.") }
     let reference = try self.reference(image)
     if let base = fields["from"] {
@@ -58,7 +59,7 @@ struct PersonaReader {
     }
   }
 
-  private func references(_ fields: Fields) throws(PersonaTrouble) -> [ImageReference] {
+  private func references(_ fields: Fields) throws(YAMLFileError) -> [ImageReference] {
     guard let atHand = fields["at-hand"], try atHand.flag(), let image = fields["image"] else { return [] }
     let name = try reference(image)
     return (persona.tags.isEmpty ? ["latest"] : persona.tags).map { tag in
@@ -68,14 +69,14 @@ struct PersonaReader {
     }
   }
 
-  private func reference(_ field: Field) throws(PersonaTrouble) -> ImageReference {
+  private func reference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
     let text = try field.text()
     do { return try ImageReference(text) } catch { throw field.trouble("'\(text)': \(error.sentence).") }
   }
 
   // MARK: What it says of itself
 
-  private mutating func readConfig(_ fields: Fields) throws(PersonaTrouble) {
+  private mutating func readConfig(_ fields: Fields) throws(YAMLFileError) {
     // Nothing answers unless a program runs, so an image that serves has one, whether somebody gave it a name or not.
     let isTold = fields["command"] != nil || fields["entrypoint"] != nil
     if !isTold, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
@@ -114,7 +115,7 @@ struct PersonaReader {
     if let health = fields["health"] { persona.config.healthCheck = try healthCheck(health) }
   }
 
-  private func healthCheck(_ field: Field) throws(PersonaTrouble) -> HealthCheck {
+  private func healthCheck(_ field: YAMLField) throws(YAMLFileError) -> HealthCheck {
     var check = HealthCheck()
     for (key, value) in try field.pairs() {
       switch key {
@@ -136,14 +137,14 @@ struct PersonaReader {
     return check
   }
 
-  private func port(_ text: String, at field: Field) throws(PersonaTrouble) -> ContainerPort {
+  private func port(_ text: String, at field: YAMLField) throws(YAMLFileError) -> ContainerPort {
     if let port = ContainerPort(text), port.number > 0 { return port }
     throw field.trouble("'\(text)' is no port; write 8080 or 53/udp.")
   }
 
   // MARK: What is in it
 
-  private mutating func readInsides(_ fields: Fields) throws(PersonaTrouble) {
+  private mutating func readInsides(_ fields: Fields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
       persona.toolbox = try tools.choice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
     }
@@ -158,7 +159,7 @@ struct PersonaReader {
 
   // MARK: What it does
 
-  private mutating func readServices(_ fields: Fields) throws(PersonaTrouble) {
+  private mutating func readServices(_ fields: Fields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
       let service = PersonaService(try self.port(port, at: value).number, try ServerReader(value).server())
       // What the image begins with may have answered there.
@@ -173,7 +174,7 @@ struct PersonaReader {
     }
   }
 
-  private mutating func readPrograms(_ fields: Fields) throws(PersonaTrouble) {
+  private mutating func readPrograms(_ fields: Fields) throws(YAMLFileError) {
     for (name, value) in try fields["programs"]?.pairs() ?? [] {
       persona.binaries.insert(Persona.Binary(name, program: try ProgramReader(value).program()), at: 0)
     }
@@ -200,7 +201,7 @@ struct PersonaReader {
 
 /// The values of a mapping by their keys.
 private struct Fields {
-  let pairs: [(key: String, value: Field)]
+  let pairs: [(key: String, value: YAMLField)]
   /// A key without a value is as good as absent.
-  subscript(key: String) -> Field? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
+  subscript(key: String) -> YAMLField? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
 }

@@ -1,6 +1,7 @@
 import Engine
 import SimBase
 import Workloads
+import YAML
 
 /// The images of a lab: the built-in ones, those that its owner describes, and whether there are any others.
 public struct PersonaShelf: Sendable, Equatable {
@@ -19,7 +20,7 @@ public struct PersonaShelf: Sendable, Equatable {
   }
 
   /// These files' images before the built-in ones. Throws where a file cannot be read or two describe one image.
-  public init(_ files: [PersonaFile], isStrict: Bool = false) throws(PersonaTrouble) {
+  public init(_ files: [PersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
     self.files = files
     self.isStrict = isStrict
     entries = try PersonaFile.entries(of: files)

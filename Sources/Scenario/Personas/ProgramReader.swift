@@ -1,13 +1,14 @@
 import SimBase
 import Workloads
+import YAML
 
 /// Reads a program: `start`, `loop`, `exit`, `on-stop`.
 struct ProgramReader {
-  private let field: Field
+  private let field: YAMLField
 
-  init(_ field: Field) { self.field = field }
+  init(_ field: YAMLField) { self.field = field }
 
-  func program() throws(PersonaTrouble) -> Program {
+  func program() throws(YAMLFileError) -> Program {
     var program = Program()
     for (key, value) in try field.pairs() {
       switch key {
@@ -24,7 +25,7 @@ struct ProgramReader {
     return program
   }
 
-  private func steps(_ field: Field) throws(PersonaTrouble) -> [Step] {
+  private func steps(_ field: YAMLField) throws(YAMLFileError) -> [Step] {
     var steps: [Step] = []
     for step in try field.elements() {
       let text = try step.text()
@@ -40,7 +41,7 @@ struct ProgramReader {
     return steps
   }
 
-  private func stopReaction(_ field: Field) throws(PersonaTrouble) -> Program.StopReaction {
+  private func stopReaction(_ field: YAMLField) throws(YAMLFileError) -> Program.StopReaction {
     if field.isText { return try field.choice([("ignore", .none)]) }
     var code: Int32 = 0
     var span = Duration.zero

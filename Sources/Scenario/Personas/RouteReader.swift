@@ -1,4 +1,5 @@
 import SimServers
+import YAML
 
 /// Reads what a site answers on its paths.
 ///
@@ -7,11 +8,11 @@ import SimServers
 struct RouteReader {
   static let plainText = "text/plain; charset=utf-8"
 
-  private let field: Field
+  private let field: YAMLField
 
-  init(_ field: Field) { self.field = field }
+  init(_ field: YAMLField) { self.field = field }
 
-  func routes() throws(PersonaTrouble) -> [WebRoute] {
+  func routes() throws(YAMLFileError) -> [WebRoute] {
     var found: [(rank: [Int], route: WebRoute)] = []
     var seen: Set<String> = []
     for (key, value) in try field.pairs() {
@@ -38,7 +39,7 @@ struct RouteReader {
   // MARK: Paths
 
   /// `GET /users/{id}`, `GET POST /vote` or `/`.
-  private func address(_ key: String, at value: Field) throws(PersonaTrouble) -> (methods: [String], path: String) {
+  private func address(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
     var words = key.split { $0 == " " || $0 == "," }.map(String.init)
     guard let path = words.popLast(), path.hasPrefix("/") else {
       throw value.trouble("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
@@ -54,7 +55,7 @@ struct RouteReader {
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
   /// What templates call a part of a path; nil where it is a plain one.
-  private func name(of part: Substring, isLast: Bool, _ value: Field) throws(PersonaTrouble) -> String? {
+  private func name(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.trouble("'*' stands for all that follows: alone, after the last '/'.") }
     if !part.contains("{"), !part.contains("}") { return nil }
@@ -69,7 +70,7 @@ struct RouteReader {
 
   // MARK: Answers
 
-  private func route(_ field: Field, _ path: WebPath, names: [String]) throws(PersonaTrouble) -> WebRoute {
+  private func route(_ field: YAMLField, _ path: WebPath, names: [String]) throws(YAMLFileError) -> WebRoute {
     if field.isText {
       if try field.text() == "echo-socket" {
         var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))
@@ -103,8 +104,8 @@ struct RouteReader {
   }
 
   /// Reads an answer; a text is its body.
-  private func reply(_ field: Field, status: Int, _ scope: Template.Scope, besides others: [String] = [])
-    throws(PersonaTrouble)
+  private func reply(_ field: YAMLField, status: Int, _ scope: Template.Scope, besides others: [String] = [])
+    throws(YAMLFileError)
     -> WebReply
   {
     var reply = WebReply(status, type: "", "")

@@ -1,10 +1,11 @@
 import SimServers
+import YAML
 
 /// Reads what answers on a port: the name of a known server, or a site with its pages, files, log and end.
 struct ServerReader {
-  private let field: Field
+  private let field: YAMLField
 
-  init(_ field: Field) { self.field = field }
+  init(_ field: YAMLField) { self.field = field }
 
   private static let known: [(word: String, value: ServerDescription)] = [
     ("echoed-text", .echoedText), ("request-back", .requestBack), ("redis", .redis), ("registry", .registry),
@@ -12,14 +13,14 @@ struct ServerReader {
   ]
   private static let keys = ["page", "type", "paths", "folder", "like", "log", "crash", "visits-in"]
 
-  func server() throws(PersonaTrouble) -> ServerDescription {
+  func server() throws(YAMLFileError) -> ServerDescription {
     if field.isText {
       let word = try field.text()
       if let known = ServerReader.known.first(where: { $0.word == word }) { return known.value }
       throw field.trouble(
         "'\(word)' is none of \(ServerReader.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
     }
-    var values: [String: Field] = [:]
+    var values: [String: YAMLField] = [:]
     for (key, value) in try field.pairs() {
       if !ServerReader.keys.contains(key) { throw value.unknown(ServerReader.keys) }
       values[key] = value
@@ -38,7 +39,7 @@ struct ServerReader {
   }
 
   /// The short forms, which say all with one text; else a site without anything.
-  private func plainServer(_ values: [String: Field]) throws(PersonaTrouble) -> ServerDescription {
+  private func plainServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
     if let host = values["visits-in"] { return .visits(in: try host.text()) }
     if let page = values["page"] {
       return .page(Template(try page.text()), type: try values["type"]?.text() ?? RouteReader.plainText)
@@ -61,7 +62,7 @@ struct ServerReader {
     ("nginx", .nginx), ("combined", .combined), ("common", .common), ("python", .python), ("none", nil),
   ]
 
-  private func log(_ field: Field) throws(PersonaTrouble) -> WebLog? {
+  private func log(_ field: YAMLField) throws(YAMLFileError) -> WebLog? {
     let text = try field.text()
     if let known = ServerReader.logs.first(where: { $0.word == text }) { return known.value }
     if !text.contains("{") {
@@ -71,7 +72,7 @@ struct ServerReader {
     return WebLog(try field.template())
   }
 
-  private func crash(_ field: Field) throws(PersonaTrouble) -> WebSite.Crash {
+  private func crash(_ field: YAMLField) throws(YAMLFileError) -> WebSite.Crash {
     var crash = WebSite.Crash(after: 0)
     for (key, value) in try field.pairs() {
       switch key {

@@ -7,7 +7,8 @@ extension LabVerb {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "copy", abstract: "Write a copy of a built-in lab, or of docker-compose.lab.yml, to edit.")
 
-    @Argument(help: "A number or name from `lab ls`, docker-compose.lab.yml, or `all`.") var source: String
+    @Argument(help: "A number or name from `lab ls`, docker-compose.lab.yml, dind.backend.yml, or `all`.") var source:
+      String
     @Argument(help: "The new file, or a folder for it.") var destination: String = "."
 
     func run() throws {

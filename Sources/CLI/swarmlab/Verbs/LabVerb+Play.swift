@@ -62,7 +62,7 @@ extension LabVerb {
       }
       let (shelf, settings) = (try options.images.shelf(of: document, in: file), try options.settings)
       let seed = options.seed ?? LabSources.seed(of: document)
-      let session = try name.map { try LiveOption.session(in: LiveOption.folder($0), for: LabSources.book(file)) }
+      let session = try name.map { try LiveOption.session(in: LiveOption.folder($0), for: LabSources.lesson(file)) }
       if let start { try session?.go(to: start) { _ in } }
       if let hindrance = session?.hindrance { Terminal.complain(hindrance.printable) }
       let performance = try LabPerformance(live: session?.runner) {

@@ -13,35 +13,66 @@ extension LabVerb {
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Tell which exercises of a file are done in a running lab, and what is missing.",
-      usage: "swarmlab lab check [--name <lab>] [<file>] [<exercise> ...]")
+      usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]")
     @OptionGroup var lab: LiveOption
+    @OptionGroup var backend: BackendOptions
     @Argument(help: "The file, unless the lab knows it; then the exercises to check, all if none is named.")
     var words: [String] = []
 
+    func validate() throws {
+      if backend.backend == nil { return }
+      if lab.name != nil {
+        throw ValidationError("--name picks a running lab, and --backend real engines: give one of them.")
+      }
+      if words.isEmpty { throw ValidationError("Which lab file? With --backend, name one.") }
+    }
+
     func run() throws {
+      if let real = try backend.realSwarm() {
+        let document = try LabSources.read(words[0])
+        let checks = try Self.checks(words.dropFirst(), of: document, file: words[0])
+        let engines = try real.connect(for: document, seed: LabSources.seed(of: document))
+        real.watch(engines)
+        let runner = LabRunner(document, file: words[0], on: engines)
+        let code = Self.judge(checks, with: runner)
+        runner.close()
+        try real.finish()
+        throw code
+      }
       let folder = try LiveOption.folder(lab.name)
       let file = words.first.flatMap { isFile($0, for: folder) ? $0 : nil }
-      let exercises = words.dropFirst(file == nil ? 0 : 1)
-      let book = try LiveOption.book(file, of: folder)
-      let (name, known) = (file ?? book.path, book.document.checks.map(\.name))
+      let lesson = try LiveOption.lesson(file, of: folder)
+      let checks = try Self.checks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
+      let session = try LiveSession(folder, lesson: lesson)
+      guard let code = session.runner.map({ Self.judge(checks, with: $0) }), !code.isSuccess else { return }
+      if let hindrance = session.hindrance { Terminal.complain(hindrance.printable) }
+      throw code
+    }
+
+    private static func checks(_ exercises: ArraySlice<String>, of document: LabDocument, file: String) throws
+      -> [LabCheck]
+    {
+      let known = document.checks.map(\.name)
       if known.isEmpty {
-        throw LabError.undecided("\(name) has no exercises: they stand in blocks that begin with ```check.")
+        throw LabError.undecided("\(file) has no exercises: they stand in blocks that begin with ```check.")
       }
       for exercise in exercises where !known.contains(exercise) {
         throw LabError.malformed(
-          "\(name) has no exercise '\(exercise)'. It has \(known.joined(separator: ", ")).".printable)
+          "\(file) has no exercise '\(exercise)'. It has \(known.joined(separator: ", ")).".printable)
       }
-      let session = try LiveSession(folder, lesson: book)
-      let findings = book.document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }.compactMap {
-        check -> LabFinding? in
-        guard let finding = session.runner?.judge(check) else { return nil }
+      return document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }
+    }
+
+    private static func judge(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
+      var findings: [LabFinding] = []
+      for check in checks {
+        let finding = runner.judge(check)
+        if Interrupt.isRaised { return ExitCode(130) }
         Terminal.say(finding.text.printable)
-        return finding
+        findings.append(finding)
       }
       Terminal.say("\(findings.count(where: \.isPassed)) of \(findings.count) done")
-      if findings.allSatisfy(\.isPassed) { return }
-      if let hindrance = session.hindrance { Terminal.complain(hindrance.printable) }
-      throw ExitCode(1)
+      return ExitCode(findings.allSatisfy(\.isPassed) ? 0 : findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
     }
 
     /// Whether the first word names a file, and not an exercise of the file that the lab knows.
@@ -72,21 +103,24 @@ extension LabVerb {
 
     func run() throws {
       let folder = try LiveOption.folder(lab.name)
-      let book = try LiveOption.book(words.dropLast().first, of: folder)
+      let lesson = try LiveOption.lesson(words.dropLast().first, of: folder)
       let step: LabSection
-      do { step = try book.document.section(words[words.count - 1]) } catch { throw LabError.malformed(error.message) }
-      if fresh { try renew(folder, for: book) }
-      try LiveOption.session(in: folder, for: book).go(to: step) { Terminal.say($0.printable) }
+      do { step = try lesson.document.section(words[words.count - 1]) } catch {
+        throw LabError.malformed(error.message)
+      }
+      if fresh { try renew(folder, for: lesson) }
+      try LiveOption.session(in: folder, for: lesson).go(to: step) { Terminal.say($0.printable) }
       Terminal.say("Lab \(folder.name) is at: \(step.title.printable)")
     }
 
-    /// Replaces the lab by a new one with the book's machines. The dashboard keeps its address.
-    private func renew(_ folder: LabFolder, for book: Lesson) throws {
+    /// Replaces the lab by a new one with the lesson's machines. The dashboard keeps its address.
+    private func renew(_ folder: LabFolder, for lesson: Lesson) throws {
       try folder.folders.prepare()
       let old = try? folder.plan()
-      // Before anything is lost: the book's machines or images may be refused.
+      // Before anything is lost: the lesson's machines or images may be refused.
       var plan = try Up.parse([]).newPlan(
-        folder, for: book, block: old?.block ?? folder.folders.freeBlock(), seed: LabSources.seed(of: book.document))
+        folder, for: lesson, block: old?.block ?? folder.folders.freeBlock(), seed: LabSources.seed(of: lesson.document)
+      )
       plan.real = old?.real
       plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
       let page = try? Files.read(folder.pagePath)
@@ -97,7 +131,7 @@ extension LabVerb {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       try folder.create(plan)
-      try book.remember(in: folder)
+      try lesson.remember(in: folder)
       if hadShell { try ShellPrograms.link(in: folder) }
       if let page { try Files.write(page, to: folder.pagePath) }
       try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: { Terminal.complain($0) })
@@ -117,16 +151,18 @@ struct LiveOption: ParsableArguments {
   }
 
   /// The file that is named, or else the one that the lab knows.
-  static func book(_ file: String?, of folder: LabFolder) throws -> Lesson {
-    if let book = try file.map(LabSources.book) ?? Lesson(of: folder.folders.existing(folder.name)) { return book }
+  static func lesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
+    if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existing(folder.name)) {
+      return lesson
+    }
     throw LabError.malformed("lab \(folder.name) knows no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
-  /// A desk that may act on the lab as the book says. The lab knows the book from here on.
-  static func session(in folder: LabFolder, for book: Lesson) throws -> LiveSession {
-    let session = try LiveSession(folder, lesson: book)
+  /// A session that may act on the lab as the lesson says. The lab remembers the lesson from here on.
+  static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
+    let session = try LiveSession(folder, lesson: lesson)
     try session.checkFit()
-    try book.remember(in: folder)
+    try lesson.remember(in: folder)
     return session
   }
 }

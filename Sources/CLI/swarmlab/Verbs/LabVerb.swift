@@ -17,21 +17,24 @@ struct LabVerb: ParsableCommand {
   /// Runs labs and shows what differs.
   struct Run: ParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "run", abstract: "Run labs in process, and hold what they print against what they show.")
+      commandName: "run", abstract: "Run labs, and hold what they print against what they show.")
     @OptionGroup var options: LabRunOptions
+    @OptionGroup var backend: BackendOptions
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
 
     func run() throws {
-      var failed = false
+      let real = try backend.realSwarm()
+      var (failed, skipped) = (false, false)
       for file in options.files {
-        let report = try options.runner(of: file).run { step in
+        let report = try options.runner(of: file, on: real).run { step in
           if verbose { Terminal.say(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
         if options.files.count > 1 { Terminal.say("\(file): \(report.title)") }
-        Terminal.write(report.text)
-        failed = failed || !report.isPassed
+        if !Interrupt.isRaised { Terminal.write(report.text) }
+        try real?.finish()
+        (failed, skipped) = (failed || !report.isPassed, skipped || !report.skips.isEmpty)
       }
-      if failed { throw ExitCode(1) }
+      if failed || skipped { throw ExitCode(failed ? 1 : 2) }
     }
   }
 
@@ -41,15 +44,21 @@ struct LabVerb: ParsableCommand {
       commandName: "test",
       abstract: "Prove labs: outputs agree, checks fail before their solution and pass after it, on many seeds.")
     @OptionGroup var options: LabRunOptions
-    @Option(parsing: .unconditional, help: "How many seeds to try.") var seeds = 5
+    @OptionGroup var backend: BackendOptions
+    @Option(parsing: .unconditional, help: "How many seeds to try: 5 if left out, and 1 with --backend.") var seeds:
+      Int?
 
     func validate() throws {
-      if !(1...10_000).contains(seeds) { throw ValidationError("--seeds \(seeds): write a number from 1 to 10000.") }
+      if let seeds, !(1...10_000).contains(seeds) {
+        throw ValidationError("--seeds \(seeds): write a number from 1 to 10000.")
+      }
     }
 
     func run() throws {
-      if seeds > 1 { QuickBuild.suggestOptimising() }
-      var failed = false
+      let real = try backend.realSwarm()
+      let seeds = seeds ?? (real == nil ? 5 : 1)
+      if seeds > 1, real == nil { QuickBuild.suggestOptimising() }
+      var (failed, skipped) = (false, false)
       for file in options.files {
         let document = try LabSources.read(file)
         let own = options.seed ?? LabSources.seed(of: document)
@@ -57,12 +66,16 @@ struct LabVerb: ParsableCommand {
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
         let trial = try LabTrial.run(
           document, file: file, seeds: [own] + others, options: try options.settings
-        ) { seed in try LabSources.simulation(document, seed: seed, shelf: shelf) }
+        ) { seed in
+          try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, shelf: shelf)
+        }
         if options.files.count > 1 { Terminal.say("\(file): \(document.title)") }
-        Terminal.write(trial.text)
+        if !Interrupt.isRaised { Terminal.write(trial.text) }
+        try real?.finish()
         failed = failed || !trial.isPassed
+        skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
       }
-      if failed { throw ExitCode(1) }
+      if failed || skipped { throw ExitCode(failed ? 1 : 2) }
     }
   }
 
@@ -72,14 +85,18 @@ struct LabVerb: ParsableCommand {
       commandName: "bless",
       abstract: "Rewrite the outputs that a lab shows by those that it prints; read the difference before you keep it.")
     @OptionGroup var options: LabRunOptions
+    @OptionGroup var backend: BackendOptions
 
     func run() throws {
+      let real = try backend.realSwarm()
+      var skipped = false
       for file in options.files {
         if BuiltInLabs.substitute(for: file) != nil {
           throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
         }
-        let runner = try options.runner(of: file)
+        let runner = try options.runner(of: file, on: real)
         let report = runner.run()
+        try real?.finish()
         let blessed: SavedText
         do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
           throw error.refusal(of: file)
@@ -87,7 +104,10 @@ struct LabVerb: ParsableCommand {
         let count = report.steps.count(where: \.needsBlessing)
         if count > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
         Terminal.say("\(file): \(count) of \(report.steps.count) outputs rewritten")
+        for step in report.skips { Terminal.say(step.text) }
+        skipped = skipped || !report.skips.isEmpty
       }
+      if skipped { throw ExitCode(2) }
     }
   }
 
@@ -119,12 +139,14 @@ struct LabRunOptions: ParsableArguments {
   var commandTimeout = "90s"
   @OptionGroup var images: ImageOptions
 
-  /// A lab on a simulated cluster of its own, before its first command.
-  func runner(of file: String) throws -> LabRunner {
+  /// A lab before its first command, on real engines or on a simulated cluster of its own.
+  func runner(of file: String, on real: RealSwarmRuns? = nil) throws -> LabRunner {
     let document = try LabSources.read(file)
-    let host = try LabSources.simulation(
-      document, seed: seed ?? LabSources.seed(of: document), shelf: images.shelf(of: document, in: file))
-    return LabRunner(document, file: file, on: host, options: try settings)
+    let (seed, settings) = (seed ?? LabSources.seed(of: document), try settings)
+    let backend =
+      try real?.prepare(for: document, seed: seed)
+      ?? LabSources.simulation(document, seed: seed, shelf: images.shelf(of: document, in: file))
+    return LabRunner(document, file: file, on: backend, options: settings)
   }
 
   var settings: LabRunner.Options {
@@ -164,7 +186,7 @@ enum LabSources {
   }
 
   /// Reads a lab for a running lab to remember.
-  static func book(_ file: String) throws -> Lesson {
+  static func lesson(_ file: String) throws -> Lesson {
     Lesson(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
   }
 

@@ -101,7 +101,7 @@ struct Up: ParsableCommand {
     try folder.folders.prepare()
     folder.awaitEnd()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
-    let book = try lesson.map(LabSources.book)
+    let book = try lesson.map(LabSources.lesson)
     func opened(_ plan: LabPlan, _ isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       if Files.exists(folder.progressPath) { _ = try? LiveSession(folder, lesson: nil) }

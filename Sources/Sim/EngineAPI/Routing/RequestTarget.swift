@@ -1,19 +1,19 @@
 import SimBase
 
 /// A request line's target, taken apart: version, path and query.
-struct RequestTarget: Sendable {
+package struct RequestTarget: Sendable {
   /// The version in the path; nil where there is none.
-  let version: APIVersion?
+  package let version: APIVersion?
   /// The path without version, decoded: `/nodes/node1`.
-  let path: String
+  package let path: String
   /// The path as sent, for redirects.
   let rawPath: String
   /// The query as sent, with its question mark.
   private let rawQuery: String
   /// The query.
-  let query: Query
+  package let query: Query
 
-  init(_ asked: String) {
+  package init(_ asked: String) {
     // A proxy's client sends the whole address.
     let isAbsolute = asked.hasPrefix("http://")
     let target = isAbsolute ? String(asked.dropFirst(7).drop { $0 != "/" }) : asked

@@ -1,50 +1,60 @@
 import SimBase
-import Workloads
-import YAML
 
-/// A value in a persona's YAML and where it stands: it reads as what it must be, or says what is wrong with it.
-struct Field {
-  let node: YAMLNode
+/// A value in a user's YAML file and where it stands: it reads as what it must be, or says what is wrong with it.
+package struct YAMLField {
+  package let node: YAMLNode
   /// The keys that lead to it: `health.interval`.
-  let path: String
-  let file: String
+  package let path: String
+  package let file: String
+
+  /// The documents of a file that are not empty.
+  package static func documents(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
+    var documents: [YAMLField] = []
+    do throws(YAMLTrouble) {
+      var stream = try YAMLStream(Array(text.utf8))
+      while let node = try stream.next() { documents.append(YAMLField(node: node, path: "", file: file)) }
+    } catch {
+      throw YAMLFileError(file, line: error.line, "not YAML: \(error.problem).")
+    }
+    return documents.filter { !$0.isNothing }
+  }
 
   /// What is wrong with it.
-  func trouble(_ message: String) -> PersonaTrouble {
-    PersonaTrouble(file, line: node.line, path.isEmpty ? message : "`\(path)`: \(message)")
+  package func trouble(_ message: String) -> YAMLFileError {
+    YAMLFileError(file, line: node.line, path.isEmpty ? message : "`\(path)`: \(message)")
   }
 
   // MARK: Scalars
 
   /// Whether it is a single text.
-  var isText: Bool { node.text != nil }
+  package var isText: Bool { node.text != nil }
 
   /// Whether nothing stands here, as after a key whose lines are all commented out.
-  var isNothing: Bool { (try? node.scalar()) == .null }
+  package var isNothing: Bool { (try? node.scalar()) == .null }
 
   /// Whether it is a whole number without quotes.
-  var isBareNumber: Bool {
+  package var isBareNumber: Bool {
     if case .scalar(let text, let isPlain) = node.content { isPlain && Int(text) != nil } else { false }
   }
 
   /// A text; a number or a word such as `true` is taken as it is written.
-  func text() throws(PersonaTrouble) -> String {
+  package func text() throws(YAMLFileError) -> String {
     guard let text = node.text else { throw trouble("a text belongs here.") }
     return text
   }
 
   /// One of these words.
-  func choice<Value>(_ choices: [(word: String, value: Value)]) throws(PersonaTrouble) -> Value {
+  package func choice<Value>(_ choices: [(word: String, value: Value)]) throws(YAMLFileError) -> Value {
     let word = try text()
     if let choice = choices.first(where: { $0.word == word }) { return choice.value }
     throw trouble("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
   }
 
   /// `true` or `false`.
-  func flag() throws(PersonaTrouble) -> Bool { try choice([("true", true), ("false", false)]) }
+  package func flag() throws(YAMLFileError) -> Bool { try choice([("true", true), ("false", false)]) }
 
   /// A whole number of this range.
-  func number(in range: ClosedRange<Int>) throws(PersonaTrouble) -> Int {
+  package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
     let text = try text()
     guard let number = Int(text), range.contains(number) else {
       throw trouble("'\(text)' is no whole number from \(range.lowerBound) to \(range.upperBound).")
@@ -53,10 +63,10 @@ struct Field {
   }
 
   /// A span of time: `200ms`, `5s`, `2h45m`, `21d`.
-  func span() throws(PersonaTrouble) -> Duration { try span(text()) }
+  package func span() throws(YAMLFileError) -> Duration { try span(text()) }
 
   /// The span that this text, a part of the value, stands for.
-  func span(_ text: String) throws(PersonaTrouble) -> Duration {
+  package func span(_ text: String) throws(YAMLFileError) -> Duration {
     guard let span = Duration(span: text), span >= .zero else {
       throw trouble("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
     }
@@ -64,11 +74,11 @@ struct Field {
   }
 
   /// A number of bytes: `48MB`, `1.5GiB`, `4096`.
-  func size() throws(PersonaTrouble) -> UInt64 {
+  package func size() throws(YAMLFileError) -> UInt64 {
     let text = try text()
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
-    guard let count = Double(digits), let scale = Field.units[String(unit)], count * scale < 1e15 else {
+    guard let count = Double(digits), let scale = YAMLField.units[String(unit)], count * scale < 1e15 else {
       throw trouble("'\(text)' is no size; write 48MB, 1.5GiB or 4096.")
     }
     return UInt64(count * scale)
@@ -81,11 +91,11 @@ struct Field {
   // MARK: Lists and mappings
 
   /// The elements of a list; a single value is a list of one.
-  func elements() throws(PersonaTrouble) -> [Field] {
+  package func elements() throws(YAMLFileError) -> [YAMLField] {
     switch node.content {
     case .sequence(let elements):
       // A dash with nothing after it is no element.
-      elements.enumerated().map { Field(node: $0.element, path: "\(path)[\($0.offset)]", file: file) }
+      elements.enumerated().map { YAMLField(node: $0.element, path: "\(path)[\($0.offset)]", file: file) }
         .filter { $0.node.content != .scalar("", isPlain: true) }
     case .scalar: isNothing ? [] : [self]
     default: throw trouble("a list belongs here.")
@@ -93,32 +103,32 @@ struct Field {
   }
 
   /// The texts of a list.
-  func texts() throws(PersonaTrouble) -> [String] {
+  package func texts() throws(YAMLFileError) -> [String] {
     var texts: [String] = []
     for element in try elements() { texts.append(try element.text()) }
     return texts
   }
 
   /// A command: a list is its words, a text is a line for the shell, as in a Dockerfile.
-  func command() throws(PersonaTrouble) -> [String] {
+  package func command() throws(YAMLFileError) -> [String] {
     if let line = node.text, !isNothing { return ["/bin/sh", "-c", line] }
     return try texts()
   }
 
   /// The keys and values of a mapping, in order.
-  func pairs() throws(PersonaTrouble) -> [(key: String, value: Field)] {
+  package func pairs() throws(YAMLFileError) -> [(key: String, value: YAMLField)] {
     if isNothing { return [] }
     guard case .mapping(let mapping) = node.content else { throw trouble("keys with values belong here.") }
-    var pairs: [(key: String, value: Field)] = []
+    var pairs: [(key: String, value: YAMLField)] = []
     for pair in mapping {
       guard let key = pair.key.text else { throw trouble("a key is a word.") }
-      pairs.append((key, Field(node: pair.value, path: path.isEmpty ? key : "\(path).\(key)", file: file)))
+      pairs.append((key, YAMLField(node: pair.value, path: path.isEmpty ? key : "\(path).\(key)", file: file)))
     }
     return pairs
   }
 
   /// The keys and texts of a mapping, or of a list of `KEY=value`.
-  func assignments() throws(PersonaTrouble) -> [(key: String, value: String)] {
+  package func assignments() throws(YAMLFileError) -> [(key: String, value: String)] {
     var pairs: [(key: String, value: String)] = []
     if case .mapping = node.content {
       for (key, value) in try self.pairs() { pairs.append((key, try value.text())) }
@@ -133,7 +143,7 @@ struct Field {
   }
 
   /// A key that nobody reads here.
-  func unknown(_ known: [String]) -> PersonaTrouble {
+  package func unknown(_ known: [String]) -> YAMLFileError {
     trouble("there is no such key; there are \(known.joined(separator: ", ")).")
   }
 }

@@ -1,8 +1,9 @@
 import SimServers
+import YAML
 
-extension Field {
+extension YAMLField {
   /// A text with places to fill.
-  func template(_ scope: Template.Scope = Template.Scope()) throws(PersonaTrouble) -> Template {
+  func template(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
     let text = try text()
     let template = Template(text)
     try check(template, in: scope)
@@ -10,7 +11,7 @@ extension Field {
   }
 
   /// Throws where braces in the text mean nothing, for then a name is misspelt.
-  func check(_ template: Template, in scope: Template.Scope) throws(PersonaTrouble) {
+  func check(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
     guard let slip = template.slip(in: scope) else { return }
     if let meant = slip.suggestion { throw trouble("there is no {\(slip.word)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "

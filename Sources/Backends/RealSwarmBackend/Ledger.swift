@@ -1,0 +1,201 @@
+import Control
+import EngineTransport
+import EngineTypes
+import SimBase
+
+/// What real engines had before a run, and what the run has added. It keeps a lab from the first, and removes the second.
+final class Ledger {
+  private struct Creation {
+    let engine: RemoteEngine
+    let kind: Inventory.Kind
+    /// Nil where the answer tells it.
+    var name: String?
+    var exchange: TranslatedExchange?
+  }
+
+  private let engines: [RemoteEngine]
+  private let allowsHostAccess: Bool
+  private var before: [String: Inventory] = [:]
+  private var creations: [Creation] = []
+  /// The requests that may still put a node into a swarm.
+  private var joins: [TranslatedExchange] = []
+  private var updatedNodes: Set<String> = []
+  /// The engines that the run has put into a swarm, or tried to.
+  var joined: Set<String> = []
+
+  init(_ engines: [RemoteEngine], allowsHostAccess: Bool) throws(EngineUnreachable) {
+    (self.engines, self.allowsHostAccess) = (engines, allowsHostAccess)
+    for engine in engines {
+      do { before[engine.name] = try Inventory(of: engine) } catch {
+        throw EngineUnreachable(reason: "\(engine.name): \(error.reason)")
+      }
+    }
+  }
+
+  /// The objects of the swarms that were there.
+  func swarmObjects(_ kind: Inventory.Kind) -> [Inventory.Entry] {
+    let all = engines.filter(\.wasManager).flatMap { before[$0.name]?[kind] ?? [] }
+    return Table(all.map { ($0.id, $0) }).values
+  }
+
+  /// Whether a node of such a swarm is one of the engines.
+  func isNamed(_ node: Inventory.Entry) -> Bool {
+    engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
+  }
+
+  /// What an engine may know a reference as: an object of its own, or of a swarm that it has joined since.
+  private func find(_ kind: Inventory.Kind, _ reference: String, at engine: RemoteEngine) -> Inventory.Entry? {
+    let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
+    return ([engine] + others).lazy.compactMap { self.before[$0.name]?.find(kind, reference) }.first
+  }
+
+  // MARK: Before a request
+
+  /// Why a request must not be sent; nil where it may.
+  func objection(to call: ParsedRequest, at engine: RemoteEngine) -> String? {
+    if call.onlyLooks { return nil }
+    if call.body == nil { return "the request's body is not JSON" }
+    if !allowsHostAccess, let access = call.hostAccess {
+      return
+        "\(access) gives the lab access to the machine of \(engine.name); `host-access: true` in the backend file allows it"
+    }
+    if call.path.first == "swarm" {
+      // A plain init or join is refused by the engine itself.
+      let isHarmless =
+        call.action == "join" || call.action == "init" && !call.values(of: "forcenewcluster").contains(true)
+      let isTheirs = engine.wasInSwarm || call.action != "leave" && engines.contains(where: \.wasInSwarm)
+      return isTheirs && !isHarmless ? "the swarm was there before the run" : nil
+    }
+    for tag in call.newTags where find(.images, tag, at: engine) != nil {
+      return "image \(tag) was there before the run"
+    }
+    guard let kind = call.kind else {
+      return call.path == ["build", "prune"] ? "the build cache is not the run's own" : nil
+    }
+    if call.action == "prune" {
+      let own = ["bridge", "host", "none", "ingress", "docker_gwbridge"]
+      let isEmpty = before[engine.name]?[kind].allSatisfy { kind == .networks && $0.names.allSatisfy(own.contains) }
+      return isEmpty == true ? nil : "\(engine.name) has \(kind) from before the run"
+    }
+    let isOnlyUse = kind == .images && call.method != "DELETE" || kind == .networks && call.action == "connect"
+    guard !isOnlyUse, let entry = find(kind, call.reference, at: engine) else { return nil }
+    if kind == .nodes, call.action == "update" {
+      return isNamed(entry) ? nil : "the backend file does not name this node"
+    }
+    return "\(kind.noun) \(entry.names.first ?? call.reference) was there before the run"
+  }
+
+  /// Whether the outcome of a request must be known at the end.
+  static func isTracked(_ call: ParsedRequest) -> Bool {
+    call.method == "POST"
+      && (call.action == "create" && call.kind != .images || call.path.first == "swarm" && call.action != "leave")
+  }
+
+  func note(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: TranslatedExchange) {
+    if call.onlyLooks { return }
+    creations += call.newTags.map { Creation(engine: engine, kind: .images, name: $0) }
+    // A service makes its volumes wherever its tasks run.
+    for holder in call.kind == .services ? engines : [engine] {
+      for name in call.mountSources where !name.isEmpty && !name.contains("/") {
+        creations.append(Creation(engine: holder, kind: .volumes, name: name))
+      }
+    }
+    if call.kind == .nodes, let node = find(.nodes, call.reference, at: engine) { updatedNodes.insert(node.id) }
+    guard Self.isTracked(call) else { return }
+    if let kind = call.kind { return creations.append(Creation(engine: engine, kind: kind, exchange: exchange)) }
+    joined.insert(engine.name)
+    joins.append(exchange)
+  }
+
+  // MARK: After the run
+
+  /// Removes what the run has added, and returns a line for all that stays.
+  func cleanUp(on scheduler: Scheduler) -> [String] {
+    scheduler.wait(atMost: .seconds(25)) { [self] in
+      (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
+    }
+    let newcomers = engines.filter { !$0.wasInSwarm && joined.contains($0.name) }
+    var steps: [(what: String, run: () throws(EngineUnreachable) -> Void)] = []
+    func addRemovals(of kinds: [Inventory.Kind]) {
+      for kind in kinds {
+        for creation in creations.reversed() where creation.kind == kind {
+          let answer = creation.exchange?.answer ?? .null
+          guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
+            find(kind, name, at: creation.engine) == nil
+          else { continue }
+          steps.append(
+            (
+              "\(kind.noun) \(name) on \(creation.engine.name)",
+              { () throws(EngineUnreachable) in
+                try self.remove(kind, name, from: creation.engine)
+              }
+            ))
+        }
+      }
+    }
+    addRemovals(of: [.containers])
+    for node in swarmObjects(.nodes) where updatedNodes.contains(node.id) {
+      steps.append(
+        (
+          "the changes to node \(node.names.last ?? node.id)",
+          { () throws(EngineUnreachable) in
+            try self.update(node.id) { _ in node.json["Spec"] }
+          }
+        ))
+    }
+    for engine in newcomers.reversed() {
+      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachable) in try self.leave(engine) }))
+      creations.append(Creation(engine: engine, kind: .networks, name: "docker_gwbridge"))
+    }
+    addRemovals(of: [.services, .secrets, .configs, .networks, .volumes, .images])
+    // A volume or a network is in use until the tasks have stopped.
+    var left: [String] = []
+    let deadline = ContinuousClock.now + .seconds(45)
+    repeat {
+      if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }
+      left = []
+      steps.removeAll { step in
+        do throws(EngineUnreachable) { try step.run() } catch {
+          left.append("\(step.what): \(error.reason)")
+          return false
+        }
+        return true
+      }
+    } while !left.isEmpty && ContinuousClock.now < deadline
+    return left
+  }
+
+  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachable) {
+    let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
+    // The objects of a swarm that the run has made are gone with it.
+    let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
+    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.call("DELETE", path) }
+  }
+
+  private func leave(_ engine: RemoteEngine) throws(EngineUnreachable) {
+    let swarm = try engine.call("GET", "/info")["Swarm"]
+    if swarm["LocalNodeState"].string == "inactive" { return }
+    guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = manager(knowing: id) else {
+      try engine.call("POST", "/swarm/leave?force=true")
+      return
+    }
+    // A swarm that stays must not lose a manager's vote, nor keep a dead node.
+    if swarm["ControlAvailable"].bool == true {
+      try update(id) { ["Role": "worker", "Availability": $0["Availability"]] }
+      throw EngineUnreachable(reason: "it is still a manager")
+    }
+    try manager.call("DELETE", "/nodes/\(id)?force=true")
+    try engine.call("POST", "/swarm/leave?force=true")
+  }
+
+  /// A manager from before the run whose swarm has this node.
+  private func manager(knowing node: String) -> RemoteEngine? {
+    engines.first { $0.wasManager && (try? $0.call("GET", "/nodes/\(node)"))?.isNull == false }
+  }
+
+  private func update(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachable) {
+    guard let manager = manager(knowing: id) else { throw EngineUnreachable(reason: "no manager answers") }
+    let node = try manager.call("GET", "/nodes/\(id)")
+    try manager.call("POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
+  }
+}

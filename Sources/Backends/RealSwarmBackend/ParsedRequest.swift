@@ -1,0 +1,79 @@
+import Control
+import EngineAPI
+import EngineTypes
+import SimBase
+
+/// A request of a lab, taken apart as an engine would.
+struct ParsedRequest {
+  let method: String
+  let path: [String]
+  let query: Query
+  /// `null` where there is no JSON, and nil where it is said to be JSON and does not parse.
+  let body: JSON?
+
+  init(_ request: EngineRequest) {
+    let target = RequestTarget(request.target)
+    (method, path, query) = (
+      request.method.uppercased(), target.path.split(separator: "/").map(String.init), target.query
+    )
+    let isJSON = request.headers.contains {
+      $0.name.lowercased() == "content-type" && $0.value.lowercased().includes("json")
+    }
+    body = isJSON && !request.body.isEmpty ? try? JSON.parse(request.body) : .null
+  }
+
+  var onlyLooks: Bool { method == "GET" || method == "HEAD" }
+  var kind: Inventory.Kind? { path.first.flatMap(Inventory.Kind.init) }
+  /// What is done: `create`, `update`, `prune`. Empty for a removal.
+  var action: String { method == "DELETE" ? "" : path.last ?? "" }
+  /// The name or ID in the path. That of an image may have slashes.
+  var reference: String { path.dropFirst().dropLast(method == "DELETE" ? 0 : 1).joined(separator: "/") }
+
+  /// The values of the body at any depth whose keys an engine would take for this one, which is in lower case.
+  func values(of key: String) -> [JSON] { Self.values(of: key, in: body ?? .null) }
+
+  private static func values(of key: String, in json: JSON) -> [JSON] {
+    (json.array ?? []).flatMap { values(of: key, in: $0) }
+      + (json.fields ?? []).flatMap { field -> [JSON] in
+        // Go also takes the long s for an s.
+        let name = field.key.uppercased().lowercased()
+        return name == key ? [field.value] : name == "labels" ? [] : values(of: key, in: field.value)
+      }
+  }
+
+  /// The sources of its mounts, paths and volumes' names alike.
+  var mountSources: [String] {
+    values(of: "source").compactMap(\.string)
+      + values(of: "binds").flatMap(\.strings).map { String($0.prefix { $0 != ":" }) }
+  }
+
+  /// The names that it gives to images.
+  var newTags: [String] {
+    if path == ["build"] { return query.all("t") }
+    guard path == ["commit"] || kind == .images && ["tag", "create"].contains(action), !query["repo"].isEmpty else {
+      return []
+    }
+    return [query["repo"] + (query["tag"].isEmpty ? "" : ":" + query["tag"])]
+  }
+
+  /// How it would give a container access to the engine's machine; nil where it would not.
+  var hostAccess: String? {
+    if path.first == "plugins" || values(of: "pluginspec").contains(where: { !$0.isNull }) { return "a plugin" }
+    if let path = mountSources.first(where: { $0.contains("/") }) { return "a bind mount of \(path)" }
+    if values(of: "device").contains(where: { $0.string != "tmpfs" }) { return "a volume on a device" }
+    for key in ["pidmode", "ipcmode", "usernsmode"]
+    where values(of: key).contains(where: { ![nil, "", "private"].contains($0.string) }) {
+      return "a shared namespace"
+    }
+    let privileges = [
+      "privileged", "capadd", "capabilityadd", "devices", "devicecgrouprules", "securityopt", "volumesfrom",
+    ]
+    if privileges.flatMap(values).contains(where: { $0.bool == true || $0.array?.isEmpty == false })
+      || ["maskedpaths", "readonlypaths"].flatMap(values).contains(where: { !$0.isNull })
+      || values(of: "mode").contains(where: { ["unconfined", "custom", "disabled"].contains($0.string) })
+    {
+      return "a container with privileges"
+    }
+    return nil
+  }
+}

@@ -1,0 +1,63 @@
+import Control
+import EngineTypes
+import SimBase
+import SimKernel
+import World
+
+/// A real swarm as one `chaos` command sees it. Engines are asked only if the command names roles or tasks.
+final class RealFaultContext: FaultContext {
+  let lastingFaults: [(id: FaultID, fault: Fault)]
+  let targetDice: Dice
+  private let members: [RealSwarmBackend.Member]
+  private let stopped: [HostID]
+
+  init(_ backend: RealSwarmBackend, lastingFaults: [(id: FaultID, fault: Fault)], draws: UInt32) {
+    (members, stopped, self.lastingFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
+    targetDice = Dice(seed: backend.summary.seed, label: "fault/\(draws)")
+  }
+
+  private lazy var swarms: [JSON] = machines.map { stopped.contains($0) ? .null : members[$0.index].engine.swarm }
+
+  /// A manager that has a quorum, and the nodes that it knows.
+  private lazy var view: (manager: RemoteEngine, nodes: [JSON])? = machines.lazy.compactMap { [self] host in
+    let engine = members[host.index].engine
+    guard swarms[host.index]["ControlAvailable"].bool == true else { return nil }
+    return (try? engine.call("GET", "/nodes", limit: .seconds(5)))?.array.map { (engine, $0) }
+  }.first
+
+  var machines: [HostID] { members.indices.map { HostID($0) } }
+
+  func host(named name: String) -> HostID? { members.firstIndex { $0.name == name }.map { HostID($0) } }
+  func hostname(of host: HostID) -> String { members[host.index].name }
+
+  func role(of host: HostID) -> SwarmRole? {
+    guard let node = node(of: host) else {
+      if swarms[host.index]["LocalNodeState"].string != "active" { return nil }
+      return swarms[host.index]["ControlAvailable"].bool == true ? .follower : .worker
+    }
+    if node["ManagerStatus"].isNull { return .worker }
+    return node["ManagerStatus"]["Leader"].bool == true ? .leader : .follower
+  }
+
+  func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [(slot: UInt64?, host: HostID)]? {
+    guard let manager = view?.manager, let services = try? manager.call("GET", "/services"),
+      let tasks = try? manager.call("GET", "/tasks")
+    else {
+      throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
+    }
+    guard let service = services.array?.first(where: { $0["Spec"]["Name"].string == name }) else { return nil }
+    return (tasks.array ?? []).filter { $0["ServiceID"] == service["ID"] && $0["Status"]["State"] == "running" }
+      .compactMap { task in
+        machines.first { node(of: $0)?["ID"] == task["NodeID"] }.map {
+          (task["Slot"].int.flatMap { UInt64(exactly: $0) }, $0)
+        }
+      }
+  }
+
+  private func node(of host: HostID) -> JSON? {
+    let id = swarms[host.index]["NodeID"]
+    return view?.nodes.last {
+      id.isNull ? $0["Description"]["Hostname"] == members[host.index].engine.firstInfo["Name"] : $0["ID"] == id
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import Control
+import EngineAPI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A real engine that a backend file names.
+final class RemoteEngine {
+  let settings: BackendFile.Node
+  /// What `/info` said before the run.
+  private(set) var firstInfo: JSON = .null
+  private let endpoint: SocketEndpoint
+  private let scheduler: Scheduler
+  private var apiVersion: APIVersion?
+
+  init(_ settings: BackendFile.Node, _ scheduler: Scheduler) throws(EngineUnreachable) {
+    (self.settings, self.scheduler) = (settings, scheduler)
+    endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
+  }
+
+  var name: String { settings.name }
+  var wasInSwarm: Bool { firstInfo["Swarm"]["LocalNodeState"].string != "inactive" }
+  var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
+
+  func connect() throws(EngineUnreachable) {
+    apiVersion = try call("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
+    firstInfo = try call("GET", "/info")
+    if firstInfo["Swarm"].isNull { throw EngineUnreachable(reason: "what answers there is no Docker engine") }
+  }
+
+  /// Begins a request. An older engine is asked in its own version of the API.
+  func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineExchange {
+    var request = request
+    if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
+      request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)
+    }
+    return try endpoint.open(request, waking: scheduler.wakeup)
+  }
+
+  /// Sends a request of the backend's own. ^C does not end it: cleaning up comes after that.
+  func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachable) -> EngineResponse {
+    let exchange = try open(request)
+    defer { exchange.close() }
+    var body: [UInt8] = []
+    scheduler.wait(atMost: limit) {
+      let hasEnded = exchange.end != nil
+      body += exchange.takeBytes()
+      return hasEnded
+    }
+    guard try exchange.end?.get() != nil, var response = exchange.head else {
+      throw EngineUnreachable(reason: "no answer in \(limit.seconds) s")
+    }
+    response.body = body
+    return response
+  }
+
+  /// The same for JSON. A refusal is thrown, and what is not found is `null`.
+  @discardableResult
+  func call(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
+    throws(EngineUnreachable) -> JSON
+  {
+    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let response = try send(
+      EngineRequest(method, path, headers: headers, body: Array((body?.text ?? "").utf8)), limit: limit)
+    let answer = (try? JSON.parse(response.body)) ?? .null
+    if response.status < 400 { return answer }
+    if response.status == 404 { return .null }
+    throw EngineUnreachable(
+      reason: answer["message"].string ?? String(decoding: response.body.prefix(200), as: UTF8.self).trimmed())
+  }
+
+  /// Its part in a swarm now; `null` where it does not answer soon.
+  var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
+
+  /// The address that it would advertise. The API tells that only of a node in a swarm, so one is made for a moment.
+  func findAddress() throws(EngineUnreachable) -> String? {
+    try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
+    let address = swarm["NodeAddr"].string
+    try call("POST", "/swarm/leave?force=true")
+    return address
+  }
+}

@@ -1,0 +1,32 @@
+import Crypto
+import EngineTypes
+import OSSupport
+
+/// A context of the user's docker CLI.
+package struct DockerContext {
+  package let host: String
+  /// The folder of its `ca.pem`, `cert.pem` and `key.pem`, if it has any.
+  package let tlsFolder: String?
+  package let verifiesTLS: Bool
+
+  /// Nil where there is no such context.
+  package init?(named name: String) {
+    let id = SHA256.hex(name)
+    let (endpoint, tls) = (
+      Self.file("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"], "\(Self.folder)/contexts/tls/\(id)/docker"
+    )
+    guard let host = name == "default" ? "unix:///var/run/docker.sock" : endpoint["Host"].string else { return nil }
+    (self.host, tlsFolder, verifiesTLS) = (
+      host, Files.isFolder(tls) ? tls : nil, endpoint["SkipTLSVerify"].bool != true
+    )
+  }
+
+  /// What `docker context use` has chosen.
+  package static var currentName: String? { file("config.json")["currentContext"].string }
+
+  private static var folder: String {
+    ProcessFacts.environment("DOCKER_CONFIG") ?? (ProcessFacts.environment("HOME") ?? "") + "/.docker"
+  }
+
+  private static func file(_ name: String) -> JSON { (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null }
+}

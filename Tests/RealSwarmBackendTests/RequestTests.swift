@@ -1,0 +1,45 @@
+import EngineTypes
+import Testing
+
+@testable import RealSwarmBackend
+
+@Suite struct RequestTests {
+  private func post(_ target: String, _ body: String) -> EngineRequest {
+    EngineRequest("POST", target, headers: [HTTPHeader("Content-Type", "application/json")], body: Array(body.utf8))
+  }
+
+  @Test(
+    "access to an engine's machine is seen in any spelling that the engine takes",
+    arguments: [
+      #"{"HostConfig":{"Privileged":true}}"#, #"{"hostconfig":{"BINDS":["/:/host"]}}"#,
+      #"{"HostConfig":{"Bindſ":["/:/h"]}}"#,
+      #"{"HostConfig":{"Privileged":true},"HostConfig":{}}"#, #"{"HostConfig":{"PidMode":"host"}}"#,
+      #"{"TaskTemplate":{"ContainerSpec":{"Mounts":[{"Type":"bind","Source":"/etc"}]}}}"#,
+      #"{"TaskTemplate":{"ContainerSpec":{"CapabilityAdd":["CAP_SYS_ADMIN"]}}}"#,
+      #"{"DriverOpts":{"o":"bind","device":"/"}}"#,
+    ])
+  func hostAccess(body: String) { #expect(ParsedRequest(post("/v1.51/containers/create", body)).hostAccess != nil) }
+
+  @Test("named volumes and labels are no such access")
+  func harmless() {
+    let call = ParsedRequest(
+      post("/containers/create", #"{"Labels":{"source":"a/b"},"HostConfig":{"Binds":["data:/d"],"CapAdd":null}}"#))
+    #expect(call.hostAccess == nil)
+    #expect(call.mountSources == ["data"])
+  }
+
+  @Test("addresses are swapped whole and at once, and host names only where a node is meant")
+  func translation() throws {
+    let map = NameMap(hostnames: ["manager": "ip-7"], addresses: ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1"])
+    let node: JSON = [
+      "Spec": ["Role": "manager", "Constraints": ["node.hostname == manager", "node.role==manager"]],
+      "Description": ["Hostname": "manager", "Engine": [:]], "Peers": "10.0.0.1:2377 10.0.0.2 10.0.0.11",
+    ]
+    let real = map.translate(node)
+    #expect(real["Spec"] == ["Role": "manager", "Constraints": ["node.hostname == ip-7", "node.role==manager"]])
+    #expect(real["Description"]["Hostname"] == "ip-7")
+    #expect(real["Peers"] == "10.0.0.2:2377 10.0.0.1 10.0.0.11")
+    #expect(map.inverse.translate(real) == node)
+    #expect(map.translate(EngineRequest("GET", "/v1.51/nodes/manager")).target == "/v1.51/nodes/ip-7")
+  }
+}
