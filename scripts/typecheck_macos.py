@@ -37,9 +37,10 @@ DARWIN_OVERLAY = {
 # The dependencies' C modules whose types show in their Swift declarations. The others are left empty.
 VISIBLE_C_MODULES = {"CNIOAtomics", "CNIOLLHTTP", "_AtomicsShims"}
 # swift-system marks its declarations with versions of its own.
+SYSTEM_MANIFEST = (ROOT / ".build/checkouts/swift-system/Package.swift").read_text()
 SYSTEM_VERSIONS = [
     word
-    for version in sorted(set(re.findall(r'Available\("([\d.]+)"', (MODULES["System"] / "../../Package.swift").read_text())))
+    for version in sorted(set(re.findall(r'Available\("([\d.]+)"', SYSTEM_MANIFEST)))
     for word in ["-define-availability", f"System {version}:macOS 10.10"]
 ]
 # Of Foundation the sources use only what swift-protobuf keeps bytes in.

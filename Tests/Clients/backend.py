@@ -1,6 +1,6 @@
 """`--backend`, on three real engines that this script starts in network namespaces of their own.
 
-    backend.py BINARY
+backend.py BINARY
 """
 
 import contextlib
@@ -39,19 +39,22 @@ def sh(script):
 def start_engines(stack):
     sh("ip link add hub type bridge && ip address add 10.77.0.254/24 dev hub && ip link set hub up")
     sh(
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem -subj /CN=test"
-        " -addext subjectAltName=IP:10.77.0.2 2>/dev/null")
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem -out cert.pem"
+        " -subj /CN=test -addext subjectAltName=IP:10.77.0.2 2>/dev/null"
+    )
     engines = []
     for number, name in enumerate(["alpha", "beta", "gamma"], 1):
         sh(
             f"ip netns add {name} && ip link add {name} master hub up type veth peer name eth0 netns {name}"
             f" && ip -n {name} address add 10.77.0.{number}/24 dev eth0 && ip -n {name} link set eth0 up"
-            f" && ip -n {name} link set lo up")
-        enter = ["nsenter", f"--net=/run/netns/{name}", "unshare", "--uts", "sh", "-c", 'hostname $0 && exec "$@"', f"real-{name}"]
-        tls = f"-H tcp://10.77.0.2:2376 --tlsverify --tlscacert={folder}/cert.pem --tlscert={folder}/cert.pem --tlskey={folder}/key.pem"
+            f" && ip -n {name} link set lo up"
+        )
+        named = f'hostname real-{name} && exec "$@"'
+        enter = ["nsenter", f"--net=/run/netns/{name}", "unshare", "--uts", "sh", "-c", named, "sh"]
+        tls = "-H tcp://10.77.0.2:2376 --tlsverify --tlscacert=cert.pem --tlscert=cert.pem --tlskey=key.pem"
         engines.append(stack.enter_context(Dockerd(enter, tls.split() if name == "beta" else [])))
         os.symlink(engines[-1].root, name)
-    sh("docker context create beta --docker host=tcp://10.77.0.2:2376,ca=cert.pem,cert=cert.pem,key=key.pem 2>/dev/null")
+    sh("docker context create beta --docker host=tcp://10.77.0.2:2376,ca=cert.pem,cert=cert.pem,key=key.pem 2>&1")
     Path("real.yml").write_text(BACKEND.format(alpha=engines[0].host, gamma=engines[2].host))
     return engines
 
@@ -59,10 +62,19 @@ def start_engines(stack):
 def belongings():
     """All that a run must leave as it was."""
     questions = [
-        "info -f {{.Swarm.LocalNodeState}}", "ps -aq", "volume ls -q", "network ls --format {{.Name}}", "images -q",
-        "service ls -q", "secret ls -q", "node inspect -f '{{json .Spec}}' self", "node ls -q"]
+        "info -f {{.Swarm.LocalNodeState}}",
+        "ps -aq",
+        "volume ls -q",
+        "network ls --format {{.Name}}",
+        "images -q",
+        "service ls -q",
+        "secret ls -q",
+        "node inspect -f '{{json .Spec}}' self",
+        "node ls -q",
+    ]
     return [sh(f"docker -H {engine.host} {words} 2>&1 | sort") for engine in engines for words in questions] + [
-        sh("ip -brief link show up | cut -d' ' -f1")]
+        sh("ip -brief link show up | cut -d' ' -f1")
+    ]
 
 
 def command(verb, text, *words):
@@ -72,7 +84,9 @@ def command(verb, text, *words):
 
 def expect(status, verb, text, *words, saying=()):
     before = belongings()
-    done = subprocess.run(command(verb, text, *words), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600)
+    done = subprocess.run(
+        command(verb, text, *words), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600
+    )
     assert done.returncode == status and all(part in done.stdout for part in saying), (done.returncode, done.stdout)
     assert belongings() == before, (before, belongings())
 
@@ -88,10 +102,18 @@ def life():
 
 def skips():
     text = lab(
-        1, f"$ echo escaped > {folder}/escaped; $(echo touch {folder}/escaped)", "...", "$ curl node1", "$ swarmlab clock pause",
-        "$ swarmlab chaos freeze node1", f"$ docker run -v {folder}:/x busybox touch /x/escaped",
-        "$ docker swarm join --token x 10.77.0.254:2377")
-    expect(2, "run", text, saying=["1 passed, 0 failed, 5 skipped", "no commands for the fault `freeze`", "host-access"])
+        1,
+        f"$ echo escaped > {folder}/escaped; $(echo touch {folder}/escaped)",
+        "...",
+        "$ curl node1",
+        "$ swarmlab clock pause",
+        "$ swarmlab chaos freeze node1",
+        f"$ docker run -v {folder}:/x busybox touch /x/escaped",
+        "$ docker swarm join --token x 10.77.0.254:2377",
+    )
+    expect(
+        2, "run", text, saying=["1 passed, 0 failed, 5 skipped", "no commands for the fault `freeze`", "host-access"]
+    )
     assert not os.path.exists("escaped")
     expect(1, "run", lab(4, "$ true"), saying=["names only 3"])
 
@@ -104,7 +126,9 @@ def blessing():
 
 def interruption():
     before = belongings()
-    text = lab("{managers: 1, workers: 2}", f"$ {SERVICE} busybox sleep 999", "$ swarmlab chaos cut workers", "$ sleep 80")
+    text = lab(
+        "{managers: 1, workers: 2}", f"$ {SERVICE} busybox sleep 999", "$ swarmlab chaos cut workers", "$ sleep 80"
+    )
     with subprocess.Popen(command("run", text, "--verbose"), stdout=subprocess.PIPE, text=True) as run:
         assert any("chaos cut" in line for line in run.stdout)
         assert "gamma" not in sh("ip -brief link show up")
@@ -118,14 +142,25 @@ def somebodys_swarm():
     sh(f"docker swarm init --advertise-addr 10.77.0.1 && {SERVICE} --name theirs --replicas 0 busybox")
     sh("timeout 30 sh -c 'until docker network ls | grep -q gwbridge; do sleep 0.2; done'")
     text = lab(
-        2, "$ token=$(docker swarm join-token -q manager); docker exec node2 docker swarm join --token $token node1",
-        "This node joined a swarm as a manager.", f"$ {SERVICE} --name ours --mount src=kept,dst=/v busybox sleep 999 >/dev/null",
-        "$ echo x | docker secret create key - >/dev/null", "$ docker node update --label-add a=b node1", "node1",
-        "$ docker service rm theirs", "$ docker swarm leave --force")
+        2,
+        "$ token=$(docker swarm join-token -q manager); docker exec node2 docker swarm join --token $token node1",
+        "This node joined a swarm as a manager.",
+        f"$ {SERVICE} --name ours --mount src=kept,dst=/v busybox sleep 999 >/dev/null",
+        "$ echo x | docker secret create key - >/dev/null",
+        "$ docker node update --label-add a=b node1",
+        "node1",
+        "$ docker service rm theirs",
+        "$ docker swarm leave --force",
+    )
     expect(1, "run", text, saying=["already has services: theirs", "--yes"])
     expect(2, "run", text, "--yes", saying=["4 passed, 0 failed, 2 skipped", "service theirs was there before"])
     check = "```check {0}\n$ docker service ls --format '{{{{.Name}}}}'\n{0}\nelse: Missing.\n```\n"
-    expect(1, "check", lab(1, "$ true") + check.format("theirs") + check.format("ours"), saying=["theirs: done", "1 of 2 done"])
+    expect(
+        1,
+        "check",
+        lab(1, "$ true") + check.format("theirs") + check.format("ours"),
+        saying=["theirs: done", "1 of 2 done"],
+    )
 
 
 isolate()

@@ -70,6 +70,16 @@ import Testing
     #expect((95...105).contains(lost))
   }
 
+  @Test("a container reads its input as it comes, and an endless one ends with the container")
+  func pipes() throws {
+    let result = try lab(
+      [
+        "$ yes | docker run -qi alpine head -n 2", "y", "y",
+        "$ { echo a; sleep 5; echo b; } | docker run -i alpine cat >seen & sleep 3; cat seen; wait", "a",
+      ], in: try Command())
+    #expect(result.code == 0, "\(result.out)")
+  }
+
   @Test("every way into a node shows the same files, and they outlive a restart")
   func oneFileSystem() throws {
     let command = try Command()

@@ -49,6 +49,8 @@ public protocol CLIHost: AnyObject {
   /// Joins the terminal with a program that has one of its own, until the program hangs up: keys go one way, what is
   /// shown the other. A host that does one thing at a time sends all of its input first.
   func converse(with stream: any EngineStream)
+  /// Sends the standard input to its end. A host that can do that beside the command returns at once.
+  func sendInput(to stream: any EngineStream)
   /// Whether the user has pressed ^C since the command began.
   var isInterrupted: Bool { get }
 }
@@ -81,10 +83,14 @@ extension CLIHost {
     }
   }
 
-  /// Sends all of the input, then shows what comes.
-  public func converse(with stream: any EngineStream) {
+  public func sendInput(to stream: any EngineStream) {
     while let more = readInput() { stream.write(more) }
     stream.closeWriting()
+  }
+
+  /// Sends all of the input, then shows what comes.
+  public func converse(with stream: any EngineStream) {
+    sendInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }
   }
 }

@@ -114,9 +114,6 @@ public struct AddressSpace: Sendable {
   /// The subnets in use, ascending.
   public var subnets: [IPv4Subnet] { pools.keys }
 
-  /// How many addresses of a subnet are in use, reserved ones included; 0 for an unknown subnet.
-  public func addressesInUse(in subnet: IPv4Subnet) -> Int { pools[subnet]?.addresses.count ?? 0 }
-
   /// Takes a subnet as a request words it.
   ///
   /// - Parameters:

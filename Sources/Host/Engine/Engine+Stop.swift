@@ -143,23 +143,6 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Removes containers that do not run and were made before `until`.
-  ///
-  /// - Returns: their IDs, oldest first.
-  public mutating func pruneContainers(
-    until: Instant? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> [ContainerID] {
-    var removed: [ContainerID] = []
-    for (number, container) in disk.containers
-    where !container.state.isRunning && !memory.running.contains(number)
-      && until.map({ container.created < $0 }) ?? true
-    {
-      erase(number, withVolumes: false, at: now, into: &out)
-      removed.append(container.id)
-    }
-    return removed
-  }
-
   /// Stops a container from being started again by its policy; one that waits for that has ended for good.
   mutating func cancelRestart(_ number: ContainerNumber, at now: Instant) {
     memory.restarts[number] = nil

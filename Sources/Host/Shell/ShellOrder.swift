@@ -56,6 +56,8 @@ public enum ShellInput: Sendable {
   /// A program that runs for it would read from its standard input. Asked for, because most never do: a shell's next
   /// command finds what this one left.
   case wantsInput(ExternalID)
+  /// It has enough input until it asks again, so a writer into its pipe has to wait.
+  case pausesInput(ExternalID)
   /// A program that ran for it has ended with this status.
   case ended(ExternalID, status: Int)
   /// There is no program of that name.

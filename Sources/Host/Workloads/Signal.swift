@@ -18,8 +18,6 @@ public struct Signal: Hashable, Sendable {
   public static let kill = Signal(number: 9)
   /// Please end.
   public static let terminate = Signal(number: 15)
-  /// A window changed its size; httpd takes it as a polite stop.
-  public static let windowChange = Signal(number: 28)
 
   /// The signal of a name or number: `SIGTERM`, `term`, `15`; nil if there is no such signal.
   ///

@@ -59,7 +59,6 @@ struct SwarmMember: Sendable {
   var requestCalls = Table<UInt64, RequestID>()
   var certificate: CertificateRequest?
   var certificateChannel: CertificateChannel?
-  var certificateCalls = Table<UInt64, Bool>()
   var lastCall: UInt64 = 0
 
   /// When the certificate is renewed next, and how often that has not brought what was expected.

@@ -73,10 +73,7 @@ package struct Attachment {
   package func copy(_ stream: any EngineStream, in session: Session) throws(Failure) {
     defer { stream.close() }
     if hasInput, isTerminal { return session.host.converse(with: stream) }
-    if hasInput {
-      while let more = session.host.readInput() { stream.write(more) }
-      stream.closeWriting()
-    }
+    if hasInput { session.host.sendInput(to: stream) }
     if session.host.isInterrupted { return }
     try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
   }

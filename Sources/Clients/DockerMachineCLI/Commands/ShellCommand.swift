@@ -44,8 +44,7 @@ enum ShellCommand {
     if isShell, program.isTerminal, Driver.of(machine).hasImage { call.session.write(greeting) }
     let status = try program.run(in: machine, of: call.inventory) { (stream) throws(Failure) in
       if program.isTerminal { return host.converse(with: stream) }
-      if program.hasInput { while let more = host.readInput() { stream.write(more) } }
-      stream.closeWriting()
+      if program.hasInput { host.sendInput(to: stream) } else { stream.closeWriting() }
       try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
         host.write(bytes, to: target)
         return !host.isInterrupted

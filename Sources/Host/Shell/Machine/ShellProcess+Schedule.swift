@@ -14,6 +14,7 @@ extension ShellProcess {
     case .wrote(let id, let stream, let bytes): deliver(bytes, from: id, stream, &turn)
     case .outOfMemory: killLargest(&turn)
     case .wantsInput(let id): externals.update(id.number) { $0.isHungry = true }
+    case .pausesInput(let id): externals.update(id.number) { $0.isHungry = false }
     case .ended(let id, let status): end(id, status: status, &turn)
     case .notFound(let id):
       guard let external = externals[id.number], var strand = strands.removeValue(external.strand) else { return }

@@ -24,6 +24,7 @@ final class Program {
   private var fedCount: Int = 0
   private var terminals: [CLIStream] = []
 
+  private static let inputBuffer: Int = 64 << 10
   /// The address of the laptop's own Docker.
   private static let laptopAddress: String = "unix:///run/laptop.sock"
 
@@ -208,10 +209,16 @@ extension Program: CLIHost {
   }
 
   func feed(_ bytes: [UInt8]) {
+    if isAbandoned { return }
+    let wasFull = fed.count >= Self.inputBuffer
+    fed += bytes
     fedCount += bytes.count
-    if fedCount <= ShellProcess.mostMemory { return fed += bytes }
-    if !isInterrupted { _ = say("Killed\n", status: 137) }
-    abandon()
+    if fedCount > ShellProcess.mostMemory {
+      shell.console.write(Array("Killed\n".utf8))
+      abandon()
+    } else if !wasFull, fed.count >= Self.inputBuffer {
+      shell.send(.pausesInput(id))
+    }
   }
 
   func readInput() -> [UInt8]? {
@@ -222,13 +229,19 @@ extension Program: CLIHost {
     return fed.isEmpty || isInterrupted ? nil : fed
   }
 
-  func converse(with stream: any EngineStream) {
-    if terminals.contains(.input) {
-      shell.console.partner = stream
-    } else {
-      while let more = readInput() { stream.write(more) }
-      stream.closeWriting()
+  func sendInput(to stream: any EngineStream) {
+    scheduler.start { [self] in
+      while !isInterrupted, let more = readInput() {
+        stream.write(more)
+        // Bytes take time, or an endless input would never let the container start.
+        if more.count >= 4_096 { scheduler.wait(atMost: .nanoseconds(Int64(more.count) * 100)) { self.isInterrupted } }
+      }
+      if !isAbandoned { stream.closeWriting() }
     }
+  }
+
+  func converse(with stream: any EngineStream) {
+    if terminals.contains(.input) { shell.console.partner = stream } else { sendInput(to: stream) }
     while !isInterrupted, let more = stream.read() { write(more, to: .output) }
     if shell.console.partner === stream { shell.console.partner = nil }
   }
