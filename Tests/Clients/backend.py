@@ -77,6 +77,11 @@ def belongings():
     ]
 
 
+def assert_unchanged(before):
+    changes = [(old, new) for old, new in zip(before, belongings(), strict=True) if old != new]
+    assert not changes, changes
+
+
 def command(verb, text, *words):
     Path("a.lab.md").write_text(text)
     return [binary, "lab", verb, "--backend", "real.yml", *words, "a.lab.md"]
@@ -88,7 +93,7 @@ def expect(status, verb, text, *words, saying=()):
         command(verb, text, *words), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600
     )
     assert done.returncode == status and all(part in done.stdout for part in saying), (done.returncode, done.stdout)
-    assert belongings() == before, (before, belongings())
+    assert_unchanged(before)
 
 
 def lab(nodes, *lines):
@@ -134,7 +139,7 @@ def interruption():
         assert "gamma" not in sh("ip -brief link show up")
         run.send_signal(signal.SIGINT)
         assert run.wait(70) == 130
-    assert belongings() == before, (before, belongings())
+    assert_unchanged(before)
 
 
 def somebodys_swarm():

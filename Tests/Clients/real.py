@@ -137,6 +137,7 @@ def stackdemo():
     soon(lambda: "digest: sha256" in docker("push " + IMAGE), True)
     do(f"stack deploy -c {folder}/stack.yml demo")
     soon(lambda: do("stack services demo --format {{.Replicas}}").split(), ["1/1", "3/3"])
+    lab.verb("wait", "2s")  # Until every node has heard of the counter.
     soon(visit, "Hello 1")
     assert [visit(node) for node in NODES] == ["Hello 2", "Hello 3", "Hello 4"]
     assert sh("stat -c %a,%u /etc/app/key", do("ps -qf name=web", on="worker1").split()[0]) == "400,7"

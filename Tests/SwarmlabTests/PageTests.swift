@@ -33,6 +33,32 @@ import Testing
     #expect(try String(contentsOfFile: command.home + "/REPORT.HTML", encoding: .utf8).contains("worker1 is killed"))
   }
 
+  @Test("the terminals' web socket answers a ping, runs a command, and ends without harm to the lab")
+  func webSocket() throws {
+    try command.run("up", "--workers", "0")
+    let (_, place, key) = try #require(
+      try command.run("dashboard").out.firstMatch(of: /http:..(127.0.0.1:\d+)(.\w{24}.)/)
+    ).output
+    let headers = [
+      "Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
+      "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ==",
+    ]
+    let socket = try BlockingClient(host: "tcp://\(place)").open(
+      EngineRequest("GET", key + "desk", headers: headers.map { HTTPHeader($0, $1) }))
+    #expect(socket.head.header("Sec-WebSocket-Accept") == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
+    socket.write([0x89, 0x81, 0, 0, 0, 0, 7])
+    #expect(socket.read() == [0x8A, 1, 7])
+    let line = Array(#"{"do":"look","place":"manager1"}"#.utf8) + [0x0A]
+    socket.write([0x81, 0x80 | UInt8(line.count), 0, 0, 0, 0] + line)
+    #expect(String(decoding: socket.read() ?? [], as: UTF8.self).contains("[root@manager1 ~]# "))
+    socket.closeWriting()
+    while socket.read() != nil {}
+    #expect(
+      try command.run(
+        "docker", "version", environment: ["DOCKER_HOST": "unix://\(command.home)/run/swarmlab/lab/manager1.sock"]
+      ).code == 0)
+  }
+
   @Test("a report overwrites nothing but a page")
   func refusals() throws {
     let notes = try command.run("report", command.home + "/notes.md")

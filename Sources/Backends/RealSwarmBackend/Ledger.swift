@@ -19,6 +19,8 @@ final class Ledger {
   private var creations: [Creation] = []
   /// The requests that may still put a node into a swarm.
   private var joins: [TranslatedExchange] = []
+  /// The IDs that engines had in a swarm that stays.
+  private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
   /// The engines that the run has put into a swarm, or tried to.
   var joined: Set<String> = []
@@ -46,7 +48,8 @@ final class Ledger {
   /// What an engine may know a reference as: an object of its own, or of a swarm that it has joined since.
   private func find(_ kind: Inventory.Kind, _ reference: String, at engine: RemoteEngine) -> Inventory.Entry? {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
-    return ([engine] + others).lazy.compactMap { self.before[$0.name]?.find(kind, reference) }.first
+    return before[engine.name]?.find(kind, reference)
+      ?? others.compactMap { before[$0.name]?.find(kind, reference) }.first { $0.json["Scope"] != "local" }
   }
 
   // MARK: Before a request
@@ -109,48 +112,39 @@ final class Ledger {
 
   // MARK: After the run
 
+  private typealias Step = (what: String, run: () throws(EngineUnreachable) -> Void)
+
   /// Removes what the run has added, and returns a line for all that stays.
   func cleanUp(on scheduler: Scheduler) -> [String] {
     scheduler.wait(atMost: .seconds(25)) { [self] in
       (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
     }
-    let newcomers = engines.filter { !$0.wasInSwarm && joined.contains($0.name) }
-    var steps: [(what: String, run: () throws(EngineUnreachable) -> Void)] = []
-    func addRemovals(of kinds: [Inventory.Kind]) {
-      for kind in kinds {
-        for creation in creations.reversed() where creation.kind == kind {
-          let answer = creation.exchange?.answer ?? .null
-          guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
-            find(kind, name, at: creation.engine) == nil
-          else { continue }
-          steps.append(
-            (
-              "\(kind.noun) \(name) on \(creation.engine.name)",
-              { () throws(EngineUnreachable) in
-                try self.remove(kind, name, from: creation.engine)
-              }
-            ))
-        }
-      }
-    }
-    addRemovals(of: [.containers])
+    var steps = removals(of: [.containers, .services])
     for node in swarmObjects(.nodes) where updatedNodes.contains(node.id) {
-      steps.append(
-        (
-          "the changes to node \(node.names.last ?? node.id)",
-          { () throws(EngineUnreachable) in
-            try self.update(node.id) { _ in node.json["Spec"] }
-          }
-        ))
+      let what = "the changes to node \(node.names.last ?? node.id)"
+      steps.append((what, { () throws(EngineUnreachable) in try self.update(node.id) { _ in node.json["Spec"] } }))
     }
-    for engine in newcomers.reversed() {
+    for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
       steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachable) in try self.leave(engine) }))
       creations.append(Creation(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
-    addRemovals(of: [.services, .secrets, .configs, .networks, .volumes, .images])
-    // A volume or a network is in use until the tasks have stopped.
-    var left: [String] = []
-    let deadline = ContinuousClock.now + .seconds(45)
+    var left = Self.complete(steps, on: scheduler)
+    // Until its agent hears that a service is gone, a task may still make a container and its volumes.
+    let services = creations.filter { $0.kind == .services }.compactMap { $0.exchange?.answer["ID"].string }
+    if !services.isEmpty { scheduler.wait(atMost: .seconds(1)) }
+    steps = engines.filter { _ in !services.isEmpty }.map { engine in
+      (
+        "the run's tasks on \(engine.name)",
+        { () throws(EngineUnreachable) in try Self.requireNoTasks(of: services, on: engine) }
+      )
+    }
+    left += Self.complete(steps, on: scheduler)
+    return left + Self.complete(removals(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
+  }
+
+  /// Repeats steps until they succeed, for a while. Returns a line for each that did not.
+  private static func complete(_ steps: [Step], on scheduler: Scheduler) -> [String] {
+    var (steps, left, deadline) = (steps, [String](), ContinuousClock.now + .seconds(30))
     repeat {
       if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }
       left = []
@@ -165,6 +159,26 @@ final class Ledger {
     return left
   }
 
+  private func removals(of kinds: [Inventory.Kind]) -> [Step] {
+    kinds.flatMap { kind in creations.reversed().filter { $0.kind == kind } }.compactMap { creation -> Step? in
+      let (engine, kind, answer) = (creation.engine, creation.kind, creation.exchange?.answer ?? .null)
+      guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
+        find(kind, name, at: engine) == nil
+      else { return nil }
+      return (
+        "\(kind.noun) \(name) on \(engine.name)",
+        { () throws(EngineUnreachable) in try self.remove(kind, name, from: engine) }
+      )
+    }
+  }
+
+  private static func requireNoTasks(of services: [String], on engine: RemoteEngine) throws(EngineUnreachable) {
+    let owners = try engine.call("GET", "/containers/json?all=1").array?.compactMap {
+      $0["Labels"]["com.docker.swarm.service.id"].string
+    }
+    if owners?.contains(where: services.contains) == true { throw EngineUnreachable(reason: "they have not stopped") }
+  }
+
   private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachable) {
     let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run has made are gone with it.
@@ -174,9 +188,12 @@ final class Ledger {
 
   private func leave(_ engine: RemoteEngine) throws(EngineUnreachable) {
     let swarm = try engine.call("GET", "/info")["Swarm"]
-    if swarm["LocalNodeState"].string == "inactive" { return }
+    if swarm["LocalNodeState"].string == "inactive" {
+      if let id = departed[engine.name] { try manager(knowing: id)?.call("DELETE", "/nodes/\(id)?force=true") }
+      return
+    }
     guard let id = swarm["NodeID"].string, !id.isEmpty, let manager = manager(knowing: id) else {
-      try engine.call("POST", "/swarm/leave?force=true")
+      try engine.leaveSwarm()
       return
     }
     // A swarm that stays must not lose a manager's vote, nor keep a dead node.
@@ -184,8 +201,9 @@ final class Ledger {
       try update(id) { ["Role": "worker", "Availability": $0["Availability"]] }
       throw EngineUnreachable(reason: "it is still a manager")
     }
+    try engine.leaveSwarm()
+    departed[engine.name] = id
     try manager.call("DELETE", "/nodes/\(id)?force=true")
-    try engine.call("POST", "/swarm/leave?force=true")
   }
 
   /// A manager from before the run whose swarm has this node.

@@ -77,7 +77,17 @@ final class RemoteEngine {
   func findAddress() throws(EngineUnreachable) -> String? {
     try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string
-    try call("POST", "/swarm/leave?force=true")
+    try leaveSwarm()
     return address
+  }
+
+  /// An engine that leaves while it still sets up its ingress network keeps that network until it is restarted.
+  func leaveSwarm() throws(EngineUnreachable) {
+    for _ in 0..<30 {
+      let isSetUp = try !call("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
+      scheduler.wait(atMost: .milliseconds(200))
+      if isSetUp { break }
+    }
+    try call("POST", "/swarm/leave?force=true")
   }
 }

@@ -73,8 +73,8 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   // MARK: In
 
-  package func handlerAdded(context: ChannelHandlerContext) { self.context = context }
-  package func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
+  package func handlerAdded(context: ChannelHandlerContext) { (self.context, output.origin) = (context, context) }
+  package func handlerRemoved(context: ChannelHandlerContext) { (self.context, output.origin) = (nil, nil) }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     // Once the decoder is on its way out, what comes is bytes: they are the next handler's. A client may well go on
@@ -391,6 +391,6 @@ package final class HTTPConnection: ChannelInboundHandler {
   /// Closes once all that was written is out.
   private func closeAfterFlush() {
     guard let context, !output.isBehind else { return }
-    context.channel.closeAfterFlush(isHalfClosed: peerClosed)
+    context.channel.closeAfterFlush(isHalfClosed: peerClosed, from: context)
   }
 }

@@ -13,6 +13,8 @@ package final class OutputQueue {
   private static let piece = 256 << 10
 
   private let channel: any Channel
+  /// Where bytes enter the pipeline; at its end if nil. Handlers after it, such as a WebSocket's, may take no bytes.
+  var origin: ChannelHandlerContext?
   private let folder: String
   private let limit: Int
   private var waiting: SpillFile?
@@ -31,7 +33,7 @@ package final class OutputQueue {
   package func write(_ bytes: [UInt8]) throws(LabError) {
     var rest = bytes[...]
     while !rest.isEmpty && waiting == nil && channel.isWritable {
-      channel.writeAndFlush(channel.allocator.buffer(bytes: rest.prefix(OutputQueue.piece)), promise: nil)
+      send(channel.allocator.buffer(bytes: rest.prefix(OutputQueue.piece)))
       rest = rest.dropFirst(OutputQueue.piece)
     }
     if rest.isEmpty { return }
@@ -41,10 +43,18 @@ package final class OutputQueue {
     }
   }
 
+  private func send(_ buffer: ByteBuffer) {
+    if let origin {
+      origin.writeAndFlush(NIOAny(buffer), promise: nil)
+    } else {
+      channel.writeAndFlush(buffer, promise: nil)
+    }
+  }
+
   /// Sends what has waited, now that the channel takes more.
   package func goOn() throws(LabError) {
     while let waiting, channel.isWritable {
-      channel.writeAndFlush(try waiting.next(OutputQueue.piece), promise: nil)
+      send(try waiting.next(OutputQueue.piece))
       if waiting.count == 0 { self.waiting = nil }
     }
   }

@@ -41,6 +41,7 @@ public struct InvariantChecker: Sendable {
   private let mode: Mode
   private let sweepsAlways: Bool
   private let sweepLimit: Int
+  private let sweepInterval: Duration
   private var forcedClusters: Int = 0
   private var seen = Table<HostID, RaftStatus>()
   /// How many refused moves of a manager have been reported.
@@ -60,8 +61,10 @@ public struct InvariantChecker: Sendable {
 
   /// A checker that has seen nothing yet. One that sweeps always looks at everything after each event, and should find
   /// nothing that the other does not. It does not sweep by itself while there are more nodes and slots than `sweepLimit`.
-  public init(_ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max) {
-    self.sweepLimit = sweepLimit
+  public init(
+    _ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
+  ) {
+    (self.sweepLimit, self.sweepInterval) = (sweepLimit, sweepInterval)
     self.mode = mode
     self.sweepsAlways = sweepsAlways
   }
@@ -89,7 +92,7 @@ public struct InvariantChecker: Sendable {
     if let host = world.touchedHost { look(at: host, in: world) }
     if !world.sightings.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
-      nextSweep = world.now + .seconds(1)
+      nextSweep = world.now + sweepInterval
       if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { sweep(world) }
     }
   }

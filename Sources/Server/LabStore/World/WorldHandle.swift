@@ -166,8 +166,9 @@ extension WorldHandle {
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
-    // A sweep takes time by the size of the swarm, every virtual second.
-    let simulation = Simulation(World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100))
+    // A sweep takes time by the size of the swarm, and would double the cost of an idle one if it came every second.
+    let simulation = Simulation(
+      World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
     self.init(Box(simulation, kept ?? KeptWorld(nodes: simulation.world.hosts.count)))
   }
 
