@@ -121,6 +121,8 @@ def skips():
     )
     assert not os.path.exists("escaped")
     expect(1, "run", lab(4, "$ true"), saying=["names only 3"])
+    text = lab(2, "$ swarmlab chaos cut node2", "$ swarmlab chaos restart node2")
+    expect(1, "run", text, saying=["the engine of beta does not answer", "1 passed, 1 failed"])
 
 
 def blessing():

@@ -62,6 +62,8 @@ final class FaultInjector {
     }
     for (order, commands) in plan where !isClosed {
       if commands.isEmpty { try undo { Self.ends($0, order.fault) } } else { try inject(order, commands) }
+      // There is no command to start an engine that something else has stopped.
+      if case .restart(let host) = order.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
     }
     return plan.isEmpty && !orders.isEmpty
   }
@@ -154,12 +156,15 @@ final class FaultInjector {
       active.append(fault)
       throw .refused("the fault \(FaultParser.words(for: fault.fault, in: context)): its command `\(failed)` failed")
     }
-    // A simulated engine answers as soon as it is started.
-    for host in wereStopped where !stoppedHosts.contains(host) {
-      let deadline = backend.now + .seconds(60)
-      while backend.members[host.index].engine.swarm.isNull, backend.now < deadline {
-        backend.scheduler.wait(atMost: .milliseconds(250))
-      }
+    for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
+  }
+
+  /// A simulated engine answers as soon as it is started, so labs do not wait for that themselves.
+  private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
+    let (engine, deadline) = (backend.members[host.index].engine, backend.now + limit)
+    while engine.swarm.isNull {
+      if backend.now >= deadline { throw .refused("the engine of \(engine.name) does not answer; start it yourself") }
+      backend.scheduler.wait(atMost: .milliseconds(250))
     }
   }
 
