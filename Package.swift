@@ -111,6 +111,7 @@ let package = Package(
 
     module("Scenario", "Personas", ["Engine", "YAML"]),
     module("Scenario", "Scenario", ["Compose", "Control", "DockerMachineCLI"]),
+    module("Scenario", "Experiment", ["Personas", "Scenario"]),
 
     module(
       "Server", "BuildKit",
@@ -126,8 +127,9 @@ let package = Package(
     module("Server", "LabServer", ["Dashboard", "PortProxy"]),
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
-    module("Backends", "RealSwarmBackend", ["Scenario", "Simulation"]),
-    module("Backends", "InProcessBackend", ["GuestCLI", "Personas", "Scenario", "Simulation"]),
+    module(
+      "Backends", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
+    module("Backends", "InProcessBackend", ["Experiment", "GuestCLI", "Simulation"]),
     module("Backends", "LiveBackend", ["LabClient", "Scenario"]),
 
     .executableTarget(

@@ -81,26 +81,6 @@ import Workloads
     let image = try rig.engine.image("registry:5000/web:1")
     #expect(rig.engine.names(of: image.id).digests.contains("registry:5000/web@\(image.digest)"))
   }
-
-  @Test("a registry that is down, empty or wants a login refuses in Docker's words, and a slow one takes longer")
-  func registry() throws {
-    var rig = Rig(costs: EngineCosts())
-    for (fault, words) in [
-      (RegistryCondition.Fault.down, "Get \"https://registry-1.docker.io/v2/\": dial tcp: "),
-      (.unauthorized, "pull access denied for nginx, "), (.empty, "manifest for nginx:latest not found: "),
-    ] {
-      rig.engine.config.registry.fault = fault
-      rig.notices = []
-      let error = #expect(throws: EngineError.self) { try rig.pull("nginx") }
-      #expect(error?.message.hasPrefix(words) == true)
-    }
-    rig.engine.config.registry.fault = nil
-    rig.notices = []
-    rig.engine.config.registry.slowdown = 20
-    let began = rig.now
-    try rig.pull("nginx")
-    #expect(rig.now - began > .seconds(5))
-  }
 }
 
 @Suite struct SizeTests {

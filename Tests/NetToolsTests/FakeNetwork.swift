@@ -123,7 +123,7 @@ struct FakeNetwork {
       }
     case .finish, .ask, .readInput: break
     case .close(let number), .reset(let number): queue.forget(number)
-    case .echo(let number, let address, let hops):
+    case .echo(let number, let address, let hops, _):
       if hops <= routers.count {
         queue.add(.echoed(number, from: routers[hops - 1], after: hop, isExpired: true), after: hop)
       } else if let trip = hosts["\(address)"] {

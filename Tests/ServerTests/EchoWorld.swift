@@ -2,6 +2,7 @@ import EngineAPI
 import EngineTypes
 import SimBase
 import SwarmNode
+import World
 
 @testable import LabStore
 
@@ -174,7 +175,7 @@ extension WorldHandle {
       run: { box.world.run(until: $0, atMost: $1) }, drainOutputs: { box.world.drainOutputs() },
       traceHash: { box.world.traceHash },
       isUp: { !box.world.dead.contains($0) },
-      verdict: { $0.isEmpty ? .misspoken("which fault?") : .effective }, faults: { [["ID"]] },
+      verdict: { $0.isEmpty ? .misspoken("which fault?") : .possible(.effective) }, faults: { [["ID"]] },
       portsMark: { box.world.mark + UInt64(box.world.dead.count) << 32 },
       surveyPorts: {
         { node in box.world.dead.contains(node) ? [] : box.world.published.filter { $0.node == node } }

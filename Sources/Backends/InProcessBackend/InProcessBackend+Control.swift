@@ -12,11 +12,8 @@ extension InProcessBackend {
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
     switch command {
     case .fault(let words):
-      let orders: [FaultParser.Order]
-      do { orders = try FaultParser.orders(words, in: simulation.world) } catch { throw error.labError }
-      let isMoot = simulation.world.areMoot(orders)
-      for order in orders { simulation.apply(order.fault, for: order.span) }
-      return ["moot": .bool(isMoot)]
+      defer { simulation.collect() }
+      do { return try simulation.inject(words).json } catch { throw error.labError }
     case .listFaults:
       return ["rows": .array(([FaultParser.listingHead] + FaultParser.listing(of: simulation.world)).map(JSON.strings))]
     case .clock(let change): return try set(change, for: program)

@@ -3,6 +3,7 @@ import Engine
 import EngineTransport
 import EngineTypes
 import GuestCLI
+import Invariants
 import Personas
 import Scenario
 import Shell
@@ -26,16 +27,26 @@ package final class InProcessBackend: ClusterBackend {
   private var timeInPauses: Duration = .zero
 
   /// The machines that a lab asks for, in a swarm or in none, with the images that it allows.
-  package init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
-    var engine = (shelf ?? PersonaShelf(isStrict: document.hasStrictImages)).engine
-    engine.commands = .docker
+  package convenience init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
     let nodes = document.nodes.all.map {
       WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
+    try self.init(
+      nodes, managers: document.nodes.managers, seed: seed,
+      shelf: shelf ?? PersonaShelf(isStrict: document.hasStrictImages),
+      checker: Simulation.collectingChecker)
+  }
+
+  package init(
+    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, shelf: PersonaShelf, checker: InvariantChecker? = nil,
+    recorder: Recorder? = nil
+  ) throws(FormingFailure) {
     var plan = WorldPlan(seed: seed, nodes: nodes)
-    plan.engine = engine
-    (simulation, firstNodeNames) = (Simulation(plan, checker: Simulation.collectingChecker), nodes.map(\.name))
-    if document.nodes.managers > 0 { try simulation.form(managers: document.nodes.managers) }
+    plan.engine = shelf.engine
+    plan.engine.commands = .docker
+    (simulation, firstNodeNames) = (Simulation(plan, checker: checker), nodes.map(\.name))
+    simulation.recorder = recorder
+    if managers > 0 { try simulation.form(managers: managers) }
   }
 
   /// Goes back to a copy of the simulation, with a running clock.

@@ -33,7 +33,11 @@ package struct BackendFile {
   /// The faults that may have commands, with the placeholders that those have besides `{node}` and `{address}`.
   static let faultKinds: Table<String, [String]> = [
     "kill": [], "power-cut": [], "wipe": [], "freeze": [], "cut": [], "block": ["other", "other-address"],
-    "block-port": ["port", "protocol"], "slow": ["milliseconds"], "lossy": ["percent"],
+    "block-port": ["port", "protocol"], "slow": ["milliseconds"], "lossy": ["percent"], "stop": [], "fill-disk": [],
+    "block-one-way": ["other", "other-address"], "reject-port": ["port", "protocol"], "mtu": ["bytes"],
+    "skew": ["seconds"],
+    "oom": ["container"], "hang": ["container"], "unhealthy": ["container"], "registry-down": ["registry"],
+    "registry-limit": ["registry"],
   ]
 
   package init(_ text: String, path: String) throws(YAMLFileError) {

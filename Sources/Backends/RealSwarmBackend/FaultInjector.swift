@@ -1,4 +1,5 @@
 import Control
+import Engine
 import EngineTypes
 import OSSupport
 import SimBase
@@ -8,18 +9,11 @@ import World
 
 /// Injects and undoes faults with the commands of a backend file.
 ///
-/// A lab file chooses among those commands, and gives them numbers; none of its text reaches the shell.
+/// A lab file chooses among those commands, and gives them numbers and addresses; no other text of it reaches the shell.
 final class FaultInjector {
-  private struct Active {
-    let id: FaultID
-    let fault: Fault
-    let since: Instant
-    let until: Instant?
-    let undo: [String]
-  }
-
   private unowned let backend: RealSwarmBackend
-  private var active: [Active] = []
+  private(set) var active: [ActiveFault] = []
+  private var undoCommands: [FaultID: [String]] = [:]
   private var count: UInt32 = 0
   private var isClosed: Bool = false
   /// How many commands run now.
@@ -29,12 +23,7 @@ final class FaultInjector {
 
   /// The nodes whose engines are not to answer.
   var stoppedHosts: [HostID] {
-    active.flatMap { fault -> [HostID] in
-      switch fault.fault {
-      case .kill(let host), .powerCut(let host), .wipe(let host), .freeze(let host): [host]
-      default: []
-      }
-    }
+    active.compactMap { if case .freeze(let host) = $0.fault { host } else { $0.fault.downedHost } }
   }
 
   var listing: [[String]] {
@@ -47,25 +36,37 @@ final class FaultInjector {
     }
   }
 
-  private var context: RealFaultContext {
-    RealFaultContext(backend, lastingFaults: active.map { ($0.id, $0.fault) }, draws: count)
+  var context: RealFaultContext { RealFaultContext(backend, lastingFaults: active, draws: count) }
+
+  /// Does what the words of `chaos` say.
+  func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
+    let (orders, context): ([FaultParser.Order], RealFaultContext)
+    context = self.context
+    do { orders = try FaultParser.orders(words, in: context) } catch { throw error.labError }
+    let outcome = FaultOutcome(of: orders, in: context)
+    try carryOut(orders)
+    return outcome
   }
 
-  /// Does what the words of `chaos` say. Returns whether that changed nothing.
-  func apply(_ words: [String]) throws(LabError) -> Bool {
-    let orders: [FaultParser.Order]
-    do { orders = try FaultParser.orders(words, in: context) } catch { throw error.labError }
+  func carryOut(_ orders: [FaultParser.Order]) throws(LabError) {
     // All or nothing: half a partition is another fault.
     var plan: [(FaultParser.Order, [BackendFile.FaultCommands])] = []
     for order in orders where !active.contains(where: { $0.fault == order.fault }) {
       plan.append((order, try commands(for: order.fault)))
     }
     for (order, commands) in plan where !isClosed {
-      if commands.isEmpty { try undo { Self.ends($0, order.fault) } } else { try inject(order, commands) }
+      if case .task(.kill, let host, let container, let name) = order.fault {
+        do { try backend.members[host.index].engine.call("POST", "/containers/\(container)/kill") } catch {
+          throw .refused("\(name) could not be killed: \(error.reason)")
+        }
+      } else if order.fault.isRemedy {
+        try undo(where: order.fault.ends)
+      } else {
+        try inject(order, commands)
+      }
       // There is no command to start an engine that something else has stopped.
       if case .restart(let host) = order.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
     }
-    return plan.isEmpty && !orders.isEmpty
   }
 
   /// Undoes all faults, and returns a line for each that stays.
@@ -75,17 +76,6 @@ final class FaultInjector {
     return active.reversed().compactMap { fault in
       do { try undo { $0.id == fault.id } } catch { return "\(error)" }
       return nil
-    }
-  }
-
-  private static func ends(_ active: Active, _ remedy: Fault) -> Bool {
-    switch remedy {
-    case .restart(let host): [.kill(host), .powerCut(host), .wipe(host)].contains(active.fault)
-    case .thaw(let host): active.fault == .freeze(host)
-    case .unblock(let a, let b): [.block(a, b), .block(b, a)].contains(active.fault)
-    case .unblockPort(let host, let port, let transport): active.fault == .blockPort(host, port, over: transport)
-    case .mend(let id): active.id == id
-    default: false
     }
   }
 
@@ -110,18 +100,32 @@ final class FaultInjector {
     case .kill(let host): all = try of("kill", host)
     case .powerCut(let host): all = try of("power-cut", host)
     case .wipe(let host): all = try of("wipe", host)
+    case .stop(let host): all = try of("stop", host)
+    case .fullDisk(let host): all = try of("fill-disk", host)
+    case .narrowMTU(let host, let size): all = try of("mtu", host, ["bytes": String(size)])
+    case .skew(let host, let span): all = try of("skew", host, ["seconds": String(span.seconds)])
+    case .task(let fault, let host, let container, _):
+      if fault != .kill { all = try of(fault.rawValue, host, ["container": container.description]) }
+    case .registry(let name, let failure):
+      guard name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789.:-".utf8.contains($0) }) else {
+        throw .malformed("'\(name)' is no registry's address: write it as registry.example.com:5000")
+      }
+      for index in backend.members.indices { all += try of(failure.rawValue, HostID(index), ["registry": name]) }
     case .freeze(let host): all = try of("freeze", host)
     case .cut(let host): all = try of("cut", host)
     case .slow(let host, let delay): all = try of("slow", host, ["milliseconds": String(delay.milliseconds)])
     case .lossy(let host, let percent): all = try of("lossy", host, ["percent": String(percent)])
-    case .block(let host, let other):
+    case .block(let host, let other), .blockOneWay(let host, let other):
       let member = backend.members[other.index]
-      all = try of("block", host, ["other": member.engine.name, "other-address": member.realAddress])
+      all = try of(
+        fault == .block(host, other) ? "block" : "block-one-way", host,
+        ["other": member.engine.name, "other-address": member.realAddress])
     case .partition(let some, let others):
       for host in some { for other in others { all += try commands(for: .block(host, other)) } }
-    case .blockPort(let host, let port, let transport):
+    case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport):
+      let kind = fault == .blockPort(host, port, over: transport) ? "block-port" : "reject-port"
       for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
-        all += try of("block-port", host, ["port": String(port), "protocol": name])
+        all += try of(kind, host, ["port": String(port), "protocol": name])
       }
     case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: break
     }
@@ -137,8 +141,8 @@ final class FaultInjector {
     }
     count += 1
     let (id, until) = (FaultID(number: count), order.span.map { backend.now + $0 })
-    active.append(
-      Active(id: id, fault: order.fault, since: backend.now, until: until, undo: commands.reversed().map(\.undo)))
+    active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
+    undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }
     backend.scheduler.start { [self, backend] in
       if !backend.scheduler.wait(until: until, for: { self.isClosed }) { try? undo { $0.id == id } }
@@ -146,13 +150,13 @@ final class FaultInjector {
   }
 
   /// A fault whose command fails stays on the list.
-  private func undo(where isMeant: (Active) -> Bool) throws(LabError) {
+  private func undo(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
     running += 1
     defer { running -= 1 }
     let wereStopped = stoppedHosts
     while let index = active.lastIndex(where: isMeant) {
       let fault = active.remove(at: index)
-      guard let failed = fault.undo.filter({ !run($0) }).first else { continue }
+      guard let failed = undoCommands[fault.id]?.filter({ !run($0) }).first else { continue }
       active.append(fault)
       throw .refused("the fault \(FaultParser.words(for: fault.fault, in: context)): its command `\(failed)` failed")
     }

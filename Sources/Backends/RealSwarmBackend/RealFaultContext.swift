@@ -1,4 +1,5 @@
 import Control
+import Engine
 import EngineTypes
 import SimBase
 import SimKernel
@@ -6,12 +7,12 @@ import World
 
 /// A real swarm as one `chaos` command sees it. Engines are asked only if the command names roles or tasks.
 final class RealFaultContext: FaultContext {
-  let lastingFaults: [(id: FaultID, fault: Fault)]
+  let lastingFaults: [ActiveFault]
   let targetDice: Dice
   private let members: [RealSwarmBackend.Member]
   private let stopped: [HostID]
 
-  init(_ backend: RealSwarmBackend, lastingFaults: [(id: FaultID, fault: Fault)], draws: UInt32) {
+  init(_ backend: RealSwarmBackend, lastingFaults: [ActiveFault], draws: UInt32) {
     (members, stopped, self.lastingFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
     targetDice = Dice(seed: backend.summary.seed, label: "fault/\(draws)")
   }
@@ -30,6 +31,13 @@ final class RealFaultContext: FaultContext {
   func host(named name: String) -> HostID? { members.firstIndex { $0.name == name }.map { HostID($0) } }
   func hostname(of host: HostID) -> String { members[host.index].name }
 
+  func isUp(_ host: HostID) -> Bool { !lastingFaults.contains { $0.fault.downedHost == host } }
+
+  func labels(of host: HostID) -> [String] {
+    let labels = node(of: host).map { [$0["Spec"]["Labels"], $0["Description"]["Engine"]["Labels"]] } ?? []
+    return labels.flatMap { $0.fields ?? [] }.map { "\($0.key)=\($0.value.string ?? "")" }
+  }
+
   func role(of host: HostID) -> SwarmRole? {
     guard let node = node(of: host) else {
       if swarms[host.index]["LocalNodeState"].string != "active" { return nil }
@@ -39,19 +47,23 @@ final class RealFaultContext: FaultContext {
     return node["ManagerStatus"]["Leader"].bool == true ? .leader : .follower
   }
 
-  func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [(slot: UInt64?, host: HostID)]? {
+  func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]? {
     guard let manager = view?.manager, let services = try? manager.call("GET", "/services"),
       let tasks = try? manager.call("GET", "/tasks")
     else {
       throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
     }
     guard let service = services.array?.first(where: { $0["Spec"]["Name"].string == name }) else { return nil }
-    return (tasks.array ?? []).filter { $0["ServiceID"] == service["ID"] && $0["Status"]["State"] == "running" }
-      .compactMap { task in
-        machines.first { node(of: $0)?["ID"] == task["NodeID"] }.map {
-          (task["Slot"].int.flatMap { UInt64(exactly: $0) }, $0)
-        }
-      }
+    return (tasks.array ?? []).compactMap { task -> TaskTarget? in
+      guard task["ServiceID"] == service["ID"], task["Status"]["State"] == "running", task["DesiredState"] == "running",
+        let host = machines.first(where: { node(of: $0)?["ID"] == task["NodeID"] })
+      else { return nil }
+      // Whether an image has a health check is not in the task: the backend file's command finds that out.
+      return TaskTarget(
+        slot: task["Slot"].int.map { String($0) } ?? hostname(of: host), host: host,
+        container: task["Status"]["ContainerStatus"]["ContainerID"].string.flatMap { ContainerID($0) },
+        hasHealthCheck: true)
+    }
   }
 
   private func node(of host: HostID) -> JSON? {

@@ -8,9 +8,11 @@ import Simulation
 
 extension RealSwarmBackend {
   /// Connects to as many engines as a lab has nodes. Nothing is changed yet.
-  package convenience init(_ file: BackendFile, for document: LabDocument, seed: UInt64) throws(LabError) {
+  package convenience init(_ file: BackendFile, for nodes: LabNodes, hasDaemonFlags: Bool, seed: UInt64)
+    throws(LabError)
+  {
     self.init(file, seed: seed)
-    let wanted = document.nodes.all
+    let wanted = nodes.all
     guard wanted.count <= file.nodes.count else {
       throw .refused(
         "the lab has \(wanted.count) nodes, and \(file.path) names only \(file.nodes.count); add engines to it.")
@@ -40,7 +42,7 @@ extension RealSwarmBackend {
     do { ledger = try Ledger(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
       throw .refused("\(file.path): cannot list what is there: \(error.reason)")
     }
-    if !document.daemons.isEmpty {
+    if hasDaemonFlags {
       _ = skip("`dockerd:` of the lab's head does not apply to real engines", changesCluster: true)
     }
   }

@@ -95,7 +95,7 @@ package final class RealSwarmBackend: ClusterBackend {
 
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
     switch command {
-    case .fault(let words): return ["moot": .bool(try faults.apply(words))]
+    case .fault(let words): return try faults.apply(words).json
     case .listFaults: return ["rows": .array(([FaultParser.listingHead] + faults.listing).map(JSON.strings))]
     case .tool(let words, _):
       throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)

@@ -40,12 +40,21 @@ final class RealSwarmRuns {
   /// The engines as they are, for checks.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
     try finish()
-    return try RealSwarmBackend(file, for: document, seed: seed)
+    return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
   }
 
   /// The engines as a lab begins.
   func prepare(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
-    let backend = try connect(for: document, seed: seed)
+    try prepare(connect(for: document, seed: seed), managers: document.nodes.managers)
+  }
+
+  /// The engines as a swarm of these nodes.
+  func prepare(_ nodes: LabNodes, seed: UInt64) throws -> RealSwarmBackend {
+    try finish()
+    return try prepare(RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
+  }
+
+  private func prepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
     if !isConfirmed, let concern = backend.concern?.printable {
       guard Terminal.isInteractive else {
         throw LabError.refused("\(concern). Add --yes to run the lab there all the same.")
@@ -55,7 +64,7 @@ final class RealSwarmRuns {
       if !isConfirmed { throw LabError.refused("nothing was run.") }
     }
     watch(backend)
-    do { try backend.prepare(managers: document.nodes.managers) } catch {
+    do { try backend.prepare(managers: managers) } catch {
       try finish()
       throw error
     }

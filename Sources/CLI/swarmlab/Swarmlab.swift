@@ -17,7 +17,7 @@ struct Swarmlab: ParsableCommand {
       `swarmlab env NODE` points your docker at one of them. `swarmlab lab ls` lists the lessons.
       """,
     version: Build.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
-    subcommands: [Serve.self, TerminalsVerb.self, Manual.self],
+    subcommands: [Serve.self, TerminalsVerb.self, ShardVerb.self, Manual.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
@@ -27,7 +27,9 @@ struct Swarmlab: ParsableCommand {
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(
         name: "Time and faults",
-        subcommands: [WaitVerb.self, ClockVerb.self, Chaos.self, LoadVerb.self, Trace.self, ReplayVerb.self]),
+        subcommands: [
+          ExperimentVerb.self, WaitVerb.self, ClockVerb.self, Chaos.self, LoadVerb.self, Trace.self, ReplayVerb.self,
+        ]),
     ])
 
   /// Runs the command line. Errors of ours are a line each, with what to try; those of the command line exit with 64.

@@ -88,7 +88,7 @@ package struct RunSummary: Sendable, Equatable {
 
 /// What `swarmlab chaos`, `clock`, `wait` and `load` ask of a cluster.
 package enum ControlCommand: Equatable {
-  /// Answers with `moot`.
+  /// Answers with `moot`, and the `reason` where nothing changed.
   case fault([String])
   /// Answers with `rows`.
   case listFaults

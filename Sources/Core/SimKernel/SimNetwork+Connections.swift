@@ -16,6 +16,7 @@ extension SimNetwork {
     var dialler: Side
     var acceptor: Side
     var address: NetAddress
+    var dialledAt: Instant = .zero
     var isRoutable = true
     /// Whether the acceptor knows of it; a mended link may make the dialler knock twice.
     var isAccepted = false

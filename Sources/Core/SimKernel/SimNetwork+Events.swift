@@ -96,6 +96,7 @@ extension SimNetwork {
       return nil
     }
     drop(id)
+    noteStall(of: connection, at: now)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
     if !connection.isEstablished {
@@ -113,7 +114,8 @@ extension SimNetwork {
   mutating func resume(_ id: ConnectionID, at now: Instant) {
     guard let connection = connections[id], cables.pass(connection) else { return }
     if !connection.isEstablished {
-      wires.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), now + wires.delay(on: connection)))
+      let arrival = arrivalOfDial(on: connection, at: now)
+      wires.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), arrival))
       return
     }
     if connection.dialler.isClosed || connection.acceptor.isClosed {

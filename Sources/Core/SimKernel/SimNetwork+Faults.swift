@@ -6,7 +6,11 @@ extension SimNetwork {
   struct Cables: Sendable {
     var cutHosts = Table<HostID, Bool>()
     var blocked = Table<UInt64, Bool>()
+    /// Ordered pairs of which the first cannot open a connection to the second.
+    var blockedOneWay: Table<UInt64, Bool> = [:]
     var blockedPorts = Table<UInt64, Bool>()
+    /// The blocked ports at which a firewall answers that the host is prohibited.
+    var rejectingPorts: Table<UInt64, Bool> = [:]
     /// Ports that get no datagrams. The swarm's own messages are none.
     var blockedDatagrams = Table<UInt64, Bool>()
     /// Messages and dials that could not pass, by pair of hosts.
@@ -18,9 +22,16 @@ extension SimNetwork {
       return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pair(a, b)))
     }
 
+    /// Whether one host can begin an exchange with another.
+    func opens(_ a: HostID, _ b: HostID) -> Bool {
+      reach(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(direction(a, b)))
+    }
+
+    func direction(_ a: HostID, _ b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
+
     func pass(_ connection: Connection) -> Bool {
       let (from, to, port) = (connection.dialler.host, connection.acceptor.host, connection.address.port)
-      if !reach(from, to) { return false }
+      if !opens(from, to) { return false }
       return blockedPorts.isEmpty
         || !(blockedPorts.contains(place(to, port)) || blockedPorts.contains(place(from, port)))
     }
@@ -47,6 +58,7 @@ extension SimNetwork {
   public mutating func crash(_ host: HostID, silently: Bool, at now: Instant) {
     for (address, listener) in listeners where listener == host { listeners[address] = nil }
     if silently { darkHosts[host] = true }
+    for (key, stall) in stalls where stall.dialler == host || stall.acceptor == host { stalls[key] = nil }
     for id in byHost[host]?.keys ?? [] {
       if silently {
         guard let connection = connections[id] else { continue }
@@ -69,6 +81,7 @@ extension SimNetwork {
   /// Plugs a host's cable in again: what waited goes on.
   public mutating func heal(_ host: HostID, at now: Instant) {
     cables.cutHosts[host] = nil
+    scheduleRetransmissions(at: now)
     for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
   }
 
@@ -78,20 +91,29 @@ extension SimNetwork {
   /// Unblocks the way between two hosts.
   public mutating func unblock(_ a: HostID, _ b: HostID, at now: Instant) {
     cables.blocked[cables.pair(a, b)] = nil
+    scheduleRetransmissions(at: now)
     for id in byHost[a]?.keys ?? [] { resume(id, at: now) }
+  }
+
+  /// Blocks what one host begins with another, as a stateful firewall does, or unblocks it.
+  public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
+    cables.blockedOneWay[cables.direction(a, b)] = isBlocked ? true : nil
+    if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resume(id, at: now) } }
   }
 
   /// Whether the way between two hosts is blocked.
   public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { cables.blocked.contains(cables.pair(a, b)) }
 
   /// Blocks a port of a host: connections to it get nothing through, either way.
-  public mutating func blockPort(_ port: UInt16, of host: HostID) {
+  public mutating func blockPort(_ port: UInt16, of host: HostID, rejecting: Bool = false) {
+    cables.rejectingPorts[cables.place(host, port)] = rejecting ? true : nil
     cables.blockedPorts[cables.place(host, port)] = true
   }
 
   /// Lets a port of a host be reached again.
   public mutating func unblockPort(_ port: UInt16, of host: HostID, at now: Instant) {
     cables.blockedPorts[cables.place(host, port)] = nil
+    cables.rejectingPorts[cables.place(host, port)] = nil
     for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resume(id, at: now) }
   }
 

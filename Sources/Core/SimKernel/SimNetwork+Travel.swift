@@ -5,13 +5,22 @@ extension SimNetwork {
   /// Whether anything gets from one host to a port of another, as datagrams or on a connection. A port is blocked both ways:
   /// what a host sends from there does not pass either.
   public func isOpen(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    cables.reach(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
+    cables.opens(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
   }
 
   /// Whether a host's firewall drops what is for a port.
   public func isBlocked(_ port: UInt16, at host: HostID, datagrams: Bool) -> Bool {
     (datagrams ? cables.blockedDatagrams : cables.blockedPorts).contains(cables.place(host, port))
   }
+
+  /// Whether a dial gets as far as a firewall that rejects it; `a` is nil for a caller beside the hosts.
+  public func rejects(_ port: UInt16, from a: HostID?, at b: HostID) -> Bool {
+    cables.rejectingPorts.contains(cables.place(b, port))
+      && a.map { cables.opens($0, b) } ?? !cables.cutHosts.contains(b)
+  }
+
+  /// How many of a hundred packets a host's cable loses.
+  public func lossPercent(at host: HostID) -> Int { Int(wires.badCables[host]?.lossPercent ?? 0) }
 
   /// How long something takes from one host to another, resends included. It draws from the caller's dice, so that the
   /// messages of the swarm are as late as they are without it.

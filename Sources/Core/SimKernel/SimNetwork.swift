@@ -39,6 +39,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var darkHosts = Table<HostID, Bool>()
   var lastConnection: UInt64 = 0
   var cables = Cables()
+  var stalls: Table<UInt64, Stall> = [:]
   var wires: Wires
   /// Where all hosts are processes of one machine, its addresses; nil where each is a machine.
   public var sharedAddresses: [String]?
@@ -93,13 +94,18 @@ public struct SimNetwork<Message: Sendable>: Sendable {
       wires.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
       return id
     }
-    var connection = Connection(dialler: Side(host: from), acceptor: Side(host: to), address: address)
+    var connection = Connection(dialler: Side(host: from), acceptor: Side(host: to), address: address, dialledAt: now)
     byHost[from, default: [:]][id] = true
     byHost[to, default: [:]][id] = true
     if cables.pass(connection) {
-      wires.schedule.append((.arrive(id), now + wires.delay(on: connection)))
+      let arrival = arrivalOfDial(on: connection, at: now)
+      wires.schedule.append((.arrive(id), arrival))
     } else {
       cables.noteStopped(from, to)
+      if rejects(address.port, from: from, at: to) {
+        connection.isRoutable = false
+        wires.schedule.append((.refused(id), now + wires.delay(on: connection)))
+      }
     }
     wires.startTimer(id, &connection, at: now)
     connections[id] = connection

@@ -34,12 +34,17 @@ public struct Gossip: Sendable {
   private var hearings = Table<Pair, Hearing>()
   /// Nodes that get no tables in bulk, and since when: their gossip port takes datagrams alone.
   private(set) var withoutBulk = Table<HostID, Instant>()
+  /// The packet loss of nodes that have some, in percent.
+  private var losses: Table<HostID, Int> = [:]
   private var dice: Dice
   /// Counts changes of who hears whom.
   public private(set) var revision: UInt64 = 0
 
   /// The longest that news takes among nodes that reach each other.
   public static let longestDelay = Duration.milliseconds(200)
+  /// From this loss on, in percent, a node fails the probes and cannot refute the suspicion. Real nodes do at 90; that they
+  /// begin to here is an estimate.
+  public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
   /// Gossip in which everybody hears everybody.
@@ -98,9 +103,16 @@ public struct Gossip: Sendable {
     return true
   }
 
+  /// News to and from a node that loses packets has to be sent several times.
+  public mutating func set(_ host: HostID, lossPercent: Int) {
+    if losses[host] ?? 0 == lossPercent { return }
+    losses[host] = lossPercent == 0 ? nil : lossPercent
+    revision += 1
+  }
+
   /// A node says goodbye: whoever hears it need not wait to find it silent.
   public mutating func left(_ host: HostID, _ others: [HostID], at now: Instant) {
-    for other in others where other != host && isUndisturbed(other, host) {
+    for other in others where other != host && !hearings.contains(Pair(observer: other, owner: host)) {
       hearings[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
     }
     revision += 1
@@ -119,12 +131,12 @@ public struct Gossip: Sendable {
 
   /// Whether one node simply hears of another.
   public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
-    hearings[Pair(observer: observer, owner: owner)] == nil
+    hearings[Pair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
   }
 
   /// Whether every node knows by now what it will ever know of a table, as long as nothing changes.
   public func hasTold(_ table: EndpointTable, by now: Instant) -> Bool {
-    hearings.isEmpty && now - table.lastChange > Gossip.longestDelay
+    hearings.isEmpty && losses.isEmpty && now - table.lastChange > Gossip.longestDelay
   }
 
   /// The instant as of which one node knows another's records; nil where it knows none. `salt` tells one piece of news from
@@ -140,7 +152,8 @@ public struct Gossip: Sendable {
         return since + Gossip.bulkInterval * rounds
       }
     }
-    return now - delay(observer, salt)
+    let loss = losses.isEmpty ? 0 : min(max(losses[observer] ?? 0, losses[owner] ?? 0), Gossip.fatalLoss)
+    return now - delay(observer, salt) - Gossip.longestDelay * Int64(loss) / Int64(100 - loss)
   }
 
   /// How long a piece of news takes to a node: until the next tick of its sender's.

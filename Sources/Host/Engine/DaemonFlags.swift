@@ -1,8 +1,8 @@
 /// What an engine was started with beyond the defaults: the flags of `dockerd` that a swarm sees.
 ///
 /// `--label KEY=VALUE` gives the engine a label (`engine.labels.KEY` in constraints), `--node-generic-resource KIND=VALUE`
-/// something to reserve: a number of them, or with several flags of one kind a set of names. All other flags are passed
-/// over, as nothing in a simulated machine depends on them.
+/// something to reserve: a number of them, or with several flags of one kind a set of names. `--lab-cpus N` and `--lab-memory BYTES`
+/// are the lab's own, and size the machine. All other flags are passed over, as nothing in a simulated machine depends on them.
 ///
 /// Source: moby/moby `daemon/command/config.go`; moby/swarmkit `api/genericresource/parse.go`.
 public struct DaemonFlags: Sendable, Equatable {
@@ -33,6 +33,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var labels: [String] = []
   /// What tasks may reserve, by kind.
   public private(set) var resources: [Resource] = []
+  public private(set) var cpus: Int?
+  public private(set) var memoryBytes: UInt64?
   /// What else it knows as a process of the user's machine; nil on a machine of a lab.
   public var hosted: HostedDaemon?
 
@@ -47,11 +49,18 @@ public struct DaemonFlags: Sendable, Equatable {
     while place < words.count {
       let (name, attached) = DaemonFlags.split(words[place])
       place += 1
-      guard name == "--label" || name == "--node-generic-resource" else { continue }
+      guard ["--label", "--node-generic-resource", "--lab-cpus", "--lab-memory"].contains(name) else { continue }
       guard let value = attached ?? (place < words.count ? words[place] : nil) else {
         throw Fault(text: "flag needs an argument: \(name)")
       }
       if attached == nil { place += 1 }
+      if name.hasPrefix("--lab-") {
+        guard let size = Int(value), (1...(name == "--lab-cpus" ? 1_024 : 1 << 50)).contains(size) else {
+          throw Fault(text: "invalid argument \"\(value)\" for \"\(name)\" flag: write a whole number above 0")
+        }
+        if name == "--lab-cpus" { cpus = size } else { memoryBytes = UInt64(size) }
+        continue
+      }
       if name == "--label" {
         if value.first == "=" || !value.contains("=") { throw Fault(text: "bad attribute format: \(value)") }
         labels.append(value)

@@ -9,7 +9,7 @@ import Workloads
 extension Engine {
   /// What a check of a container's own server says; nil where the words are no check, or ask another machine.
   func checkServer(_ words: [String], of number: ContainerNumber) -> Finished? {
-    let isUp = memory.running[number]?.process?.isServing ?? false
+    let isUp = isAnswering(number)
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     func answer(_ text: String, otherwise refusal: String, code: Int32 = 1) -> Finished {
       isUp ? Finished(output: text + "\n") : Finished(code: code, error: refusal + "\n")
@@ -48,7 +48,7 @@ extension Engine {
   }
 
   /// What a health check ends with whose program the lab does not understand: it is taken to ask whether the server is up.
-  func checkCode(of number: ContainerNumber) -> Int32 { memory.running[number]?.process?.isServing ?? false ? 0 : 1 }
+  func checkCode(of number: ContainerNumber) -> Int32 { isAnswering(number) ? 0 : 1 }
 
   /// Whether a check names no other machine than its own.
   private static func asksItself(_ words: [String]) -> Bool {

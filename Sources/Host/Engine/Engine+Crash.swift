@@ -9,6 +9,8 @@ extension Engine {
   /// Whether a process runs in a container, or is about to.
   public var hasRunningContainers: Bool { !memory.running.isEmpty }
 
+  public var isShuttingDown: Bool { memory.isShuttingDown }
+
   /// The engine's process dies, and the containers with it. Only the disk is left; `boot` finds it.
   public mutating func crash() { memory = EngineMemory() }
 
@@ -65,6 +67,19 @@ extension Engine {
       try? beginStop(number, timeout: nil, signal: nil, at: now, into: &out)
     }
     if memory.running.isEmpty { out.post(.shutDown) }
+  }
+
+  /// Removes the containers of swarm tasks, or has them removed when they end, as an agent does that stops in good order.
+  ///
+  /// Source: moby/swarmkit `agent/task.go`; measured on a real 28.5.2 engine.
+  public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineNotice>) {
+    for (number, container) in disk.containers where container.task != nil {
+      if memory.running.contains(number) {
+        memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: true)
+      } else {
+        erase(number, withVolumes: true, at: now, into: &out)
+      }
+    }
   }
 
   /// No container has a network at boot, so only gateways and addresses set aside are taken.

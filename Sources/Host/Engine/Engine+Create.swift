@@ -59,6 +59,7 @@ extension Engine {
     let filled = isLeftOpen ? spec.config : fill(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !isLeftOpen { throw .noCommand }
     let id: ContainerID = drawID()
+    try checkDiskSpace(for: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
     let mounts = try resolveMounts(filled.value, spec.host.value, isReal: isLeftOpen || image.isReal, at: now)

@@ -203,14 +203,16 @@ extension Engine {
       let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normal($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
-    files.room = config.fileSpace - countedFileUse()
+    let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
+    files.room = isDiskFull ? 0 : config.fileSpace - countedFileUse()
     return files
   }
 
   /// Puts a container's files back, and what has changed under mounts where it belongs.
   mutating func putFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
     var files = taken
-    if let room = files.room { memory.fileUse = config.fileSpace - room }
+    let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
+    if let room = files.room { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
     files.room = nil
     files.readOnly = []
     files.kernel = nil

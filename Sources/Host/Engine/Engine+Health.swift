@@ -95,6 +95,7 @@ extension Engine {
     _ number: ContainerNumber, code: Int32, note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let probe = memory.running[existing: number].probe else { return }
+    let code = memory.running[existing: number].failsProbes && code == 0 ? 1 : code
     endTools(of: .probe(number))
     memory.running[existing: number].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))

@@ -49,13 +49,6 @@ extension Engine {
 
   /// What a registry would say about a reference: for digests without a pull.
   public func resolve(_ reference: ImageReference) throws(EngineError) -> Image {
-    switch config.registry.fault {
-    case .down:
-      throw .registryUnreachable(reference.domain == "docker.io" ? "registry-1.docker.io" : reference.domain)
-    case .unauthorized: throw .pullDenied(repository: reference.familiarName)
-    case .empty: throw .manifestUnknown(reference.withDefaultTag.familiar)
-    case nil: break
-    }
     // A digest names one content, whichever name it came by.
     if reference.digest != nil, let here = image(of: reference) { return here }
     // What was made here is in no registry before it is pushed, and nothing must take its place.

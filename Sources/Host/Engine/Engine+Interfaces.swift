@@ -16,7 +16,7 @@ extension Engine {
     var record: NetworkRecord
 
     var subnet: IPv4Subnet { record.subnet ?? IPv4Subnet(containing: address, prefixLength: 24) }
-    var mtu: Int { record.driver == "overlay" ? 1450 : 1500 }
+    var mtu: Int { record.linkMTU - record.tunnelOverhead }
     var mask: IPv4Address {
       IPv4Address(raw: subnet.prefixLength == 0 ? 0 : ~UInt32(0) << UInt32(32 - subnet.prefixLength))
     }

@@ -91,7 +91,7 @@ extension Engine {
   }
 
   /// A process in a container is killed for want of memory.
-  private mutating func noteOutOfMemory(
+  mutating func noteOutOfMemory(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: number].state.isOOMKilled = true
@@ -193,6 +193,7 @@ extension Engine {
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate
+    setting.clockSkew = condition(in: container.id).clockSkew
     setting.signalsSuccessor = !self.config.behavesAsInFormat1
     return setting
   }

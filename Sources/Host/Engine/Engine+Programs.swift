@@ -210,7 +210,7 @@ extension Engine {
       memory.real.orders.append(.carry(process, event))
       return []
     }
-    if memory.running[program.container]?.pausedAt != nil {
+    if isStalled(program) {
       // The kernel takes what comes for a frozen process, and hands it on later.
       memory.running.update(program.container) { $0.heldEvents.append((id, event)) }
       return []
@@ -227,6 +227,16 @@ extension Engine {
       inputs += obey(order, of: id, program.role, in: program.container, at: now, into: &out)
     }
     return inputs
+  }
+
+  /// Whether its container is paused, or it is a part of a main program that hangs.
+  private func isStalled(_ program: RunningProgram) -> Bool {
+    if memory.running[program.container]?.pausedAt != nil { return true }
+    if memory.running[program.container]?.hungAt == nil { return false }
+    switch program.role {
+    case .server, .daemon, .command(.main, _): return true
+    case .command, .real: return false
+    }
   }
 
   private mutating func obey(

@@ -79,7 +79,7 @@ extension Engine {
   public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> PullID {
     memory.nextPull += 1
     let id = PullID(number: memory.nextPull)
-    let answersAt = now + drawCost(config.costs.manifest) * config.registry.slowdown
+    let answersAt = now + drawCost(config.costs.manifest)
     memory.pulls[id] = Pull(
       reference: reference.withDefaultTag, login: login, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
@@ -104,7 +104,12 @@ extension Engine {
         memory.pulls[id] = pull
         return
       }
-      do { pull.image = try image(reply, of: pull.reference) } catch {
+      do throws(EngineError) {
+        pull.image = try image(reply, of: pull.reference)
+        if let image = pull.image, !disk.images.contains(image.id) {
+          try checkDiskSpace(for: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
+        }
+      } catch {
         memory.pulls[id] = nil
         memory.deadlines.cancel(.pull(id))
         out.post(.pulled(id, error))
@@ -136,8 +141,7 @@ extension Engine {
       if !stage.isHere {
         let lane = lanes.indices.min { lanes[$0] < lanes[$1] } ?? 0
         stage.begins = lanes[lane]
-        stage.downloaded =
-          stage.begins + Engine.span(of: layer.downloadSize, at: config.costs.downloadRate) * config.registry.slowdown
+        stage.downloaded = stage.begins + Engine.span(of: layer.downloadSize, at: config.costs.downloadRate)
         lanes[lane] = stage.downloaded
         stage.extractionBegins = max(stage.downloaded, unpacked)
         stage.done = stage.extractionBegins + Engine.span(of: layer.size, at: config.costs.unpackRate)

@@ -39,11 +39,10 @@ extension Engine {
     let reference = reference.withDefaultTag
     if let id = image(of: reference)?.id, !digest.isEmpty { disk.images.update(id) { $0.digest = digest } }
     guard let image = image(of: reference) else { throw .nothingToPush(reference.familiarName) }
-    if config.registry.fault == .down { throw .registryUnreachable(reference.domain) }
     memory.nextPull += 1
     let id = PushID(number: memory.nextPull)
     let bytes = image.layers.reduce(0) { $0 + $1.downloadSize }
-    let span = Engine.span(of: bytes, at: config.costs.downloadRate) * config.registry.slowdown
+    let span = Engine.span(of: bytes, at: config.costs.downloadRate)
     let endsAt = now + drawCost(config.costs.manifest) + span
     memory.pushes[id] = Push(reference: reference, image: image, login: login, endsAt: endsAt)
     memory.deadlines.set(.push(id), to: endsAt)
@@ -73,6 +72,7 @@ extension Engine {
     case .unknownHost: out.post(.pushed(id, .registryUnreachable(push.reference.domain)))
     case .refused: out.post(.pushed(id, .registryRefused(push.reference.domain)))
     case .plainText: out.post(.pushed(id, .registrySpeaksNoTLS(push.reference.domain)))
+    case .unavailable(let why): out.post(.pushed(id, .system(why)))
     case .stored(let known):
       memory.pushes.update(id) { $0.known = known }
       disk.imageNames["\(push.reference.familiarName)@\(push.image.digest)"] = push.image.id

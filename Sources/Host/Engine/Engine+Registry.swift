@@ -50,6 +50,8 @@ public enum RegistryReply: Sendable, Equatable {
   case unknownHost
   /// Why the real engine could not get the image.
   case failed(String)
+  /// A fault keeps it from answering, in these words.
+  case unavailable(String)
 }
 
 /// What has been pushed to a registry.
@@ -144,10 +146,8 @@ extension Engine {
   /// What a registry's answer says an image is.
   public func image(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
     switch reply {
-    case .found(let image):
-      // What is wrong with the outside is wrong with what was pushed there.
-      if config.registry.fault != nil && !reference.isInLab { return try resolve(reference) }
-      return image
+    case .found(let image): return image
+    case .unavailable(let why): throw .system(why)
     case .elsewhere, .stored, .tags: return try resolve(reference)
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)
     case .absent: throw .manifestUnknown(reference.withDefaultTag.familiar)
@@ -200,9 +200,4 @@ extension Engine {
     if words.contains("--insecure-registry=\(address)") { return true }
     return zip(words, words.dropFirst()).contains { $0 == "--insecure-registry" && $1 == address }
   }
-}
-
-extension ImageReference {
-  /// Whether its registry may be one of the lab's: one at an address, or on the machine itself.
-  fileprivate var isInLab: Bool { domain.contains(":") || domain == "localhost" }
 }

@@ -7,7 +7,7 @@ import Workloads
 ///
 /// What an image serves is known when its container's process begins: its words, variables and files may say other ports than
 /// the usual ones. A program of which nothing is known answers plainly on every port that is declared for it: by its image, by
-/// `--expose` and `-p`, or by its service. And a command may open a port of its own, for as long as it runs.
+/// `--expose` and `-p`, by its health check, or by its service. And a command may open a port of its own, for as long as it runs.
 extension Engine {
   /// What a running container answers by itself, as long as its main program is up.
   func services(of number: ContainerNumber) -> [PersonaService] { memory.running[number]?.services ?? [] }
@@ -25,6 +25,7 @@ extension Engine {
     if persona.answersPlainly {
       let known = PlainServer.ports(of: persona.name).map { ContainerPort($0) }
       services.add(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
+      services.add(container.config.value.portsOfHealthCheck)
     }
     memory.running[existing: number].services = services
   }
@@ -58,6 +59,20 @@ extension [PersonaService] {
   fileprivate mutating func add(_ ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
       append(PersonaService(port.number, PlainServer.page))
+    }
+  }
+}
+
+extension ContainerConfig {
+  /// The container's own ports that its health check asks: `localhost:8080/health`, `nc -z 127.0.0.1 $PORT`.
+  fileprivate var portsOfHealthCheck: [ContainerPort] {
+    let line = (healthCheck?.command ?? []).joined(separator: " ").replacing("${", with: "$")
+    let words = line.split { " \t/:'\"}?,()".contains($0) }.map(String.init)
+    return words.indices.filter { ["localhost", "127.0.0.1", "0.0.0.0", "$HOSTNAME"].contains(words[$0]) }.map {
+      index in
+      let next = words.dropFirst(index + 1).first ?? ""
+      let variable = next.hasPrefix("$") ? env.last { $0.hasPrefix(next.dropFirst() + "=") } : nil
+      return ContainerPort(UInt16(variable.map { String($0.dropFirst(next.count)) } ?? next) ?? 80)
     }
   }
 }

@@ -171,7 +171,7 @@ extension Engine {
         deliver(.kill, to: number, at: now, into: &out)
       }
       if memory.running[existing: number].pausedAt == nil {
-        step(.main(number), .wake, at: now, into: &out)
+        if memory.running[existing: number].hungAt == nil { step(.main(number), .wake, at: now, into: &out) }
         startWorkers(of: number, at: now, into: &out)
         continueHealth(number, at: now, into: &out)
       }

@@ -172,6 +172,7 @@ extension Engine {
     case .ending: return
     case .starting: memory.running[existing: number].asked.append(signal)
     case .running:
+      if memory.running[existing: number].hungAt != nil, signal != .kill { return }
       if memory.running[existing: number].pausedAt != nil { thaw(number, at: now) }
       for server in memory.running[existing: number].servers.values {
         _ = tell(server, .signal(Int(signal.number)), at: now, into: &out)

@@ -47,6 +47,7 @@ extension Engine {
       throw .longVolumeName(name)
     }
     if driver == "local", let fault = Volume.fault(of: options ?? [:]) { throw .volumeOptions(fault, volume: name) }
+    try checkDiskSpace(for: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
     var volume = Volume(name, created: now)
     volume.driver = driver
     volume.labels = labels

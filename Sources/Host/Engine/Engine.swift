@@ -31,6 +31,7 @@ public struct Engine: Sendable {
   public var isInSwarm = false
   /// Whether it cannot fetch an overlay's table from other nodes: the first container there then starts late.
   public var waitsForGossipInVain = false
+  public var condition: MachineCondition = MachineCondition()
   var disk: EngineDisk
   var memory = EngineMemory()
   private var idDice: Dice
@@ -159,7 +160,8 @@ struct EngineMemory: Sendable {
   var machineNews: [MachineNews] = []
   /// The files of containers that are machines. Their nodes store them.
   var nodeFiles: Table<ContainerID, FileTree> = [:]
-  /// Those that were written here, until their nodes have been told.
+  var nodeConditions: Table<ContainerID, MachineCondition> = [:]
+  /// Files that were written here, until their nodes have been told.
   var writtenNodeFiles: Table<ContainerID, FileTree> = [:]
   /// What mounts showed when a container's process last ran, so that changes on either side are told apart.
   var seenMounts: Table<ContainerNumber, [FileTree]> = [:]

@@ -18,8 +18,6 @@ public struct EngineConfig: Sendable {
   public var library = Shared(PersonaLibrary())
   /// The images that a new machine has on its disk already.
   public var imagesAtHand: [ImageReference] = []
-  /// What is wrong with its registries.
-  public var registry = RegistryCondition()
   /// Whether somebody carries what it asks of registries; else all that they have is made up.
   public var reachesLab = false
   /// Blocks of addresses that are around the machine itself: its networks get others.
@@ -99,25 +97,4 @@ public struct EngineCosts: Sendable, Hashable {
     costs.unpackRate = .max
     return costs
   }
-}
-
-/// What is wrong with the registries that an engine asks.
-public struct RegistryCondition: Sendable, Hashable {
-  /// The ways in which they can fail.
-  public enum Fault: UInt8, Sendable, Hashable {
-    /// Nobody answers.
-    case down
-    /// They want a login.
-    case unauthorized
-    /// They have lost everything.
-    case empty
-  }
-
-  /// How they fail; nil if they do not.
-  public var fault: Fault?
-  /// How many times as long everything takes.
-  public var slowdown: Int64 = 1
-
-  /// Nothing is wrong.
-  public init() {}
 }

@@ -6,8 +6,10 @@ import Workloads
 extension EngineDisk {
   /// Whether a bind mount finds something at a path of the machine. Of what the kernel and Docker keep, everything is there.
   func hasOnMachine(_ path: String) -> Bool {
-    machineFiles.exists(path) || EngineDisk.full.contains { path.hasPrefix($0) }
+    machineFiles.exists(path) || EngineDisk.isKeptBySystem(path)
   }
+
+  package static func isKeptBySystem(_ path: String) -> Bool { full.contains { path.hasPrefix($0) } }
 
   private static let full = [
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
@@ -36,7 +38,7 @@ extension EngineDisk {
   }
 
   /// Made once: all machines share it until they write.
-  static let freshMachine = {
+  package static let freshMachine: FileTree = {
     var tree = FileTree()
     let directories = """
       /bin /boot /dev/disk /dev/mapper /dev/net /dev/pts /dev/shm /etc/docker /etc/ssl/certs /home /lib/modules /media /mnt

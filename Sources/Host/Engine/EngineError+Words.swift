@@ -24,7 +24,7 @@ extension EngineError {
     case .longVolumeName, .notPaused, .registryUnreachable, .registryRefused, .registrySpeaksNoTLS, .noCredentials,
       .resizeOfStopped,
       .logsNotReadable, .noSuchDevice,
-      .noSuchBlockDevice, .noDeviceDriver, .linkToStopped, .linkOffBridge, .defaultLink:
+      .noSuchBlockDevice, .noDeviceDriver, .linkToStopped, .linkOffBridge, .defaultLink, .system:
       .system
     case .rename(let cause): cause.kind
     case .networking(let cause): cause.kind
@@ -88,7 +88,7 @@ extension EngineError {
       EngineError.runc + "unable to start container process: error during container init: \(refusal.sentence)"
     case .unknownUser(let name): "unable to find user \(name): no matching entries in passwd file"
     case .unknownGroup(let name): "unable to find group \(name): no matching entries in group file"
-    case .real(let why): why
+    case .real(let why), .system(let why): why
     case .sharedSysctl(let name): EngineError.runc + "sysctl \"\(name)\" is not in a separate kernel namespace"
     case .noSuchDevice(let path):
       "error gathering device information while adding custom device \(path.goQuoted): no such file or directory"

@@ -83,6 +83,8 @@ public enum EngineError: Error, Sendable, Hashable {
   case sharedSysctl(String)
   /// What the real engine has said, or why it could not be asked.
   case real(String)
+  /// A failure of the machine or of a registry, in its own words.
+  case system(String)
   /// A device that the machine does not have.
   case noSuchDevice(String)
   /// A device with a limit that the machine does not have.

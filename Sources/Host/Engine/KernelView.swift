@@ -17,6 +17,7 @@ struct KernelView: Sendable {
   let cpus: Int
   /// The machine's memory, in bytes.
   let memory: UInt64
+  let isDiskFull: Bool
   let now: Instant
 
   /// `/proc` and `/sys`.
@@ -101,7 +102,7 @@ extension Engine {
     return KernelView(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
       hasInit: hasInit(container), mounts: container.mounts, handedFiles: memory.handedFiles[number] ?? [],
-      cpus: config.cpus, memory: config.memory,
+      cpus: config.cpus, memory: config.memory, isDiskFull: condition(in: container.id).isDiskFull,
       now: now)
   }
 }

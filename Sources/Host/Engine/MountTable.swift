@@ -20,14 +20,15 @@ struct MountTable {
       (self.source, self.path, self.type, self.options, self.size) = (source, path, type, options, size)
     }
 
-    var used: Int64 { type == "tmpfs" ? 0 : size * 15 / 100 }
     var depth: Int { path.split(separator: "/").count }
   }
 
   private var rows: [Row]
+  private let usedPercent: Int64
   private static let diskSize: Int64 = 80_000_000
 
   init(_ kernel: KernelView) {
+    usedPercent = kernel.isDiskFull ? 100 : 15
     let (host, disk, half) = (kernel.host.value, MountTable.diskSize, Int64(kernel.memory >> 11))
     let shared = host.shmSize > 0 ? host.shmSize >> 10 : 65_536
     rows = [
@@ -94,9 +95,10 @@ struct MountTable {
     let unit = letters.contains("h") ? "Size" : letters.contains("m") ? "1M-blocks" : "1K-blocks"
     var text = "Filesystem           \(unit.flushRight(9))      Used Available Use% Mounted on\n"
     for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
-      let cells = [row.size, row.used, row.size - row.used].map { cell($0).flushRight(10) }.joined()
+      let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
+      let cells = [row.size, used, row.size - used].map { cell($0).flushRight(10) }.joined()
       text +=
-        "\(row.source.padded(to: 20))\(cells)\(String(row.used * 100 / max(1, row.size)).flushRight(4))% \(row.path)\n"
+        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).flushRight(4))% \(row.path)\n"
     }
     return text
   }

@@ -165,3 +165,14 @@ extension NetworkRecord: Archivable {
     if a.isReading { for address in addresses { _ = take(address) } }
   }
 }
+
+/// Source: moby/moby `libnetwork/drivers/overlay/ov_network.go` (`maxMTU`).
+extension NetworkRecord {
+  /// The largest packet that its traffic puts on a node's cable.
+  public var linkMTU: Int {
+    options["com.docker.network.driver.mtu"].flatMap { Int($0) }.flatMap { $0 > 0 ? $0 : nil } ?? 1500
+  }
+
+  /// The bytes that VXLAN and IPsec add to a packet.
+  public var tunnelOverhead: Int { driver != "overlay" ? 0 : options.contains("encrypted") ? 76 : 50 }
+}

@@ -29,6 +29,8 @@ struct RunningContainer: Sendable {
   /// Whether it is to be removed when it has ended, and its anonymous volumes with it.
   var removal: Removal?
   var pausedAt: Instant?
+  var hungAt: Instant?
+  var failsProbes: Bool = false
   var terminal = Terminal()
   /// Whether networks have changed since its files were last made up.
   var hasStaleFiles = true
@@ -41,7 +43,7 @@ struct RunningContainer: Sendable {
   /// Who answers on its ports, by the place of the service among these; made when first asked.
   var servers: Table<Int, ProgramID> = [:]
   var hasStartedWorkers = false
-  /// What has come for its programs while it is paused.
+  /// What has come for its programs while it is paused or hangs.
   var heldEvents: [(program: ProgramID, event: NetEvent)] = []
   /// Output that no line feed has ended yet.
   var unfinishedOutput: [UInt8] = []
@@ -64,7 +66,8 @@ struct RunningContainer: Sendable {
     case .running:
       pausedAt != nil
         ? killAt
-        : earliest(earliest(process?.nextDeadline, killAt), earliest(nextProbe, probe?.nextDeadline))
+        : earliest(
+          earliest(hungAt == nil ? process?.nextDeadline : nil, killAt), earliest(nextProbe, probe?.nextDeadline))
     }
   }
 }

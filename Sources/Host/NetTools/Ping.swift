@@ -109,7 +109,7 @@ struct Ping: NetProgram {
     if let lastMoment, lastMoment <= now { return end(&out) }
     guard let due = nextPing, due <= now else { return }
     account.sent(at: now)
-    out.post(.echo(account.sent, to: address, hops: hops))
+    out.post(.echo(account.sent, to: address, hops: hops, size: size))
     nextPing = now + interval
     // With a deadline iputils goes on until it has as many answers as it was told to get.
     guard let count, account.sent >= count, flavor == .busybox || deadline == nil else { return }

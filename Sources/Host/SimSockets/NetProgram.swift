@@ -94,7 +94,7 @@ public enum NetOrder: Sendable, Equatable {
   /// To close a connection at once, so that the other side hears a reset.
   case reset(SocketNumber)
   /// To ping an address, with a number of the program's own and for so many hops at most; `.echoed` follows, or nothing.
-  case echo(Int, to: IPv4Address, hops: Int = 64)
+  case echo(Int, to: IPv4Address, hops: Int = 64, size: Int = 56)
   /// To ask the machine's own Docker something; `.answered` follows. Where the answer `streams`, it is the head, and the rest
   /// comes as on a connection, on which the program may also send.
   case ask(SocketNumber, EngineRequest, streams: Bool)

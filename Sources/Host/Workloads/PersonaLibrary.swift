@@ -25,6 +25,9 @@ public struct PersonaLibrary: Sendable {
   /// Whether images have all their files, or the fewer that they had in labs made before format 4.
   public var isFurnished = true
 
+  /// How long the servers of these personas take to start, instead of their own times.
+  public var startups: Table<String, Duration> = [:]
+
   /// The built-in personas, and perhaps others.
   public init(own: [Persona] = [], isStrict: Bool = false) {
     self.own = own
@@ -99,6 +102,7 @@ public struct PersonaLibrary: Sendable {
       known.first { persona in tag.map { persona.tags.contains($0) } ?? false }
       ?? known.first { $0.tags.isEmpty } ?? known.first ?? PersonaLibrary.generic(name)
     persona.isFurnished = isFurnished
+    if let startup = startups[persona.name] { persona.startup = startup }
     return persona.tagged(tag)
   }
 

@@ -69,6 +69,8 @@ public struct ProcessSetting: Sendable {
   public var stopSignal = Signal.terminate
   /// Whether a server that a script has become gets its signals. In histories of format 1 it did not.
   public var signalsSuccessor = true
+  /// How far its machine's clock is ahead.
+  public var clockSkew: Duration = .zero
   /// Whose it is.
   public var user = UserIdentity()
   /// How much memory it may fill; nil for as much as there is.
@@ -133,6 +135,7 @@ public struct Process: Sendable {
         user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.mortal)
       if let memory = setting.memory { configuration.memory = min(configuration.memory, Int(clamping: memory)) }
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
+      configuration.zeroSeconds += setting.clockSkew.seconds
       configuration.limits = setting.limits
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [Commands(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
@@ -170,6 +173,11 @@ public struct Process: Sendable {
   /// Whether the persona's main program, in it or started by it, has come up and answers on its ports.
   public var isServing: Bool {
     program?.isServing ?? commands.contains { $0.programs.contains { $0.value.isServing } }
+  }
+
+  /// Whether it is a server that does not listen yet.
+  public var isStarting: Bool {
+    program?.isStarting ?? commands.contains { $0.programs.contains { $0.value.isStarting } }
   }
 
   /// It was frozen for so long.

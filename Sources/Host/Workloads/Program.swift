@@ -104,6 +104,9 @@ public struct ProgramRun: Sendable {
   /// Whether its start is behind it and it answers on its ports.
   var isServing: Bool { !isOver && !isStopping && Int(place) >= program.value.prologue.count }
 
+  /// Whether it has yet to finish its start.
+  var isStarting: Bool { !isOver && Int(place) < program.value.prologue.count && program.value.ending == .serve }
+
   /// A run that begins now.
   public init(_ program: Shared<Program>, at now: Instant) {
     self.program = program

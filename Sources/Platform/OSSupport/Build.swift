@@ -31,6 +31,8 @@ public enum ProcessFacts {
   /// Its number.
   public static var pid: Int32 { getpid() }
 
+  package static var coreCount: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
+
   /// A variable of its environment; nil if unset or empty.
   package static func environment(_ name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }

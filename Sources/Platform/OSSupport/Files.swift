@@ -144,6 +144,11 @@ public enum Files {
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR && facts.st_uid == getuid()
   }
 
+  package static func isPlain(_ path: String) -> Bool {
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG
+  }
+
   /// Whether there is a unix socket at this path.
   package static func isSocket(_ path: String) -> Bool {
     var facts = stat()

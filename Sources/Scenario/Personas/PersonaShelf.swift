@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import SimBase
 import Workloads
 import YAML
@@ -11,6 +12,11 @@ public struct PersonaShelf: Sendable, Equatable {
   public let isStrict: Bool
   /// What the files describe.
   public let entries: [PersonaFile.Entry]
+
+  /// Start-up times that replace those of personas, by persona name.
+  public var startups: Table<String, Duration> = [:]
+  /// More images that every machine has from the start.
+  public var preloaded: [String] = []
 
   /// The built-in images, and a generic one for every other name unless it is strict.
   public init(isStrict: Bool = false) {
@@ -29,8 +35,10 @@ public struct PersonaShelf: Sendable, Equatable {
   /// What engines of such a lab are like: by default in all but their images.
   public var engine: EngineConfig {
     var engine = EngineConfig()
-    engine.library = Shared(PersonaLibrary(own: entries.map(\.persona), isStrict: isStrict))
-    engine.imagesAtHand = entries.flatMap(\.atHand)
+    var library = PersonaLibrary(own: entries.map(\.persona), isStrict: isStrict)
+    library.startups = startups
+    engine.library = Shared(library)
+    engine.imagesAtHand = entries.flatMap(\.atHand) + preloaded.compactMap { try? ImageReference($0) }
     return engine
   }
 }

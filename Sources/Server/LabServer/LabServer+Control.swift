@@ -6,6 +6,7 @@ import NIOCore
 import OSSupport
 import PortProxy
 import SimBase
+import World
 
 /// The control socket's own small API: JSON over HTTP, for the verbs of `swarmlab` and for the dashboard.
 ///
@@ -15,7 +16,7 @@ import SimBase
 /// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | the pace |
 /// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | a jump, answered when it is done; hanging up ends it |
 /// | `POST /wait {"for":D}` | answers once so much virtual time has passed |
-/// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, `moot` where it changes nothing; the faults that last now |
+/// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, with `moot` and a `reason` where it changes nothing; the faults that last now |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
 /// | `GET /files`, `POST /files` | a node's files, for prompts |
 /// | `POST /stop` | writes the lab's state and ends the process |
@@ -239,11 +240,11 @@ extension LabServer: DashboardHost {
   // MARK: Faults
 
   private func chaos(_ words: [String], _ connection: HTTPConnection) {
-    let verdict = inject(words)
-    switch verdict {
+    let outcome: FaultOutcome
+    switch inject(words) {
     case .misspoken(let reason): return refuse(connection, 400, reason)
     case .impossible(let reason): return refuse(connection, 409, reason)
-    case .moot, .effective: break
+    case .possible(let judged): outcome = judged
     }
     if let trouble = keep(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(trouble)") }
     ports?.look()
@@ -252,7 +253,8 @@ extension LabServer: DashboardHost {
         connection,
         json {
           clockFields(&$0)
-          $0.field("moot", verdict == .moot)
+          $0.field("moot", outcome.isMoot)
+          if let reason = outcome.reason { $0.field("reason", reason) }
         })
     }
   }

@@ -188,7 +188,7 @@ package final class LabServer {
     acceptAll()
     while world.run(world.now(), LabServer.batch) == LabServer.batch {}
     let verdict = world.verdict(fault)
-    if verdict == .moot || verdict == .effective { acceptNow(.fault(fault)) }
+    if case .possible = verdict { acceptNow(.fault(fault)) }
     pump()
     return verdict
   }

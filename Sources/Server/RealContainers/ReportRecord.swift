@@ -43,7 +43,7 @@ public struct ReportRecord: Archivable {
     case .finish(let socket): (kind, numbers) = (11, [socket.signed])
     case .close(let socket): (kind, numbers) = (12, [socket.signed])
     case .reset(let socket): (kind, numbers) = (13, [socket.signed])
-    case .echo(let number, let address, let hops): (kind, numbers) = (14, [number, Int(address.raw), hops])
+    case .echo(let number, let address, let hops, _): (kind, numbers) = (14, [number, Int(address.raw), hops])
     case .ask, .readInput, .write, .save, .exit: preconditionFailure("no packet leads to \(order)")
     }
   }

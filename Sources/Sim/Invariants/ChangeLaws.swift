@@ -5,12 +5,12 @@ import SwarmStore
 
 /// The invariants that a single change can break, asked of the state at the end of its transaction.
 extension SwarmRecord {
-  func check(_ event: StoreEvent, _ findings: inout Findings) {
+  func check(_ event: StoreEvent, at now: Instant, _ findings: inout Findings) {
     guard case .task(let old, let new?) = event else { return }
     checkMove(from: old?.value, to: new.value, &findings)
     if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned {
       findings.placements += 1
-      checkPlacement(new.value, &findings)
+      checkPlacement(new.value, at: now, &findings)
     }
   }
 
@@ -90,7 +90,7 @@ extension SwarmRecord {
   /// is that of its half of the pass: before, the tasks that have a node already may have been waiting for their commit.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
-  private func checkPlacement(_ task: SwarmTask, _ findings: inout Findings) {
+  private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout Findings) {
     guard let id = task.nodeID, let node = store.nodes[id]?.value else {
       findings.broken.append((.placement, "task \(task.name): its node does not exist"))
       return
@@ -98,7 +98,8 @@ extension SwarmRecord {
     let load = Load(store.tasks(on: id).map(\.value), of: task.serviceID)
     let objections = load.objections(to: task, on: node)
     if objections.isEmpty { return }
-    let earlier = nodeVersions[id]?.filter { $0.until + SwarmRecord.halfPass >= task.status.timestamp } ?? []
+    let halfPass = SwarmRecord.halfPass(commitTime: now - task.status.timestamp)
+    let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
     if earlier.contains(where: { load.objections(to: task, on: $0.node.value).isEmpty }) { return }
     findings.broken.append(
       (.placement, "task \(task.name) on \(node.hostname): \(objections.joined(separator: ", "))"))

@@ -62,8 +62,9 @@ struct SwarmRecord: Sendable {
   static let kept: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretPatience = Duration.seconds(60)
-  /// How long the first half of a scheduler's pass may wait for its commit, where a majority answers.
-  static let halfPass = Duration.milliseconds(500)
+  /// How long the first half of a scheduler's pass may take, where a commit takes so long: it waits for each of the leader's
+  /// other writers, and then for its own commit.
+  static func halfPass(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
   /// How long a node's former version is remembered: no decision of a scheduler waits longer for its commit.
   static let nodeMemory = Duration.seconds(60)
 
@@ -125,7 +126,7 @@ struct SwarmRecord: Sendable {
     for change in tasks { note(change, &before) }
     for event in events { release(event) }
     for event in events { note(event, at: now) }
-    for event in events { check(event, &findings) }
+    for event in events { check(event, at: now, &findings) }
     let made = tasks.filter { $0.old == nil }.compactMap { $0.new?.value.id }
     for (place, count) in before {
       checkPlace(place, before: count, made: made, &findings)

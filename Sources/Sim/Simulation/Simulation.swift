@@ -102,8 +102,9 @@ public struct Simulation: Sendable {
   /// Lets whoever watches look at everything now.
   public mutating func sweep() { checker?.sweep(world) }
 
-  /// Hands an input in.
+  /// Hands an input in, after all events of the present instant: so its instant is all that a replay needs to know.
   public mutating func accept(_ input: Input) {
+    if world.nextEventAt == now { run(until: now) }
     recorder?.note(input, into: world)
     if checker != nil, case .request(let id, let host, let request) = input { expect(id, at: host, request) }
     if case .hangUp(let id) = input { promises[id] = nil }
@@ -216,6 +217,16 @@ public struct Simulation: Sendable {
     collect()
   }
 
+  /// Carries out a fault as people write it.
+  @discardableResult
+  public mutating func inject(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
+    run(until: now)
+    let orders = try FaultParser.orders(words, in: world)
+    let outcome = FaultOutcome(of: orders, in: world)
+    for order in orders { accept(.fault(order.fault, for: order.span, selectors: order.selectors)) }
+    return outcome
+  }
+
   /// Every answer that has not ended is cut off.
   mutating func loseConnections() {
     collect()
@@ -258,7 +269,7 @@ public struct Simulation: Sendable {
 
   /// Adds the outputs to their responses; whether there were any.
   @discardableResult
-  private mutating func collect() -> Bool {
+  public mutating func collect() -> Bool {
     let outputs = drainOutputs()
     for output in outputs { streams.update(output.request) { $0.take(output) } }
     return !outputs.isEmpty

@@ -98,12 +98,24 @@ extension SwarmNode {
   mutating func toCertificate(_ reply: Reply, at now: Instant) {
     var orders = Outbox<CertificateRequest.Order>()
     switch reply {
+    case .ca(.root) where isRootInvalid(at: now):
+      let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
+      disconnectCertificate(at: now)
+      return certificateFailed(APIError(.system, text), at: now)
     case .ca(let answer): swarm?.certificate?.answered(answer, at: now, dice: &dice, into: &orders)
     case .refused(let error):
       swarm?.certificate?.answered(.refused(error), at: now, dice: &dice, into: &orders)
     case .dispatcher, .joined, .control, .logs: break
     }
     obey(&orders, at: now)
+  }
+
+  /// Whether its clock is outside the life of a root, which is taken to be as old as the world.
+  ///
+  /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl dates a root back by five minutes.
+  private func isRootInvalid(at now: Instant) -> Bool {
+    let skew = engine.condition.clockSkew
+    return skew != .zero && !(Duration.minutes(-5)...Duration.seconds(630_720_000)).contains(now + skew - .zero)
   }
 
   private mutating func obtained(

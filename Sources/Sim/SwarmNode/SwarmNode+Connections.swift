@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import Raft
 import SimBase
@@ -13,6 +14,13 @@ extension SwarmNode {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
+  /// Whether its clock is so wrong that certificates like its own seem expired, or not yet valid.
+  func distrustsPeers(at now: Instant) -> Bool {
+    let skew = engine.condition.clockSkew
+    guard skew != .zero, let certificate = swarm?.identity?.certificate else { return false }
+    return now + skew < certificate.notBefore || now + skew > certificate.notAfter
+  }
+
   /// Closes them all, and tells nobody here.
   mutating func closeConnections() {
     for connection in uses.keys { uplink.close(connection) }
@@ -20,7 +28,7 @@ extension SwarmNode {
   }
 
   mutating func connected(_ connection: ConnectionID, at now: Instant) {
-    if hasExpired(at: now) {
+    if hasExpired(at: now) || distrustsPeers(at: now) {
       // The other side takes no certificate that is past its time.
       uplink.close(connection)
       lost(connection, because: nil, at: now)

@@ -248,9 +248,9 @@ extension SwarmNode {
   /// Starts manager and agent: at boot, or when the key has been given.
   private mutating func startMember(at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    if hasExpired(at: now) {
+    if hasExpired(at: now) || distrustsPeers(at: now) {
       // Nobody can renew what nobody accepts: the node stays out until it leaves and joins again.
-      let text = expiredText(identity.certificate, at: now)
+      let text = expiredText(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
       if let waiting = swarm?.waiting {
         swarm?.waiting = nil
@@ -279,9 +279,11 @@ extension SwarmNode {
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`ValidateCertChain`), `node/node.go` (`loadSecurityConfig`).
   private func expiredText(_ certificate: Certificate, at now: Instant) -> String {
-    let (end, today) = (Epoch.fixed.date(certificate.notAfter), Epoch.fixed.date(now))
+    let (side, bound) =
+      now < certificate.notBefore ? ("before", certificate.notBefore) : ("after", certificate.notAfter)
+    let (end, today) = (Epoch.fixed.date(bound), Epoch.fixed.date(now))
     return "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
-      + "certificate (1 - \(certificate.node)) not valid after \(end.rfc1123("UTC")), "
+      + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123("UTC")), "
       + "and it is currently \(today.rfc1123("UTC")): x509: certificate has expired or is not yet valid: "
   }
 

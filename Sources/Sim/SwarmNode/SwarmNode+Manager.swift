@@ -86,6 +86,8 @@ extension SwarmNode {
       uses[connection] = nil
       uplink.close(connection)
     case .persist(let pieces):
+      if engine.condition.isDiskFull { raftReserve -= pieces.reduce(0) { $0 + $1.count } }
+      if raftReserve < 0 { return stopForFullDisk(at: now) }
       for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
       swarm?.wantsSync = true
     case .note(let pieces): for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
@@ -121,10 +123,18 @@ extension SwarmNode {
     }
   }
 
+  /// Raft cannot write its log. The manager stays away until the engine is restarted.
+  private mutating func stopForFullDisk(at now: Instant) {
+    for request in swarm?.manager?.value.localRequests ?? [] {
+      completions.append((request, .refused(ControlError(.canceled, "context canceled"))))
+    }
+    stopManager(at: now, keepingLog: true)
+  }
+
   /// The manager ends: this node is a worker from now on, or about to become one. Its Raft state is wiped.
-  mutating func stopManager(at now: Instant) {
+  mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
-    failRequests(.worker)
+    if !keepingLog { failRequests(.worker) }
     for (connection, use) in uses {
       switch use {
       case .inbound, .peer, .probe, .raftJoin:
@@ -138,7 +148,7 @@ extension SwarmNode {
     }
     swarm?.manager = nil
     swarm?.raftJoin = nil
-    disk.remove(SwarmNode.walFile)
+    if !keepingLog { disk.remove(SwarmNode.walFile) }
     if swarm?.agentChannel == .local {
       swarm?.agentChannel = nil
       var orders = Outbox<AgentOrder>()

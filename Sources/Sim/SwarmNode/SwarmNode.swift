@@ -56,6 +56,8 @@ public struct SwarmNode: Sendable {
   var departure: Departure?
   var uses = Table<ConnectionID, Use>()
   var dice: Dice
+  /// What is left, on a full disk, of the space that Raft's log file has reserved.
+  var raftReserve: Int = SwarmNode.raftSegmentSize
   /// What requests at this node's API have been waiting for; the world drains it.
   public internal(set) var completions: [(request: RequestID, completion: Completion)] = []
   /// What has happened in the engine since the world last looked.
@@ -74,6 +76,8 @@ public struct SwarmNode: Sendable {
   static let secretsFile = "swarm-node.key"
   static let tasksFile = "tasks"
   static let placesFile = "places"
+  /// Source: etcd-io/etcd `server/storage/wal/wal.go` (`SegmentSizeBytes`).
+  static let raftSegmentSize: Int = 64_000_000
   /// Where managers listen.
   public static let managerPort: UInt16 = 2377
 
@@ -153,10 +157,15 @@ public struct SwarmNode: Sendable {
   public var clusterID: ClusterID? { swarm?.identity?.certificate.cluster }
   /// The role that its certificate gives it; nil in no swarm.
   public var certificateRole: NodeRole? { swarm?.identity?.certificate.role }
+  /// Its identity as its disk has it, also while it is down.
+  public var storedCertificate: Certificate? {
+    disk.records(SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }?.certificate
+  }
   /// The members of Raft as its manager sees them, itself among them; none on a worker.
   public var raftMembers: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
     swarm?.manager?.value.memberList ?? []
   }
+  public var raftMemberCount: Int { swarm?.manager?.value.raft.members.members.count ?? 0 }
   /// The secrets that its agent holds.
   public var heldSecrets: [SecretID] { swarm?.agent?.heldSecrets ?? [] }
   /// What its agent knows of a task, in words; nil if nothing.
@@ -187,7 +196,7 @@ public struct SwarmNode: Sendable {
     if !isUp { return }
     switch notice {
     case .accepted(let connection, let from):
-      if swarm?.isServing == true {
+      if swarm?.isServing == true, !distrustsPeers(at: now) {
         uses[connection] = .inbound(ip: hosted == nil ? ips(from) : ip)
       } else {
         uplink.close(connection)
@@ -272,6 +281,16 @@ public struct SwarmNode: Sendable {
     var out = Outbox<EngineNotice>()
     engine.shutDown(at: now, into: &out)
     take(&out, at: now)
+  }
+
+  /// Removes the containers of its tasks, as its agent does when the engine stops in good order.
+  public mutating func removeTaskContainers(at now: Instant) {
+    changeEngine(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
+  }
+
+  public mutating func setCondition(_ condition: MachineCondition) {
+    if engine.condition != condition { engine.condition = condition }
+    if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
 
   /// The machine, which is down, gets an empty disk: neither its place in a swarm nor its containers will come back.

@@ -21,7 +21,7 @@ public enum Input: Sendable {
   /// Somebody runs a network command on a machine itself: `curl`, `ping`.
   case run(RequestID, at: Origin, [String])
   /// Something breaks, or is mended; what lasts is mended by itself after the time that is given.
-  case fault(Fault, for: Duration? = nil)
+  case fault(Fault, for: Duration? = nil, selectors: [String] = [])
   /// Something becomes of a node that is a `dockerd` of the user's machine.
   case daemon(HostID, DaemonEvent)
   /// Something has happened at the real engine that runs containers for a node.

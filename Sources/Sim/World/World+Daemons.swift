@@ -43,6 +43,7 @@ extension World {
     case .stopping:
       noteClusters()
       beginShutDown(of: host)
+      touch(host, cause: 0) { site, now, _ in site.node.removeTaskContainers(at: now) }
     case .ended: changeFleet { $0.remove(host) }
     }
   }

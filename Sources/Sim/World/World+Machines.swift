@@ -55,6 +55,7 @@ extension World {
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
       shareFiles(of: node.host, with: container)
+      if !faults.active.isEmpty { updateCondition(of: node.host) }
       if isFrozen(node.host) { tellLaptop(of: node.host, isFrozen: true) }
     }
   }

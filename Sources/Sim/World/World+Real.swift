@@ -30,7 +30,7 @@ extension World {
   /// Leaves it to the real engine to find an image that no registry of the lab has; false where the image is simulated.
   mutating func orderFetch(_ call: RegistryCall, from host: HostID) -> Bool {
     let (config, reference) = (self[host].engine.config, call.reference)
-    guard config.real?.includes(reference) ?? false, config.registry.fault == nil, call.image == nil,
+    guard config.real?.includes(reference) ?? false, call.image == nil,
       reference.tag != nil || reference.digest != nil
     else { return false }
     realOrders.append((host, .fetch(call: call.id.number, reference, login: call.login)))

@@ -30,15 +30,16 @@ extension World {
   private mutating func reply(to call: RegistryCall, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
+    if let refusal = registryFault(of: call) { return refusal }
     let isSelf = name == "localhost" || name.hasPrefix("127.")
     let owner = IPv4Address(name) ?? machineAddress(named: name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
       // A bare word is nobody's name out in the world.
-      return name.contains(".") ? askOutside(call) : .unknownHost
+      return name.contains(".") ? askOutside(call, from: host) : .unknownHost
     }
     // The engine asks as any program on its machine does.
     let verdict = route(.node(host), to: SocketAddress(address, number), over: .tcp)
-    if case .outside = verdict { return askOutside(call) }
+    if case .outside = verdict { return askOutside(call, from: host) }
     guard case .reached(let listener, let way) = verdict, let container = listener.container, passes(way) else {
       return .refused
     }
@@ -51,8 +52,30 @@ extension World {
     } ?? .refused
   }
 
+  /// What a registry answers that is down or rate-limited; nil where no such fault applies.
+  private mutating func registryFault(of call: RegistryCall) -> RegistryReply? {
+    for active in faults.active {
+      guard case .registry(let name, let failure) = active.fault,
+        name == "all" || name == call.server || name == call.address,
+        failure == .down || call.isPull
+      else { continue }
+      faultHits[active.id, default: 0] += 1
+      return .unavailable(
+        failure == .down
+          ? "Get \"https://\(call.server)/v2/\": received unexpected HTTP status: 503 Service Unavailable"
+          : "toomanyrequests: You have reached your pull rate limit. "
+            + "You may increase the limit by authenticating and upgrading: https://www.docker.com/increase-rate-limit")
+    }
+    return nil
+  }
+
   /// Registries out in the world keep what was made here and pushed there; of all else they have what they always had.
-  private mutating func askOutside(_ call: RegistryCall) -> RegistryReply {
+  private mutating func askOutside(_ call: RegistryCall, from host: HostID) -> RegistryReply {
+    if faults.contains(.cut(host)) {
+      return .unavailable(
+        "Get \"https://\(call.server)/v2/\": dial tcp: lookup \(call.server) on 8.8.8.8:53: "
+          + "dial udp 8.8.8.8:53: connect: network is unreachable")
+    }
     if let image = call.image, !image.isOwn, !image.isReal { return .elsewhere }
     if call.image == nil && outside.isEmpty { return .elsewhere }
     let reply = outside.answer(call)
@@ -65,4 +88,9 @@ extension World {
       site.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
     }
   }
+}
+
+extension RegistryCall {
+  fileprivate var server: String { address == "docker.io" ? "registry-1.docker.io" : address }
+  fileprivate var isPull: Bool { image == nil && (reference.tag != nil || reference.digest != nil) }
 }

@@ -23,6 +23,8 @@ public struct World: Sendable {
     case synced(HostID, records: UInt32, boot: UInt32)
     /// A lasting fault's time is over.
     case faultEnds(FaultID)
+    /// A node that shuts down takes its next step, unless it has died meanwhile.
+    case stopping(HostID, boot: UInt32)
     /// Something that containers or people send each other goes on.
     case traffic(TrafficEvent)
     /// Somebody has done something with a machine on the laptop's own Docker.
@@ -83,6 +85,8 @@ public struct World: Sendable {
     var boot: UInt32 = 0
     /// Whether its processes stand still.
     var isFrozen = false
+    /// Whether it is shutting down, and takes no more requests.
+    var isStopping: Bool = false
     /// What has come for it meanwhile.
     var stash: [Stashed] = []
     /// Its files as its container on the laptop's Docker has them; nil without such a container.
@@ -113,6 +117,10 @@ public struct World: Sendable {
   var isShuttingDown = false
   /// The faults that last now.
   public internal(set) var faults = FaultBook()
+  /// What each lasting fault has stopped. Where the network counts that, minus its count at the fault's beginning.
+  var faultHits: Table<FaultID, Int> = [:]
+  /// How many faults had had an effect when they were mended.
+  public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<Event>()
   var network: SimNetwork<Wire>
   /// The nodes' addresses, by number.
@@ -169,6 +177,7 @@ public struct World: Sendable {
   func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, dice label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
+    (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
     engine.reachesLab = true
     if host != laptop { engine.address = IPv4Address(node.ip) }
     engine.surroundings = node.subnet.map { [$0] } ?? []
@@ -198,6 +207,7 @@ public struct World: Sendable {
     case .network(let event): "network \(event)"
     case .synced(let host, let records, let boot): "synced \(host.number), \(records) records, boot \(boot)"
     case .faultEnds(let id): "fault \(id) ends"
+    case .stopping(let host, _): "stopping \(host.number)"
     case .traffic(let event): "traffic \(event)"
     case .machine: "machine"
     case nil: "input"
@@ -250,7 +260,7 @@ public struct World: Sendable {
     case .run(let id, let origin, let words): run(words, for: id, at: origin)
     case .request(let id, let host, let request):
       hostsByRequest[id] = host
-      if !sites[host].node.isUp {
+      if !sites[host].node.isUp || sites[host].isStopping {
         refuseConnection(id)
         return
       }
@@ -276,7 +286,8 @@ public struct World: Sendable {
       touch(host, cause: 0) { site, now, out in
         site.service.hangUp(id, on: &site.node, at: now)
       }
-    case .fault(let fault, let span): befall(fault, for: span)
+    case .fault(let fault, let span, let selectors):
+      befall(FaultParser.Order(fault: fault, span: span, selectors: selectors))
     case .daemon(let host, let event): befall(event, host)
     case .real(let host, let report): take(report, at: host)
     case .files(let host, let changes): apply(changes, to: host)
@@ -333,6 +344,9 @@ public struct World: Sendable {
     case .faultEnds(let id):
       hasher.mix(4 << 32 | UInt64(id.number))
       faultEnds(id)
+    case .stopping(let host, let boot):
+      hasher.mix(7 << 32 | UInt64(host.number))
+      continueStop(of: host, boot: boot)
     case .traffic(let event):
       hasher.mix(5 << 32)
       handle(event, cause: entry.sequence)
@@ -408,6 +422,7 @@ public struct World: Sendable {
     // Lent by `self`: through `sites[host].node` Swift 6.3 gives the node back before its engine is read, in debug builds.
     if self[host].engine.hasRegistryCalls { carryRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointNews { takeEndpointNews(of: host) }
+    if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
     if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
     if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }

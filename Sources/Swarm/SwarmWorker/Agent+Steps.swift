@@ -135,7 +135,7 @@ extension Agent {
       return
     }
     guard let container = runner.container.flatMap({ engine.container($0) }) else {
-      fail(id, "dockerexec: container destroyed", at: now, engine: engine, into: &out)
+      fail(id, "No such container: \(runner.task.value.name)", at: now, engine: engine, into: &out)
       return
     }
     if container.state.isRunning {

@@ -22,8 +22,9 @@ package struct ChaosVerb: ParsableCommand {
     let width = rows.map(\.0.count).max() ?? 0
     let selectors = [
       "", "NODES are names, patterns such as worker*, or: leader, followers, managers,",
-      "workers, all, one(X), random(2,X), random(30%,X), majority(X), minority(X),",
-      "node-of(web.2). Breaking faults take --for SPAN, after which they are mended.",
+      "workers, all, label:zone=a, one(X), random(2,X), random(30%,X), majority(X),",
+      "minority(X), node-of(web.2). TASKS are web.2, web, one(web) or random(2,web).",
+      "Faults that last take --for SPAN, after which they are mended.",
     ]
     return (rows.map { $0.0.padded(to: width + 3) + $0.1 } + selectors).joined(separator: "\n")
   }()
@@ -45,10 +46,11 @@ package struct ChaosVerb: ParsableCommand {
     }
 
     func text(of answer: JSON) throws -> String {
-      if answer["moot"].bool != true { return "" }
+      guard let reason = answer["reason"].string else { return "" }
+      let remark = "chaos \(words.joined(separator: " ")) changed nothing: \(reason)."
+      if answer["moot"].bool != true { return remark + "\n" }
       throw LabError.undecided(
-        "chaos \(words.joined(separator: " ")) changed nothing: that is so already. "
-          + "`swarmlab chaos ls\(lab.typed)` lists what lasts, `swarmlab status\(lab.typed)` who is up.")
+        remark + " `swarmlab chaos ls\(lab.typed)` lists what lasts, `swarmlab status\(lab.typed)` who is up.")
     }
   }
 
@@ -72,4 +74,9 @@ extension JSON {
   package static func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
 
   package var strings: [String] { array?.compactMap(\.string) ?? [] }
+}
+
+extension FaultOutcome {
+  /// As a lab's control API tells it.
+  package var json: JSON { ["moot": .bool(isMoot), "reason": reason.map(JSON.string) ?? .null] }
 }

@@ -11,16 +11,24 @@ package struct LoadVerb: ControlVerb {
       """)
 
   @OptionGroup package var lab: LabOption
-  @Argument(help: "The page: http://NODE:PORT/PATH, by a node's name or address.") var url: String
+  @Argument(help: "The page: http://NODE:PORT/PATH, by a node's name or address. tcp://NODE:PORT only connects.")
+  var url: String
   @Option(help: "Requests per second.") var rate: Int64 = 10
   @Option(name: .customLong("for"), help: "For how long, in virtual time: 30s, 2m.") var span: String = "10s"
   @Option(help: "How long each may take.") var timeout: String = "5s"
+  @Option(help: ArgumentHelp("The Host header, where it is not the URL's.", valueName: "name")) var host: String?
+  @Option(help: ArgumentHelp("Exit with 1 if requests are lost for longer than this.", valueName: "span"))
+  var maxOutage: String?
+  @Option(help: ArgumentHelp("Exit with 1 if more requests are lost: 50, or 1%.", valueName: "count")) var maxLost:
+    String?
   @Flag(help: "Print JSON.") var json: Bool = false
 
   package init() {}
 
   private var words: [String] {
-    [url, "--rate", String(rate), "--for", span, "--timeout", timeout] + (json ? ["--json"] : [])
+    let given = [("--host", host), ("--max-outage", maxOutage), ("--max-lost", maxLost)]
+    return [url, "--rate", String(rate), "--for", span, "--timeout", timeout] + (json ? ["--json"] : [])
+      + given.flatMap { flag, value in value.map { [flag, $0] } ?? [] }
   }
 
   package var command: ControlCommand { .tool(["load"] + words, at: .laptop) }

@@ -29,7 +29,7 @@ package final class Prompts {
   }
 
   /// Ends all shells and their background jobs.
-  func close() {
+  package func close() {
     for place in sessions.keys.sorted() { sessions[place]?.close() }
     scheduler.wait(atMost: .seconds(1)) { self.runningPrograms == 0 }
     // The tasks that only waited for a shell end, too.

@@ -5,7 +5,10 @@ import { faultVerb, plural } from './picture.js';
 // Beyond so many, machines are small tiles; beyond the second number only those in trouble are added.
 export const roomyLimit = 16;
 const tileLimit = 600;
-const faultWords = { kill: 'killed', 'power-cut': 'no power', wipe: 'wiped', freeze: 'frozen', cut: 'cut off' };
+const faultWords = {
+  kill: 'killed', 'power-cut': 'no power', stop: 'stopped', wipe: 'wiped', freeze: 'frozen', cut: 'cut off',
+  'fill-disk': 'disk full', hang: 'a task hangs', unhealthy: 'a task is unhealthy',
+};
 
 // The larger side of a partition is not drawn as broken.
 const hurts = ({ sides }, id) => sides.some(own => own.includes(id) && sides.every(side => own.length <= side.length));

@@ -47,7 +47,7 @@ export class Picture {
       const [a, b] = [one, other].map(id => fault.sides.findIndex(side => side.includes(id)));
       if (fault.sides.length === 2) return a >= 0 && b >= 0 && a !== b;
       const [verb, , blocked] = fault.words.split(' ');
-      const isBlocked = verb === 'block-port' && [port, port.split('/')[0]].includes(blocked);
+      const isBlocked = ['block-port', 'reject-port'].includes(verb) && [port, port.split('/')[0]].includes(blocked);
       return (a >= 0 || b >= 0) && (verb === 'cut' || isBlocked);
     });
   }

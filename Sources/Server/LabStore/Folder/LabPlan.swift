@@ -108,6 +108,17 @@ extension LabPlan {
       if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if shelf.isStrict { $0.field("strictImages", true) }
+      if !shelf.preloaded.isEmpty { $0.field("preloadedImages", shelf.preloaded) }
+      if !shelf.startups.isEmpty {
+        $0.field("startups") {
+          $0.array(Array(shelf.startups)) { writer, startup in
+            writer.object {
+              $0.field("persona", startup.key)
+              $0.field("span", startup.value.description)
+            }
+          }
+        }
+      }
       if !shelf.files.isEmpty {
         $0.field("personas") {
           $0.array(shelf.files) { writer, file in
@@ -160,7 +171,11 @@ extension LabPlan {
       guard let name = file["file"].string, let text = file["text"].string else { return nil }
       files.append(PersonaFile(name: name, text: text))
     }
-    guard let shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
+    guard var shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
+    shelf.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
+    for startup in document["startups"].array ?? [] {
+      shelf.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(span: $0) }
+    }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
     tlsSecret = document["tlsSecret"].string

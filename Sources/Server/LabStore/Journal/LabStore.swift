@@ -27,7 +27,7 @@ package final class LabStore {
   private let startBodies: Set<[UInt8]>
   /// What the epoch had cost, and this thread had used, when the store was opened.
   private let workBefore: Int64
-  private let threadBefore: Int64
+  private var threadBefore: Int64
   /// Whether the last attempt to write the state failed: what it held is then only in a whole new one.
   private var hasFailed = false
   /// What has been taken over from the world, and is yet to be written.
@@ -73,6 +73,9 @@ package final class LabStore {
 
   /// Writes down what was noted and only gathered.
   package func noteGathered() throws(LabError) { try journal.writeGathered() }
+
+  /// Counts the history so far as free, so that the next start replays it however long that takes.
+  func forgetWork() { threadBefore = ProcessFacts.threadTime }
 
   /// Takes note that the world has heard of something that could not be written: from here on the epoch cannot be repeated.
   package func noteGap() { serverState.hasGap = true }

@@ -20,10 +20,7 @@ package enum FaultVerdict: Equatable {
   case misspoken(String)
   /// They are one, but not here and now: there is no such node.
   case impossible(String)
-  /// What they are to break is broken already.
-  case moot
-  /// They break or mend something, or see to it that nothing is broken.
-  case effective
+  case possible(FaultOutcome)
 }
 
 /// The server's hold on a world: the calls that it makes, and nothing else.
@@ -108,7 +105,7 @@ extension WorldHandle {
       },
       verdict: { words in
         do throws(FaultParser.ParseError) {
-          return box.world.areMoot(try FaultParser.orders(words, in: box.world)) ? .moot : .effective
+          return .possible(FaultOutcome(of: try FaultParser.orders(words, in: box.world), in: box.world))
         } catch {
           return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
         }
@@ -183,7 +180,9 @@ extension WorldHandle {
     case .real(let node, let report): [.real(HostID(node), report)]
     case .files(let node, let changes): [.files(HostID(node), changes)]
     case .fault(let words):
-      ((try? FaultParser.orders(words, in: world)) ?? []).map { .fault($0.fault, for: $0.span) }
+      ((try? FaultParser.orders(words, in: world)) ?? []).map {
+        .fault($0.fault, for: $0.span, selectors: $0.selectors)
+      }
     case .connect(let id, let port):
       [
         .connect(

@@ -37,7 +37,7 @@ import World
     case .close(let socket), .reset(let socket):
       guard let duct = connections.removeValue(forKey: socket) else { return false }
       duct?.close()
-    case .echo(_, let address, _): return has(address)
+    case .echo(_, let address, _, _): return has(address)
     default: return false
     }
     return true

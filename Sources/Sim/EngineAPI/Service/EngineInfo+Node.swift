@@ -27,7 +27,7 @@ extension EngineInfo {
     genericResources = node.describe().resources.generic
     memory = Int64(node.engine.config.memory)
     eventListeners = node.isManager ? 1 : 0
-    self.now = now
+    self.now = now + node.engine.condition.clockSkew
     swarm = EngineSwarmInfo(node)
     switch summary {
     case .success(let summary): swarm.summary = summary

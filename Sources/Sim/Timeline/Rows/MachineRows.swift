@@ -55,7 +55,7 @@ struct MachineRows {
         let sides: [[HostID]] =
           switch active.fault {
           case .partition(let some, let others): [some, others]
-          case .block(let one, let other): [[one], [other]]
+          case .block(let one, let other), .blockOneWay(let one, let other): [[one], [other]]
           default: [active.fault.hosts]
           }
         let row: JSON = [

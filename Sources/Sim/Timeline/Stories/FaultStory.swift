@@ -1,3 +1,4 @@
+import Engine
 import SimBase
 import SimKernel
 import SimSockets
@@ -14,7 +15,7 @@ struct FaultStory {
       TimelineEvent(.repair, end(of: active.fault), about: names(active.fault.hosts))
     }
     let begun = now.filter { !before.contains($0) }.map { active in
-      let off = active.fault.hosts.filter { [.kill($0), .powerCut($0), .wipe($0)].contains(active.fault) }
+      let off = active.fault.downedHost.map { [$0] } ?? []
       return TimelineEvent(
         .failure, beginning(of: active.fault), about: names(active.fault.hosts),
         keys: [.init(.fault, active.id)] + names(off).map { .init(.off, $0) })
@@ -29,6 +30,17 @@ struct FaultStory {
     return switch fault {
     case .kill: "\(nodes) is killed, and its containers with it."
     case .powerCut: "\(nodes) loses power, without a word to anybody."
+    case .stop: "\(nodes) shuts down in good order."
+    case .blockOneWay(let a, let b): "\(world.name(of: a)) can no longer connect to \(world.name(of: b))."
+    case .rejectPort(_, let port, let transport):
+      "The firewall of \(nodes) rejects port \(port)\(transport.map { "/" + $0.name } ?? "")."
+    case .narrowMTU(_, let size): "The cable of \(nodes) begins to drop packets of more than \(size) bytes."
+    case .fullDisk: "The disk of \(nodes) is full."
+    case .skew(_, let span): "The clock of \(nodes) is \(span < .zero ? "\(.zero - span) behind" : "\(span) ahead")."
+    case .task(let fault, _, _, let name):
+      "\(name) on \(nodes) \(fault == .hang ? "hangs" : "fails its health checks")."
+    case .registry(let name, let failure):
+      "\(name == "all" ? "Every registry" : "The registry \(name)") \(failure == .down ? "is down" : "refuses pulls as too many")."
     case .wipe: "\(nodes) dies and loses its disk."
     case .freeze: "\(nodes) freezes: its connections stay, but it answers nothing."
     case .cut: "The cable of \(nodes) is pulled. Its containers go on running."
@@ -46,11 +58,13 @@ struct FaultStory {
   private func end(of fault: Fault) -> String {
     let nodes = names(fault.hosts).inWords
     return switch fault {
-    case .kill(let host), .powerCut(let host), .wipe(let host):
+    case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
       world.isThere(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
     case .freeze: "\(nodes) is frozen no longer."
     case .cut: "The cable of \(nodes) is plugged in again."
     case .partition: "The partition is healed."
+    case .task(_, let host, let container, let name) where !world[host].engine.isAlive(container):
+      "The broken container of \(name) has ended."
     default: "Healed: \(FaultParser.words(for: fault, in: world))."
     }
   }
@@ -61,9 +75,10 @@ extension World {
   func troubles(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
     func gravity(_ fault: Fault) -> Int {
       switch fault {
-      case .kill, .powerCut, .wipe, .freeze, .cut: 3
-      case .block, .partition: 2
-      case .blockPort(_, let port, _): ports.contains(port) ? 2 : 0
+      case .kill, .powerCut, .stop, .wipe, .freeze, .cut: 3
+      case .block, .blockOneWay, .partition: 2
+      case .task, .narrowMTU: 0
+      case .blockPort(_, let port, _), .rejectPort(_, let port, _): ports.contains(port) ? 2 : 0
       default: 1
       }
     }

@@ -11,19 +11,30 @@ struct LoadReport: Sendable {
   private let plan: LoadPlan
   /// How long each request took, in microseconds.
   private var times = Table<Kind, [UInt32]>()
+  /// When each lost request was sent.
+  private var losses: [Duration] = []
 
   init(_ plan: LoadPlan) { self.plan = plan }
 
-  mutating func count(_ outcome: String, by answerer: String, after span: Duration) {
+  static let connected: String = "connected"
+
+  /// Whether a request got no answer, or one by which the server admits a fault of its own.
+  static func isLoss(_ outcome: String) -> Bool {
+    !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
+  }
+
+  mutating func count(_ outcome: String, of number: Int, by answerer: String, after span: Duration) {
+    if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
     times[Kind(outcome: outcome, answerer: answerer), default: []].append(
       UInt32(clamping: span.nanoseconds / 1_000))
   }
 
   private var total: Int { times.reduce(0) { $0 + $1.value.count } }
-  /// Requests without an answer, and those that a server answered with a fault of its own.
-  private var lost: Int {
-    times.filter { !("1"..."4").contains(String($0.key.outcome.prefix(1))) }.reduce(0) { $0 + $1.value.count }
-  }
+  private var lost: Int { losses.count }
+  private var outage: Duration { Outage.episodes(of: losses, interval: plan.interval).length }
+
+  /// The thresholds that were broken, in words.
+  var breaches: [String] { plan.thresholds.breaches(outage: outage, lost: lost, of: total) }
 
   var text: String { plan.isJSON ? json : table }
 
@@ -38,7 +49,7 @@ struct LoadReport: Sendable {
     let lines = rows.map { row in
       zip(row, widths).map { $0.padded(to: $1) }.joined(separator: "   ").trimmed() + "\n"
     }
-    return lines.joined() + "\n\(total) requests, \(lost) lost\n"
+    return lines.joined() + (lost > 0 ? "\noutage \(outage.tenths) s" : "") + "\n\(total) requests, \(lost) lost\n"
   }
 
   private static func span(_ microseconds: UInt32) -> String {
@@ -52,7 +63,8 @@ struct LoadReport: Sendable {
         + "\"count\":\(spans.count),\"fastestMicroseconds\":\(sorted[0]),"
         + "\"medianMicroseconds\":\(sorted[sorted.count / 2]),\"slowestMicroseconds\":\(sorted[sorted.count - 1])}"
     }
-    return "{\"requests\":\(total),\"lost\":\(lost),\"answers\":[\(rows.joined(separator: ","))]}\n"
+    return
+      "{\"requests\":\(total),\"lost\":\(lost),\"outageSeconds\":\(outage.tenths),\"answers\":[\(rows.joined(separator: ","))]}\n"
   }
 
   private static func quoted(_ text: String) -> String {

@@ -1,90 +1,6 @@
 import SimBase
 import SimSockets
 
-/// What a load is to be: how many requests, to whom, for how long.
-public struct LoadPlan: Sendable, Equatable {
-  /// The host, the port and the path that are asked.
-  public var host = ""
-  /// The port.
-  public var port: UInt16 = 80
-  /// The path with its query.
-  public var path = "/"
-  /// Requests per second.
-  public var rate: Int64 = 10
-  /// For how long they begin.
-  public var span = Duration.seconds(10)
-  /// How long each may take.
-  public var patience = Duration.seconds(5)
-  /// Whether the report is JSON.
-  public var isJSON = false
-
-  /// Why words are no load.
-  public struct Trouble: Error, Sendable, Equatable {
-    /// What is wrong and what would be right.
-    public var reason: String
-  }
-
-  /// How it is used.
-  public static let usage = "load http://NODE:PORT/ [--rate N] [--for SPAN] [--timeout SPAN] [--json]"
-  /// So many requests keep their times; more would say nothing new.
-  static let mostRequests: Int64 = 1_000_000
-
-  /// The words after `load`.
-  public init(_ words: [String]) throws(Trouble) {
-    var urls: [String] = []
-    var rest = words[...]
-    while let word = rest.popFirst() {
-      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
-      func value() throws(Trouble) -> String {
-        guard let value = parts.count > 1 ? parts[1] : rest.popFirst() else {
-          throw Trouble(reason: "\(word) needs a value: \(LoadPlan.usage)")
-        }
-        return value
-      }
-      switch parts.first ?? "" {
-      case "--rate":
-        let text = try value()
-        guard let rate = Int64(text), rate > 0 else {
-          throw Trouble(reason: "--rate takes a number per second, not '\(text)'")
-        }
-        self.rate = rate
-      case "--for": span = try LoadPlan.span(value(), "--for")
-      case "--timeout": patience = try LoadPlan.span(value(), "--timeout")
-      case "--json": isJSON = true
-      case let flag where flag.hasPrefix("-"): throw Trouble(reason: "load has no \(flag): \(LoadPlan.usage)")
-      default: urls.append(word)
-      }
-    }
-    guard urls.count == 1, let url = urls.first else { throw Trouble(reason: "load takes one URL: \(LoadPlan.usage)") }
-    try read(url)
-    if requests > LoadPlan.mostRequests {
-      throw Trouble(reason: "that would be \(requests) requests; at most \(LoadPlan.mostRequests) go at a time")
-    }
-  }
-
-  /// How many requests there will be.
-  var requests: Int64 { max(1, span.milliseconds.saturatingMultiply(rate) / 1_000) }
-
-  private static func span(_ text: String, _ flag: String) throws(Trouble) -> Duration {
-    guard let span = Duration(span: text), span > .zero else {
-      throw Trouble(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
-    }
-    return span
-  }
-
-  private mutating func read(_ url: String) throws(Trouble) {
-    let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : url
-    if bare.includes("://") { throw Trouble(reason: "only http:// is answered in a lab, not '\(url)'") }
-    let authority = bare.prefix { $0 != "/" }
-    let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
-    guard let name = parts.first, !name.isEmpty, parts.count <= 2,
-      let port = parts.count > 1 ? UInt16(parts[1]) : 80
-    else { throw Trouble(reason: "'\(url)' is no address: write http://NODE:PORT/") }
-    (host, self.port) = (String(name), port)
-    path = bare.dropFirst(authority.count).isEmpty ? "/" : String(bare.dropFirst(authority.count))
-  }
-}
-
 /// Asks for a page again and again at an even pace, each time on a connection of its own, and counts what comes back, by
 /// whom: what an update costs its users.
 struct LoadRun: NetProgram {
@@ -96,6 +12,7 @@ struct LoadRun: NetProgram {
   }
 
   private let plan: LoadPlan
+  private let request: [UInt8]
   private var address: IPv4Address?
   private var began: Instant?
   private var sent: Int64 = 0
@@ -107,6 +24,8 @@ struct LoadRun: NetProgram {
   init(_ plan: LoadPlan) {
     self.plan = plan
     report = LoadReport(plan)
+    let host = plan.hostHeader ?? "\(plan.host):\(plan.port)"
+    request = Array("GET \(plan.path) HTTP/1.1\r\nHost: \(host)\r\nConnection: close\r\n\r\n".utf8)
   }
 
   var nextDeadline: Instant? {
@@ -115,7 +34,7 @@ struct LoadRun: NetProgram {
   }
 
   private var nextShot: Instant? {
-    sent < plan.requests ? began.map { $0 + .nanoseconds(1_000_000_000 / plan.rate) * sent } : nil
+    sent < plan.requests ? began.map { $0 + plan.interval * sent } : nil
   }
 
   /// The world knows who has taken a connection.
@@ -137,8 +56,11 @@ struct LoadRun: NetProgram {
       finish(6, &out)
     case .due: fire(at: now, &out)
     case .connected(let socket):
-      let head = "GET \(plan.path) HTTP/1.1\r\nHost: \(plan.host):\(plan.port)\r\nConnection: close\r\n\r\n"
-      out.post(.send(socket, Array(head.utf8)))
+      if plan.onlyConnects {
+        end(socket, LoadReport.connected, at: now, &out)
+      } else {
+        out.post(.send(socket, request))
+      }
     case .received(let socket, let bytes): received(bytes, on: socket, at: now, &out)
     case .finished(let socket):
       guard case .own(let number) = socket, var shot = shots[number] else { return }
@@ -183,14 +105,20 @@ struct LoadRun: NetProgram {
     out.post(.close(socket))
     // `HTTP/1.1 200 OK` says what matters after its version.
     let words = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
-    report.count(words, by: shot.answerer, after: now - shot.began)
+    if !plan.listsLosses {
+      report.count(words, of: number, by: shot.answerer, after: now - shot.began)
+    } else if LoadReport.isLoss(words) {
+      out.post(.write(.output, Array("\(number - 1) \(words)\n".utf8)))
+    }
     if sent == plan.requests && shots.isEmpty { finish(0, &out) }
   }
 
   private mutating func finish(_ code: Int32, _ out: inout Outbox<NetOrder>) {
     if isOver { return }
     isOver = true
-    if code != 6 { out.post(.write(.output, Array(report.text.utf8))) }
-    out.post(.exit(code))
+    if code == 6 || plan.listsLosses { return out.post(.exit(code)) }
+    out.post(.write(.output, Array(report.text.utf8)))
+    for breach in report.breaches { out.post(.write(.error, Array("load: \(breach)\n".utf8))) }
+    out.post(.exit(code == 0 && !report.breaches.isEmpty ? 1 : code))
   }
 }

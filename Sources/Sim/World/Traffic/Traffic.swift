@@ -175,6 +175,8 @@ struct Way: Sendable, Equatable {
     var to: HostID
     var port: UInt16
     var transport: Transport
+    /// The overlay network whose tunnel it is.
+    var overlay: EngineNetworkID?
   }
 
   var legs: [Leg] = []
@@ -184,6 +186,14 @@ struct Way: Sendable, Equatable {
   func going(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
     var way = self
     if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
+    return way
+  }
+
+  func tunnelling(from: HostID, to: HostID, on overlay: EngineNetworkID) -> Way {
+    var way = self
+    if from != to {
+      way.legs.append(Leg(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
+    }
     return way
   }
 }

@@ -36,7 +36,8 @@ extension World {
     case .finish(let socket): send(.finish, from: speaker.end(socket))
     case .close(let socket): close(speaker.end(socket), with: .finish)
     case .reset(let socket): close(speaker.end(socket), with: .reset)
-    case .echo(let number, let address, let hops): echo(number, to: address, hops: hops, for: speaker, from: origin)
+    case .echo(let number, let address, let hops, let size):
+      echo(number, to: address, hops: hops, size: size, for: speaker, from: origin)
     // These are between the program and its machine.
     case .write, .readInput, .save, .exit: break
     }
@@ -62,20 +63,24 @@ extension World {
     defer { traffic.dealtBefore = nil }
     switch route(flow.origin, to: flow.target, over: flow.transport) {
     case .reached(let listener, let way):
-      guard passes(way) else { return knockLater(id) }
+      guard passes(way) else { return knockInVain(id, on: way) }
       traffic.flows.update(id) { flow in
         flow.way = way
         flow.listener = listener
       }
       traffic.schedule.append((.arrive(id), now + travelTime(way)))
     case .refused(let way):
-      guard passes(way) else { return knockLater(id) }
+      guard passes(way) else { return knockInVain(id, on: way) }
       noteMiss(of: id)
       fail(id, .refused, at: now + travelTime(way) + travelTime(way))
     case .silence: knockLater(id)
     case .noRoute: fail(id, .noRoute, at: now + World.addressPatience)
     case .outside: fail(id, .refused, at: now + World.outsideTime)
     }
+  }
+
+  private mutating func knockInVain(_ id: FlowID, on way: Way) {
+    if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { knockLater(id) }
   }
 
   /// The kernel knocks again after 1, 3, 7, … seconds, and gives up after 127.
@@ -176,16 +181,20 @@ extension World {
       // A machine's own port takes all.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
     }
-    for cargo in flow[fromCaller].waiting {
+    var waiting = flow[fromCaller].waiting[...]
+    // 52 bytes are the headers of IP and TCP.
+    while let cargo = waiting.first, fits(cargo.size + 52, through: flow.way) {
+      waiting.removeFirst()
       let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.deliver(
         Delivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
     }
     traffic.flows.update(id) { flow in
-      flow[fromCaller].waiting = []
-      flow[fromCaller].resends = 0
+      flow[fromCaller].waiting = Array(waiting)
+      if waiting.isEmpty { flow[fromCaller].resends = 0 }
     }
+    if !waiting.isEmpty { resendLater(id, fromCaller: fromCaller) }
   }
 
   /// TCP sends again after a fifth of a second, and then ever later.
@@ -267,38 +276,12 @@ extension World {
     }
   }
 
-  // MARK: Cables
-
   /// For how long an address is asked for that nobody has. Source: Linux `net.ipv4.neigh.default`, three tries.
   private static let addressPatience = Duration.milliseconds(3_060)
   /// A way to the internet and back.
   static let outsideTime = Duration.milliseconds(9)
   /// How often the kernel sends again. Source: Linux `tcp_retries2`.
   private static let mostResends = 15
-
-  /// Whether all cables of a way let something pass.
-  mutating func passes(_ way: Way) -> Bool {
-    if let door = way.entrance {
-      if faults.contains(.cut(door.to)) || network.isBlocked(door.port, at: door.to, datagrams: door.transport == .udp)
-      {
-        return false
-      }
-    }
-    for leg in way.legs
-    where !network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp) {
-      network.noteStopped(leg.from, leg.to)
-      return false
-    }
-    return true
-  }
-
-  /// How long something takes on a way: a little within a machine, and what its cables take.
-  mutating func travelTime(_ way: Way) -> Duration {
-    var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
-    for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
-    if let door = way.entrance { time += network.slowness(at: door.to) }
-    return time
-  }
 }
 
 extension Delivery.Recipient {
@@ -332,6 +315,8 @@ extension FlowEnd {
 }
 
 extension Cargo {
+  fileprivate var size: Int { if case .bytes(let bytes) = self { bytes.count } else { 0 } }
+
   fileprivate func event(on socket: SocketNumber) -> NetEvent {
     switch self {
     case .bytes(let bytes): .received(socket, bytes)

@@ -12,6 +12,8 @@ import Workloads
 struct HostCommand: Sendable {
   let origin: Origin
   var machine: any NetProgram
+  /// Whether it is a load whose report names who answered.
+  var wantsAnswerers: Bool = false
   /// When the next wake in the queue comes.
   var armed: Instant?
 }
@@ -22,8 +24,12 @@ extension World {
   /// Runs a network command on a machine; what it writes and its exit code are outputs.
   mutating func run(_ words: [String], for id: RequestID, at origin: Origin) {
     let machine: any NetProgram
+    var wantsAnswerers = false
     if words.first == "load" {
-      do throws(LoadPlan.Trouble) { machine = LoadRun(try LoadPlan(Array(words.dropFirst()))) } catch {
+      do throws(LoadPlan.Trouble) {
+        let plan = try LoadPlan(Array(words.dropFirst()))
+        (machine, wantsAnswerers) = (LoadRun(plan), !plan.listsLosses)
+      } catch {
         return refuse(id, "load: \(error.reason)", code: 64)
       }
     } else if let tool = NetTool.program(for: words, flavor: .debian, isTerminal: true) {
@@ -31,7 +37,7 @@ extension World {
     } else {
       return refuse(id, "\(words.first ?? ""): command not found", code: 127)
     }
-    traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine)
+    traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
     stepHostCommand(id, .started)
   }
 
@@ -42,7 +48,7 @@ extension World {
 
   /// Tells a load who has taken its connection.
   private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
-    guard var load = traffic.hostCommands[id]?.machine as? LoadRun,
+    guard traffic.hostCommands[id]?.wantsAnswerers == true, var load = traffic.hostCommands[id]?.machine as? LoadRun,
       let flow = traffic.sockets[.hostCommand(id, socket)],
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name

@@ -97,9 +97,9 @@ extension World {
 
   /// A program pings an address. Whoever is not there says nothing.
   mutating func echo(
-    _ number: Int, to address: IPv4Address, hops: Int, for speaker: Delivery.Recipient, from origin: Origin
+    _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
-    guard let (way, extra) = pingWay(origin, to: address), passes(way) else { return }
+    guard let (way, extra) = pingWay(origin, to: address), passes(way), fits(size + 28, through: way) else { return }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, dice: &traffic.dice) { return }
     let time = travelTime(way) + travelTime(way) + extra
     // Each cable on the way is a hop, and the machine that routes it.
@@ -132,7 +132,7 @@ extension World {
           return (Way(), .zero)
         }
         guard let place = picture.place(at: address), self[place.owner].isUp else { return nil }
-        return (Way().going(from: host, to: place.owner, port: World.overlayPort, over: .udp), .zero)
+        return (Way().tunnelling(from: host, to: place.owner, on: record.id), .zero)
       }
       if !self[host].engine.leadsOut(container) { return nil }
     }

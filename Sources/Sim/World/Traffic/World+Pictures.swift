@@ -43,6 +43,7 @@ extension World {
   /// Cables, ports or nodes have changed, and with them who hears of whom.
   mutating func gossipChanged() {
     for host in hosts {
+      traffic.gossip.set(host, lossPercent: network.lossPercent(at: host))
       let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
       guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
       let now = now
@@ -51,17 +52,19 @@ extension World {
     var clusters = Table<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
     for members in clusters.values {
-      let (network, standing) = (network, members.filter { self[$0].isUp && !isFrozen($0) })
+      let network = network
+      let standing = members.filter { self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < Gossip.fatalLoss }
       traffic.gossip.changed(members, at: now) { a, b in
         // A ping that takes longer than a probe's second finds nobody.
         guard standing.contains(a), standing.contains(b), network.slowness(between: a, b) < .milliseconds(500) else {
           return .none
         }
-        let port = SwarmNode.gossipPort
-        let (hasDatagrams, hasConnections) = (
-          network.isOpen(port, from: a, to: b, datagrams: true), network.isOpen(port, from: a, to: b, datagrams: false)
-        )
-        return hasDatagrams ? .whole : hasConnections ? .withoutDatagrams : .none
+        // Either may begin: the other's answers carry its news.
+        func isOpen(datagrams: Bool) -> Bool {
+          network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
+            || network.isOpen(SwarmNode.gossipPort, from: b, to: a, datagrams: datagrams)
+        }
+        return isOpen(datagrams: true) ? .whole : isOpen(datagrams: false) ? .withoutDatagrams : .none
       }
     }
   }

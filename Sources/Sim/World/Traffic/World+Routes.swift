@@ -172,7 +172,7 @@ extension World {
     to place: NetworkView.Place, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
     _ way: Way
   ) -> Verdict {
-    let way = way.going(from: host, to: place.owner, port: World.overlayPort, over: .udp)
+    let way = way.tunnelling(from: host, to: place.owner, on: place.record.network)
     guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
     else { return .silence }

@@ -21,7 +21,7 @@ struct DistributionOperation: EngineOperation {
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     let config = node.engine.config
-    nextDeadline = turn.now + config.costs.manifest.lowerBound * config.registry.slowdown
+    nextDeadline = turn.now + config.costs.manifest.lowerBound
   }
 
   mutating func hear(

@@ -51,9 +51,7 @@ extension ImageCall {
     case .commit(let wish): return .answer(try wish.answer(on: &node, at: now))
     case .save(let names): return .answer(try .saved(names, on: &node, at: now))
     case .load(let bytes): return .operation(LoadOperation(archive: bytes))
-    case .search(let search):
-      if node.engine.config.registry.fault == .down { throw APIError(.registryUnreachable("index.docker.io")) }
-      return .answer(search.answer())
+    case .search(let search): return .answer(search.answer())
     }
   }
 }

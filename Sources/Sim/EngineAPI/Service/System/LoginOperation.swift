@@ -20,11 +20,10 @@ struct LoginOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let fault = node.engine.config.registry.fault
-    guard fault != .down, !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
+    guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
       return turn.answer(answer(to: .unknownHost))
     }
-    guard let login, fault != .unauthorized else {
+    guard let login else {
       let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
       return turn.answer(.refusal(APIError(.unauthorized, text)))
     }
@@ -40,6 +39,7 @@ struct LoginOperation: EngineOperation {
     case .unknownHost: .refusal(APIError(.registryUnreachable(host)))
     case .refused: .refusal(APIError(.registryRefused(host)))
     case .plainText: .refusal(APIError(.registrySpeaksNoTLS(host)))
+    case .unavailable(let why): .refusal(APIError(.system, why))
     case .unauthorized:
       .refusal(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
     case .elsewhere, .absent, .tags, .found, .stored, .failed:

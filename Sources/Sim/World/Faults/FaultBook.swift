@@ -23,10 +23,12 @@ public struct ActiveFault: Sendable, Equatable {
   public let since: Instant
   /// When it ends by itself; nil for one that does not.
   public let until: Instant?
-  /// How many messages its nodes could not get through before it came.
-  fileprivate(set) var stoppedBefore: UInt64
-  /// How many messages its nodes had lost on bad cables before it came.
-  fileprivate(set) var lostBefore: UInt64
+  /// The words that chose its nodes, such as `leader`. A remedy with one of them means the same nodes. Not stored.
+  public let selectors: [String]
+
+  public init(id: FaultID, fault: Fault, since: Instant, until: Instant?, selectors: [String] = []) {
+    (self.id, self.fault, self.since, self.until, self.selectors) = (id, fault, since, until, selectors)
+  }
 }
 
 /// The faults that last now. Each is a layer of its own: what two of them break stays broken until both are mended.
@@ -38,13 +40,10 @@ public struct FaultBook: Sendable, Equatable {
   /// No faults.
   public init() {}
 
-  mutating func add(_ fault: Fault, since now: Instant, until: Instant?, stoppedBefore: UInt64, lostBefore: UInt64)
-    -> FaultID
-  {
+  mutating func add(_ fault: Fault, since now: Instant, until: Instant?, selectors: [String]) -> FaultID {
     last += 1
     let id = FaultID(number: last)
-    active.append(
-      ActiveFault(id: id, fault: fault, since: now, until: until, stoppedBefore: stoppedBefore, lostBefore: lostBefore))
+    active.append(ActiveFault(id: id, fault: fault, since: now, until: until, selectors: selectors))
     return id
   }
 
@@ -59,14 +58,7 @@ public struct FaultBook: Sendable, Equatable {
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
   /// Whether one of them keeps a machine down.
-  public func keepsDown(_ host: HostID) -> Bool {
-    contains(.kill(host)) || contains(.powerCut(host)) || contains(.wipe(host))
-  }
-
-  /// Begins to count anew what they do: the network that had counted is gone.
-  mutating func forgetCounts() {
-    for index in active.indices { (active[index].stoppedBefore, active[index].lostBefore) = (0, 0) }
-  }
+  public func keepsDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }
 
 extension FaultBook: Archivable {
@@ -80,7 +72,7 @@ extension FaultBook: Archivable {
       a.field(&since)
       a.field(&until)
       if a.isReading {
-        active = ActiveFault(id: id, fault: fault, since: since, until: until, stoppedBefore: 0, lostBefore: 0)
+        active = ActiveFault(id: id, fault: fault, since: since, until: until)
       }
     }
   }
@@ -88,5 +80,5 @@ extension FaultBook: Archivable {
 
 extension ActiveFault {
   fileprivate static let blank = ActiveFault(
-    id: FaultID(number: 0), fault: Fault(), since: .zero, until: nil, stoppedBefore: 0, lostBefore: 0)
+    id: FaultID(number: 0), fault: Fault(), since: .zero, until: nil)
 }

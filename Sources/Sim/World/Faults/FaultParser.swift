@@ -1,3 +1,4 @@
+import Engine
 import SimBase
 import SimKernel
 import SimSockets
@@ -29,18 +30,30 @@ public enum FaultParser {
   public static let verbs: [Verb] = [
     Verb(word: "kill", usage: "NODES", sentence: "the nodes' processes die; their disks stay"),
     Verb(word: "power-cut", usage: "NODES", sentence: "as kill, but unsynced writes go, and nobody is told"),
+    Verb(word: "stop", usage: "NODES", sentence: "the nodes shut down in good order"),
     Verb(word: "restart", usage: "NODES", sentence: "the nodes start again"),
     Verb(word: "freeze", usage: "NODES", sentence: "the nodes' processes stand still; connections stay"),
     Verb(word: "thaw", usage: "NODES", sentence: "the nodes' processes go on"),
     Verb(word: "wipe", usage: "NODES", sentence: "the nodes die, and have empty disks when they restart"),
     Verb(word: "cut", usage: "NODES", sentence: "the nodes' cables are pulled"),
     Verb(word: "block", usage: "NODES NODES", sentence: "nothing passes between the one and the other"),
+    Verb(word: "block-one-way", usage: "NODES NODES", sentence: "the one cannot connect to the other"),
     Verb(word: "unblock", usage: "NODES NODES", sentence: "everything passes between them again"),
     Verb(word: "partition", usage: "NODES | NODES", sentence: "nothing passes between the sides"),
     Verb(word: "block-port", usage: "NODES PORT[/udp]", sentence: "nothing passes to this port of the nodes"),
+    Verb(word: "reject-port", usage: "NODES PORT[/udp]", sentence: "the same, and callers are told at once"),
     Verb(word: "unblock-port", usage: "NODES PORT[/udp]", sentence: "the port can be reached again"),
     Verb(word: "slow", usage: "NODES SPAN", sentence: "all that the nodes send and get takes so much longer"),
     Verb(word: "lossy", usage: "NODES PERCENT", sentence: "so many of their messages are lost and sent again"),
+    Verb(word: "mtu", usage: "NODES BYTES", sentence: "their cables silently drop larger packets"),
+    Verb(word: "fill-disk", usage: "NODES", sentence: "the nodes' disks are full"),
+    Verb(word: "skew", usage: "NODES SPAN", sentence: "their clocks are ahead, or with -SPAN behind"),
+    Verb(word: "kill-task", usage: "TASKS", sentence: "the tasks' programs get SIGKILL"),
+    Verb(word: "oom", usage: "TASKS", sentence: "they are killed for want of memory"),
+    Verb(word: "hang", usage: "TASKS", sentence: "they accept connections and answer nothing"),
+    Verb(word: "unhealthy", usage: "TASKS", sentence: "their health checks fail"),
+    Verb(word: "registry-down", usage: "[ADDRESS | all]", sentence: "Docker Hub, or another registry, answers 503"),
+    Verb(word: "registry-limit", usage: "[ADDRESS | all]", sentence: "it refuses pulls as too many"),
     Verb(word: "heal", usage: "ID | NODES | all", sentence: "mends one fault, those of the nodes, or all of them"),
   ]
 
@@ -50,6 +63,8 @@ public enum FaultParser {
     public var fault: Fault
     /// After which time it is mended; nil for never.
     public var span: Duration?
+    /// The words that chose its nodes.
+    public var selectors: [String] = []
   }
 
   /// The faults that the words mean in this world, in the nodes' order.
@@ -57,19 +72,43 @@ public enum FaultParser {
     var (words, span) = try takeSpan(from: words)
     guard let verb = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     words.removeFirst()
-    if span != nil && ["restart", "thaw", "unblock", "unblock-port", "heal"].contains(verb) {
+    let isRemedy = ["restart", "start", "thaw", "unblock", "unblock-port", "heal"].contains(verb)
+    if span != nil && (isRemedy || ContainerFault(rawValue: verb)?.lasts == false) {
       throw ParseError(reason: "chaos \(verb) does not last, so it takes no --for", isUsage: true)
     }
-    return try faults(verb, words, in: world).map { Order(fault: $0, span: span) }
+    var targets = FaultTargets(world, forRemedy: isRemedy)
+    return try faults(verb, words, &targets, in: world).map { fault in
+      let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
+      return Order(fault: fault, span: span, selectors: selectors)
+    }
   }
 
-  private static func faults(_ verb: String, _ words: [String], in world: any FaultContext) throws(ParseError)
+  private static func faults(
+    _ verb: String, _ words: [String], _ targets: inout FaultTargets, in world: any FaultContext
+  ) throws(ParseError)
     -> [Fault]
   {
-    var targets = FaultTargets(world)
+    if let fault = ContainerFault(rawValue: verb) { return try taskFaults(fault, words, &targets) }
+    if let failure = Fault.RegistryFailure(rawValue: verb) {
+      if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw misused(verb) }
+      return [.registry(words.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io", failure)]
+    }
     switch verb {
     case "kill": return try each(words, verb, &targets).map(Fault.kill)
     case "power-cut": return try each(words, verb, &targets).map(Fault.powerCut)
+    case "stop": return try each(words, verb, &targets).map(Fault.stop)
+    case "fill-disk": return try each(words, verb, &targets).map(Fault.fullDisk)
+    case "mtu":
+      guard words.count >= 2, let size = words.last.flatMap({ Int($0) }), (68..<1500).contains(size) else {
+        throw misused(verb)
+      }
+      return try each(words.dropLast(), verb, &targets).map { .narrowMTU($0, size) }
+    case "skew":
+      let text = words.last ?? ""
+      guard words.count >= 2, let span = Duration(span: String(text.drop { "+-".contains($0) })), span > .zero,
+        span <= InputLimits.virtualTime
+      else { throw misused(verb) }
+      return try each(words.dropLast(), verb, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - span : span) }
     case "restart", "start": return try each(words, verb, &targets).map(Fault.restart)
     case "freeze": return try each(words, verb, &targets).map(Fault.freeze)
     case "thaw": return try each(words, verb, &targets).map(Fault.thaw)
@@ -84,12 +123,13 @@ public enum FaultParser {
       guard words.count >= 2, let percent, (1...99).contains(percent) else { throw misused(verb) }
       return try each(words.dropLast(), verb, &targets).map { .lossy($0, percent: percent) }
     case "cut": return try each(words, verb, &targets).map(Fault.cut)
-    case "block", "unblock":
+    case "block", "block-one-way", "unblock":
       guard words.count == 2 else { throw misused(verb) }
       let (some, others) = (try targets.hosts(words[0]), try targets.hosts(words[1]))
-      return some.flatMap { a in
-        others.filter { $0 != a }.map { b in verb == "block" ? Fault.block(a, b) : Fault.unblock(a, b) }
-      }
+      let make = verb == "block" ? Fault.block : verb == "unblock" ? Fault.unblock : Fault.blockOneWay
+      let faults = some.flatMap { a in others.filter { $0 != a }.map { make(a, $0) } }
+      if faults.isEmpty { throw ParseError(reason: "\(words[0]) and \(words[1]) are the same node: name two") }
+      return faults
     case "partition":
       let sides = words.split(separator: "|", omittingEmptySubsequences: false)
       guard sides.count == 2 else { throw misused(verb) }
@@ -98,21 +138,36 @@ public enum FaultParser {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
-    case "block-port", "unblock-port":
+    case "block-port", "reject-port", "unblock-port":
       let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
       let transport = parts.count == 2 ? Transport(name: parts[1]) : nil
       guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
         throw misused(verb)
       }
-      return try each(words.dropLast(), verb, &targets).map {
-        verb == "block-port" ? .blockPort($0, port, over: transport) : .unblockPort($0, port, over: transport)
-      }
+      let make = verb == "block-port" ? Fault.blockPort : verb == "reject-port" ? Fault.rejectPort : Fault.unblockPort
+      return try each(words.dropLast(), verb, &targets).map { make($0, port, transport) }
     case "heal": return try healing(words, world, &targets)
     default: throw ParseError(reason: "there is no fault '\(verb)': \(list)", isUsage: true)
     }
   }
 
-  /// What `chaos heal` mends: a fault by its name; all that name a node; all there are.
+  private static func taskFaults(
+    _ fault: ContainerFault, _ words: [String], _ targets: inout FaultTargets
+  ) throws(ParseError) -> [Fault] {
+    if words.isEmpty { throw misused(fault.rawValue) }
+    var faults: [Fault] = []
+    for word in words {
+      for (name, task) in try targets.tasks(word) {
+        if fault == .unhealthy, !task.hasHealthCheck {
+          throw ParseError(reason: "\(name) has no health check that could fail: give it one, or try `hang \(name)`")
+        }
+        faults += task.container.map { [.task(fault, task.host, $0, name: name)] } ?? []
+      }
+    }
+    return faults
+  }
+
+  /// What `chaos heal` mends: a fault by its name; all that name a node, a task or a registry; all there are.
   private static func healing(
     _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
   ) throws(ParseError) -> [Fault] {
@@ -122,7 +177,18 @@ public enum FaultParser {
       guard let fault = world.lastingFaults.first(where: { $0.id.description == word }) else { continue }
       meant.append(fault.id)
     }
-    let others = words.filter { word in !meant.contains { $0.description == word } }
+    var others = words.filter { word in !meant.contains { $0.description == word } }
+    for word in others where world.host(named: word) == nil {
+      let named = world.lastingFaults.filter { active in
+        switch active.fault {
+        case .task(_, _, _, let name): name == word || name.hasPrefix(word + ".")
+        case .registry(let name, _): name == word
+        default: false
+        }
+      }
+      meant += named.map(\.id)
+      if !named.isEmpty { others.removeAll { $0 == word } }
+    }
     if let gone = others.first(where: { $0.hasPrefix("f") && UInt32($0.dropFirst()) != nil }),
       world.host(named: gone) == nil
     {
@@ -137,57 +203,6 @@ public enum FaultParser {
     return meant.sorted().map(Fault.mend)
   }
 
-  // MARK: Listing
-
-  /// What lasts now: a line each, with what it has done so far.
-  public static func listing(of world: World) -> [[String]] {
-    world.faults.active.map { active in
-      [
-        active.id.description, words(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
-        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.effect(of: active).text,
-      ]
-    }
-  }
-
-  /// The head of that list.
-  public static let listingHead = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
-
-  /// Such rows in columns, the head first.
-  public static func text(ofListing rows: [[String]]) -> String {
-    let widths = listingHead.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-    return rows.map { row in
-      let cells = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
-      return cells.joined(separator: "   ").trimmed() + "\n"
-    }.joined()
-  }
-
-  /// A fault as one would write it.
-  public static func words(for fault: Fault, in world: any FaultContext) -> String {
-    func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
-    return switch fault {
-    case .kill(let host): "kill \(names([host]))"
-    case .powerCut(let host): "power-cut \(names([host]))"
-    case .restart(let host): "restart \(names([host]))"
-    case .freeze(let host): "freeze \(names([host]))"
-    case .thaw(let host): "thaw \(names([host]))"
-    case .cut(let host): "cut \(names([host]))"
-    case .heal(let host): "heal \(names([host]))"
-    case .block(let a, let b): "block \(names([a, b]))"
-    case .unblock(let a, let b): "unblock \(names([a, b]))"
-    case .partition(let some, let others): "partition \(names(some)) | \(names(others))"
-    case .blockPort(let host, let port, let transport):
-      "block-port \(names([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
-    case .unblockPort(let host, let port, let transport):
-      "unblock-port \(names([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
-    case .slow(let host, let delay): "slow \(names([host])) \(delay)"
-    case .lossy(let host, let percent): "lossy \(names([host])) \(percent)%"
-    case .wipe(let host): "wipe \(names([host]))"
-    case .mend(let id): "heal \(id)"
-    }
-  }
-
-  // MARK: Reading
-
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
   private static func misused(_ verb: String) -> ParseError {
@@ -195,7 +210,11 @@ public enum FaultParser {
     let example =
       switch verb {
       case "partition": "'leader | followers'` (quote it: a shell takes | for its own)"
-      case "block-port", "unblock-port": "leader 2377`"
+      case "block-port", "reject-port", "unblock-port": "leader 2377`"
+      case "mtu": "worker1 1350`"
+      case "skew": "worker1 -2h`"
+      case "kill-task", "oom", "hang", "unhealthy": "web.1`"
+      case "registry-down", "registry-limit": "ghcr.io`"
       case "slow": "worker1 200ms`"
       case "lossy": "worker1 20%`"
       default: "leader worker1`"

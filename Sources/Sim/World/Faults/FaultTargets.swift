@@ -9,6 +9,7 @@ import SimKernel
 /// | `all` | every node |
 /// | `leader`, `followers` | the manager that leads; the other managers |
 /// | `managers`, `workers` | those that are managers, or not, as it is now |
+/// | `label:zone=a`, `label:gpu` | those with this node label or engine label |
 /// | `one(X)` | one of X, drawn |
 /// | `random(2,X)`, `random(30%,X)` | so many of X, drawn |
 /// | `majority(X)`, `minority(X)` | more than half of X, and as many as leave a majority, drawn |
@@ -17,10 +18,40 @@ struct FaultTargets {
   private let cluster: any FaultContext
   private var dice: Dice
 
-  init(_ cluster: any FaultContext) { (self.cluster, dice) = (cluster, cluster.targetDice) }
+  /// Whether the words are a remedy's. Roles and labels then also mean nodes that are down.
+  private let areForRemedy: Bool
+  /// The words that chose each node.
+  private(set) var selectors: Table<HostID, [String]> = [:]
+
+  init(_ cluster: any FaultContext, forRemedy: Bool = false) {
+    (self.cluster, dice, areForRemedy) = (cluster, cluster.targetDice, forRemedy)
+  }
 
   /// The nodes that a word means, in the nodes' order; never none.
   mutating func hosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
+    // `heal leader` after `cut leader` means the node that was cut, whoever leads now.
+    let earlier =
+      areForRemedy ? cluster.lastingFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
+    let others = earlier.isEmpty ? try select(word) : word.contains("(") ? [] : (try? select(word)) ?? []
+    let found = Table((earlier + others).map { ($0, true) }).keys
+    for host in found { selectors[host, default: []].append(word) }
+    return found
+  }
+
+  /// The running tasks that a word means, with their short names: `web`, `web.1`, `one(web)`, `random(2,web)`.
+  mutating func tasks(_ word: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
+    var (name, amount) = (word, "100%")
+    if word.hasPrefix("one("), word.hasSuffix(")") { (name, amount) = (String(word.dropFirst(4).dropLast()), "1") }
+    if word.hasPrefix("random("), word.hasSuffix(")"), let comma = word.firstIndex(of: ",") {
+      (name, amount) = (String(word[comma...].dropFirst().dropLast()).trimmed(), String(word[..<comma].dropFirst(7)))
+    }
+    var found = try running(name)
+    if found.isEmpty { throw FaultParser.ParseError(reason: "no task of \(name) runs now: see `docker service ps`") }
+    dice.shuffle(&found)
+    return found.prefix(try count(amount, of: found.count)).sorted { $0.name < $1.name }
+  }
+
+  private mutating func select(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
     if word.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
       throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
@@ -32,12 +63,17 @@ struct FaultTargets {
 
   private mutating func meant(by word: String) throws(FaultParser.ParseError) -> [HostID] {
     let all = cluster.machines
+    let candidates = all.filter { areForRemedy || cluster.isUp($0) }
+    if word.hasPrefix("label:") {
+      let label = String(word.dropFirst("label:".count))
+      return candidates.filter { cluster.labels(of: $0).contains { $0 == label || $0.hasPrefix(label + "=") } }
+    }
     switch word {
     case "all": return all
-    case "leader": return all.filter { cluster.role(of: $0) == .leader }
-    case "followers": return all.filter { cluster.role(of: $0) == .follower }
-    case "managers": return all.filter { [.leader, .follower].contains(cluster.role(of: $0)) }
-    case "workers": return all.filter { cluster.role(of: $0) == .worker }
+    case "leader": return candidates.filter { cluster.role(of: $0) == .leader }
+    case "followers": return candidates.filter { cluster.role(of: $0) == .follower }
+    case "managers": return candidates.filter { [.leader, .follower].contains(cluster.role(of: $0)) }
+    case "workers": return candidates.filter { cluster.role(of: $0) == .worker }
     default: break
     }
     if word.utf8.last == UInt8(ascii: ")"), let open = word.firstIndex(of: "(") {
@@ -48,29 +84,35 @@ struct FaultTargets {
       return all.filter { FaultParser.matches(word, cluster.hostname(of: $0)) }
     }
     if let host = cluster.host(named: word) { return [host] }
+    if (try? running(word))?.isEmpty == false {
+      throw FaultParser.ParseError(
+        reason: "\(word) is no node: write node-of(\(word)), or `kill-task \(word)` for the task")
+    }
     let names = all.map { cluster.hostname(of: $0) }
     throw FaultParser.ParseError(
       reason: "there is no node \(word): the lab has \(names.joined(separator: ", ")); or say leader, followers, "
-        + "managers, workers, all, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
+        + "managers, workers, all, label:zone=a, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
   }
 
   private mutating func composed(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID] {
     switch function {
-    case "one": return draw(1, of: try hosts(inner))
+    case "one": return draw(1, of: try select(inner))
     case "majority":
-      let set = try hosts(inner)
+      let set = try select(inner)
       return draw(set.count / 2 + 1, of: set)
     case "minority":
-      let set = try hosts(inner)
+      let set = try select(inner)
       return draw((set.count - 1) / 2, of: set)
     case "random":
       guard let comma = inner.firstIndex(of: ",") else {
         throw FaultParser.ParseError(
           reason: "random takes a count or a share and nodes: random(2,workers), random(30%,all)")
       }
-      let set = try hosts(String(inner[inner.index(after: comma)...]).trimmed())
+      let set = try select(String(inner[inner.index(after: comma)...]).trimmed())
       return draw(try count(String(inner[..<comma]).trimmed(), of: set.count), of: set)
-    case "node-of": return try nodes(of: inner)
+    case "node-of":
+      let hosts = try running(inner).map(\.task.host)
+      return cluster.machines.filter(hosts.contains)
     default:
       throw FaultParser.ParseError(reason: "\(function)(…) means no nodes: one, random, majority, minority, node-of")
     }
@@ -91,14 +133,14 @@ struct FaultTargets {
     return mixed.prefix(count).sorted()
   }
 
-  /// The nodes of a service's running tasks, or of those in one slot.
-  private func nodes(of text: String) throws(FaultParser.ParseError) -> [HostID] {
+  /// A service's running tasks, or those in one slot.
+  private func running(_ text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
     var (name, tasks) = (text, try cluster.runningTasks(ofService: text))
-    if tasks == nil, let dot = text.lastIndex(of: "."), let slot = UInt64(text[text.index(after: dot)...]) {
+    if tasks == nil, let dot = text.lastIndex(of: ".") {
       name = String(text[..<dot])
-      tasks = try cluster.runningTasks(ofService: name)?.filter { $0.slot == slot }
+      tasks = try cluster.runningTasks(ofService: name)?.filter { $0.slot == text[dot...].dropFirst() }
     }
-    guard let hosts = tasks?.map(\.host) else { throw FaultParser.ParseError(reason: "there is no service \(name)") }
-    return cluster.machines.filter(hosts.contains)
+    guard let tasks else { throw FaultParser.ParseError(reason: "there is no service \(name)") }
+    return tasks.map { ("\(name).\($0.slot)", $0) }
   }
 }

@@ -1,3 +1,4 @@
+import Engine
 import SimBase
 import SimKernel
 import SimSockets
@@ -10,7 +11,7 @@ extension Fault: Archivable {
   private enum Kind: UInt16 {
     case kill = 1
     case powerCut, restart, freeze, thaw, cut, heal, block, unblock, partition, blockPort, unblockPort, slow, lossy,
-      wipe, mend
+      wipe, mend, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry
   }
 
   private var kind: Kind {
@@ -31,19 +32,32 @@ extension Fault: Archivable {
     case .lossy: .lossy
     case .wipe: .wipe
     case .mend: .mend
+    case .stop: .stop
+    case .blockOneWay: .blockOneWay
+    case .rejectPort: .rejectPort
+    case .narrowMTU: .narrowMTU
+    case .fullDisk: .fullDisk
+    case .skew: .skew
+    case .task: .task
+    case .registry: .registry
     }
   }
 
-  /// Its kind, the nodes on either side of it, and a number that is a port, a percentage, a span or a fault's.
+  /// Its kind, the nodes on either side of it, and a number that is a port, a percentage, a span or a fault's. Faults of
+  /// tasks and registries add texts.
   public mutating func archive(_ a: inout Archive) {
     var (kind, some, others, amount) = (kind, hosts, [HostID](), Int64(0))
+    var texts: [String] = []
     switch self {
     case .partition(let one, let other): (some, others) = (one, other)
     // Above a port stands its protocol, from 1; 0 is for all.
-    case .blockPort(_, let port, let transport), .unblockPort(_, let port, let transport):
+    case .blockPort(_, let port, let transport), .rejectPort(_, let port, let transport),
+      .unblockPort(_, let port, let transport):
       amount = Int64(port) | Int64(transport.map { $0.rawValue + 1 } ?? 0) << 16
-    case .slow(_, let delay): amount = delay.nanoseconds
-    case .lossy(_, let percent): amount = Int64(percent)
+    case .slow(_, let delay), .skew(_, let delay): amount = delay.nanoseconds
+    case .lossy(_, let number), .narrowMTU(_, let number): amount = Int64(number)
+    case .task(let fault, _, let container, let name): texts = [fault.rawValue, name, container.description]
+    case .registry(let name, let failure): texts = [failure.rawValue, name]
     case .mend(let id): amount = Int64(id.number)
     default: break
     }
@@ -51,14 +65,15 @@ extension Fault: Archivable {
     a.list(&some, HostID(0)) { $0.field(&$1.number) }
     a.list(&others, HostID(0)) { $0.field(&$1.number) }
     a.field(&amount)
+    if kind == .task || kind == .registry { a.field(&texts) }
     if !a.isReading { return }
-    guard let fault = Fault(kind, some, others, amount) else { return a.markBroken() }
+    guard let fault = Fault(kind, some, others, amount, texts) else { return a.markBroken() }
     self = fault
   }
 
-  private init?(_ kind: Kind, _ some: [HostID], _ others: [HostID], _ amount: Int64) {
+  private init?(_ kind: Kind, _ some: [HostID], _ others: [HostID], _ amount: Int64, _ texts: [String]) {
     let (first, second) = (some.first ?? HostID(0), some.last ?? HostID(0))
-    if some.isEmpty && kind != .mend { return nil }
+    if some.isEmpty && kind != .mend && kind != .registry { return nil }
     switch kind {
     case .kill: self = .kill(first)
     case .powerCut: self = .powerCut(first)
@@ -70,13 +85,26 @@ extension Fault: Archivable {
     case .block: self = .block(first, second)
     case .unblock: self = .unblock(first, second)
     case .partition: self = .partition(some, others)
-    case .blockPort, .unblockPort:
+    case .blockPort, .rejectPort, .unblockPort:
       let (port, protocolNumber) = (UInt16(truncatingIfNeeded: amount), UInt8(truncatingIfNeeded: amount >> 16))
       let transport = protocolNumber == 0 ? nil : Transport(rawValue: protocolNumber - 1)
-      self = kind == .blockPort ? .blockPort(first, port, over: transport) : .unblockPort(first, port, over: transport)
+      let make = kind == .blockPort ? Fault.blockPort : kind == .rejectPort ? Fault.rejectPort : Fault.unblockPort
+      self = make(first, port, transport)
     case .slow: self = .slow(first, .nanoseconds(amount))
     case .lossy: self = .lossy(first, percent: Int(amount))
     case .wipe: self = .wipe(first)
+    case .stop: self = .stop(first)
+    case .blockOneWay: self = .blockOneWay(first, second)
+    case .narrowMTU: self = .narrowMTU(first, Int(amount))
+    case .fullDisk: self = .fullDisk(first)
+    case .skew: self = .skew(first, .nanoseconds(amount))
+    case .task:
+      guard texts.count == 3, let fault = ContainerFault(rawValue: texts[0]), let container = ContainerID(texts[2])
+      else { return nil }
+      self = .task(fault, first, container, name: texts[1])
+    case .registry:
+      guard texts.count == 2, let failure = RegistryFailure(rawValue: texts[0]) else { return nil }
+      self = .registry(texts[1], failure)
     case .mend: self = .mend(FaultID(number: UInt32(truncatingIfNeeded: amount)))
     }
   }

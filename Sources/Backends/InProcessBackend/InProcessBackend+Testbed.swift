@@ -1,0 +1,103 @@
+import Engine
+import EngineTypes
+import Experiment
+import SimBase
+import SimKernel
+import Simulation
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+extension InProcessBackend: Testbed {
+  /// The swarm of an experiment. No invariants are checked: the subject is the user's stack, not the simulator.
+  package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: Recorder? = nil) throws(FormingFailure) {
+    try self.init(
+      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, shelf: plan.images.shelf, recorder: recorder)
+  }
+
+  package var faultContext: any FaultContext { simulation.world }
+  package var samplingInterval: Duration { .milliseconds(200) }
+
+  package var haveFaultsHadEffect: Bool {
+    simulation.world.effectiveFaults > 0
+      || simulation.world.faults.active.contains { simulation.world.effect(of: $0).isAny }
+  }
+
+  package func inject(_ order: FaultParser.Order) {
+    simulation.accept(.fault(order.fault, for: order.span, selectors: order.selectors))
+  }
+
+  package func checkpoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }
+
+  package func census(of services: [String], from observer: HostID) -> Census {
+    simulation.world.census(of: services, from: observer)
+  }
+
+  package func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe {
+    let url =
+      "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entry.index].ip):\(probe.port)\(probe.path)"
+    let words = [
+      "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
+      "--for=\(LoadPlan.mostRequests / Int64(probe.rate))s",
+    ]
+    return SimulatedProbe(
+      simulation.start(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
+  }
+}
+
+private final class SimulatedProbe: RunningProbe {
+  private let id: RequestID
+  private let backend: InProcessBackend
+
+  init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
+
+  func takeLosses() -> [(number: Int, reason: String)] {
+    if backend.simulation[response: id].report.output.isEmpty { return [] }
+    return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
+      let digits = line.prefix { $0 != UInt8(ascii: " ") }
+      let reason = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
+      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, reason) }
+    }
+  }
+
+  func stop() { backend.simulation.close(id) }
+}
+
+extension World {
+  fileprivate func census(of services: [String], from observer: HostID) -> Census {
+    func works(_ host: HostID, for other: HostID) -> Bool {
+      self[host].isUp && !isFrozen(host) && canReach(other, host)
+    }
+    var census = Census(services: services.count)
+    for host in hosts where works(host, for: observer) {
+      self[host].engine.forEachRunningTask { service, readiness in
+        guard let index = services.firstIndex(of: service) else { return }
+        switch readiness {
+        case .serving: census.services[index].serving += 1
+        case .notListening: census.services[index].notListening += 1
+        case .awaitingHealth: census.services[index].awaitingHealth += 1
+        }
+      }
+    }
+    census.leader = leaders.first { leader in
+      hosts.count { self[$0].isManager && works($0, for: leader) } > self[leader].raftMemberCount / 2
+        && works(leader, for: observer)
+    }
+    guard let store = census.leader.flatMap({ self[$0].store }) else { return census }
+    for (index, name) in services.enumerated() {
+      let service = store.service(named: name)
+      census.services[index].desired = service.map { store.desiredReplicas(of: $0.value) } ?? 0
+      if [.updating, .rollbackStarted].contains(service?.value.updateStatus?.state) { census.isUpdating = true }
+    }
+    return census
+  }
+}
+
+extension Store {
+  /// A global service is wanted on every node that can have it, and on one at least.
+  fileprivate func desiredReplicas(of service: Service) -> Int {
+    if case .replicated(let replicas) = service.spec.value.mode { return Int(replicas) }
+    return max(1, Set(tasks(of: service.id).filter { $0.value.desiredState <= .running }.map(\.value.nodeID)).count)
+  }
+}

@@ -1,0 +1,57 @@
+import EngineTypes
+import Experiment
+import OSSupport
+import SimBase
+import SimKernel
+import World
+
+extension RealSwarmBackend: Testbed {
+  package var faultContext: any FaultContext { faults.context }
+  package var samplingInterval: Duration { .milliseconds(500) }
+  package var haveFaultsHadEffect: Bool { true }
+
+  package func inject(_ order: FaultParser.Order) throws(LabError) { try faults.carryOut([order]) }
+
+  package func checkpoint() -> (() -> Void)? { nil }
+
+  package func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe {
+    SocketProbe(probe, address: members[entry.index].realAddress)
+  }
+
+  /// Asks each engine for its containers. Whether a server listens yet is not known here.
+  package func census(of services: [String], from observer: HostID) -> Census {
+    func ask(_ host: HostID, _ path: String) -> [JSON]? {
+      (try? members[host.index].engine.call("GET", path, limit: .seconds(2)))?.array
+    }
+    let reachable = members.indices.map { HostID($0) }.filter { host in
+      !faults.stoppedHosts.contains(host)
+        && (host == observer
+          || !faults.active.contains { $0.fault == .cut(host) || $0.fault.separates(host, observer) })
+    }
+    var census = Census(services: services.count)
+    for container in reachable.flatMap({ ask($0, "/containers/json") ?? [] }) where container["State"] == "running" {
+      guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
+      else { continue }
+      let status = container["Status"].string ?? ""
+      if status.includes("health: starting") {
+        census.services[index].awaitingHealth += 1
+      } else if !status.includes("unhealthy") {
+        census.services[index].serving += 1
+      }
+    }
+    let leader = ask(observer, "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
+    census.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
+    guard census.leader != nil, let objects = ask(observer, "/services?status=true") else { return census }
+    for (index, name) in services.enumerated() {
+      let service = objects.first { $0["Spec"]["Name"].string == name } ?? .null
+      let wanted =
+        service["Spec"]["Mode"]["Replicated"]["Replicas"].int
+        ?? service["ServiceStatus"]["DesiredTasks"].int.map { max(1, $0) }
+      census.services[index].desired = Int(wanted ?? 0)
+      if ["updating", "rollback_started"].contains(service["UpdateStatus"]["State"].string) {
+        census.isUpdating = true
+      }
+    }
+    return census
+  }
+}

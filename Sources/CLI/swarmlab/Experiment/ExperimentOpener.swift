@@ -1,0 +1,72 @@
+import Control
+import Experiment
+import InProcessBackend
+import LabClient
+import LabStore
+import OSSupport
+import Scenario
+import SimBase
+import Simulation
+import World
+
+/// `experiment --open`: repeats one run in process, and makes a lab of its history up to the fault.
+struct ExperimentOpener {
+  let plans: [ExperimentPlan]
+  let lab: LabOption
+
+  func open(_ title: String, seed: UInt64) throws {
+    let all = plans.flatMap { plan in plan.scenarios.map { (plan: plan, scenario: $0, title: plan.title(of: $0)) } }
+    guard let (plan, scenario, _) = all.first(where: { $0.title == title }) else {
+      throw ExperimentError.badInput(
+        "--open: there is no scenario '\(title)'; there are: \(all.map(\.title).joined(separator: "; ")).")
+    }
+    let backend = try InProcessBackend(plan, seed: seed, recorder: Recorder(keepsLines: false))
+    var paused: Simulation?
+    let result = try plan.run(scenario, seed: seed, on: backend) { paused = backend.simulation }
+    guard var paused else {
+      throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
+    }
+    paused.run(until: paused.now)
+    try start(paused, of: plan, seed: seed)
+    let program = Terminal.program
+    Terminal.say(
+      "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
+        .printable)
+    for deed in result.deeds {
+      let words = deed.command.split(separator: " ", maxSplits: 2)
+      let line =
+        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.typed) \(words[2])" : deed.command
+      Terminal.say("  \(line)\(deed.time >= .seconds(1) ? "   # at \(deed.time.tenths) s" : "")".printable)
+    }
+    Terminal.say(
+      "`\(program) clock resume\(lab.typed)` lets time pass, as docker commands need; `\(program) dashboard\(lab.typed)` shows the swarm."
+    )
+  }
+
+  private func start(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
+    let folder = try lab.folder()
+    try folder.folders.prepare()
+    var lock: FileLock? = try folder.folders.lock()
+    guard !folder.isThere, let hold = try lock.flatMap({ try folder.take(under: $0) }) else {
+      throw LabError.refused(
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.typed)`.")
+    }
+    defer { withExtendedLifetime(hold) {} }
+    do {
+      let plan = LabPlan(
+        name: folder.name, seed: seed,
+        nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
+        managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), shelf: experiment.images.shelf)
+      try folder.create(plan)
+      try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
+        .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
+    } catch {
+      if let lock { _ = try? folder.remove(under: lock) }
+      throw error
+    }
+    lock = nil
+    try ServerLauncher(folder, allowingOtherUsers: false).launch(
+      hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
+    Terminal.progress("")
+  }
+}

@@ -1,0 +1,155 @@
+import ArgumentParser
+import Experiment
+import SimBase
+import World
+
+/// The flags that say what an experiment is. With a file, they come before what that says.
+struct ExperimentOptions: ParsableArguments {
+  @Argument(help: ArgumentHelp("An experiment's YAML file; docs/EXPERIMENTS.md has the format.", valueName: "file"))
+  var file: String?
+  @Option(
+    name: [.customShort("c"), .customLong("compose-file")],
+    help: ArgumentHelp("A stack file. May be given many times.", valueName: "file"))
+  var composeFiles: [String] = []
+  @Option(help: ArgumentHelp("The stack's name; s if left out.", valueName: "name")) var stack: String?
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("A variable for the stack files. May be given many times.", valueName: "name=value"))
+  var env: [String] = []
+  @Option(parsing: .unconditional, help: "How many managers; 3 if left out.") var managers: Int?
+  @Option(parsing: .unconditional, help: "How many workers; 3 if left out.") var workers: Int?
+  @Option(
+    help: ArgumentHelp(
+      "A node label: 'worker1,manager1:zone=a'. May be given many times.", valueName: "nodes:key=value"))
+  var label: [String] = []
+  @Option(parsing: .unconditional, help: "The processors of each node; 2 if left out.") var cpus: Int?
+  @Option(help: ArgumentHelp("The memory of each node: 512M, 8G; 23.5G if left out.", valueName: "size")) var memory:
+    String?
+  @Option(
+    help: ArgumentHelp(
+      "How long a generic stand-in, or this image, takes to listen; 2s if left out. May be given many times.",
+      valueName: "[image=]span"))
+  var startup: [String] = []
+  @Option(help: ArgumentHelp("Images of your own: a folder of YAML files, or one.", valueName: "path")) var personas:
+    String?
+  @Option(
+    help: ArgumentHelp(
+      "A scenario instead of the standard set: 'cut node-of(s_web.1)', 'registry-down; drain worker1'. May be given many times.",
+      valueName: "words"))
+  var fault: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "The stack file that the rolling update deploys; without it the update is forced.", valueName: "file"))
+  var updateTo: [String] = []
+  @Option(
+    name: .customLong("for"),
+    help: ArgumentHelp("How long each run is watched; until it has settled if left out.", valueName: "span"))
+  var window: String?
+  @Option(parsing: .unconditional, help: "Requests per second to each port; 10 if left out.") var rate: Int?
+  @Option(help: ArgumentHelp("When a request counts as lost; after 1s if left out.", valueName: "span")) var timeout:
+    String?
+  @Option(help: ArgumentHelp("Fail if a port or service is down for longer in any run.", valueName: "span"))
+  var maxOutage: String?
+  @Option(help: ArgumentHelp("Fail if a port loses more requests in any run: 50, or 1%.", valueName: "count"))
+  var maxLost: String?
+
+  /// The flags as words again, for another process or for a person to type.
+  var words: [String] {
+    let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
+      ($0, $1.map { String($0) })
+    }
+    let texts = [
+      ("--stack", stack), ("--memory", memory), ("--personas", personas), ("--for", window), ("--timeout", timeout),
+      ("--max-outage", maxOutage), ("--max-lost", maxLost),
+    ]
+    let lists = [
+      ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
+      ("--update-to", updateTo),
+    ]
+    let all = lists + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
+    return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
+  }
+
+  /// A plan for each variant.
+  func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
+    var plans: [ExperimentPlan] = []
+    for var design in try file.map({ path throws(ExperimentError) in try ExperimentFile.designs(in: path, input) }) ?? [
+      Design()
+    ] {
+      try applyCluster(to: &design)
+      try applyStack(to: &design)
+      try applyScenarios(to: &design)
+      plans.append(try ExperimentPlan(design, input, isReal: isReal))
+    }
+    return plans
+  }
+
+  private func applyCluster(to design: inout Design) throws(ExperimentError) {
+    design.managers = try Self.checked(managers, "--managers", in: Design.managerCounts) ?? design.managers
+    design.workers = try Self.checked(workers, "--workers", in: Design.workerCounts) ?? design.workers
+    design.cpus = try Self.checked(cpus, "--cpus", in: 1...1_024) ?? design.cpus
+    if let memory {
+      guard let bytes = Design.bytes(ofMemory: memory) else {
+        throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
+      }
+      design.memoryBytes = bytes
+    }
+    for text in label {
+      guard let match = text.wholeMatch(of: /([^:=]+)[:=]([^=]+)=(.*)/) else {
+        throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
+      }
+      design.labels.append(
+        Design.Label(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
+    }
+  }
+
+  private func applyStack(to design: inout Design) throws(ExperimentError) {
+    if !composeFiles.isEmpty {
+      design.stacks = [Design.Stack(name: design.stacks.first?.name ?? "s", files: composeFiles)]
+    }
+    if let stack, !design.stacks.isEmpty { design.stacks[0].name = stack }
+    design.personas = personas ?? design.personas
+    for text in env {
+      guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
+        throw .badInput("--env \(text): write NAME=VALUE.")
+      }
+      design.variables[String(match.1)] = String(match.2)
+    }
+    for text in startup {
+      let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
+      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.span(parts.last ?? "", "--startup", least: .zero)
+    }
+  }
+
+  private func applyScenarios(to design: inout Design) throws(ExperimentError) {
+    if !updateTo.isEmpty { design.updateFiles = updateTo }
+    if !fault.isEmpty { design.scenarios = [] }
+    for line in fault where !design.scenarios.contains(where: { $0.name == line.trimmed() }) {
+      design.scenarios.append(try FaultScenario(faults: line))
+    }
+    design.window = try Self.span(window, "--for", least: .seconds(1)) ?? design.window
+    design.timeout = try Self.span(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
+    design.rate = try Self.checked(rate, "--rate", in: Design.rates) ?? design.rate
+    for index in design.probes.indices {
+      if rate != nil { design.probes[index].rate = design.rate }
+      if timeout != nil { design.probes[index].timeout = design.timeout }
+    }
+    do {
+      if let maxOutage { try design.thresholds.setMaxOutage(maxOutage) }
+      if let maxLost { try design.thresholds.setMaxLost(maxLost) }
+    } catch { throw .badInput("--\(error.reason).") }
+  }
+
+  static func checked(_ value: Int?, _ flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
+    guard let value, !range.contains(value) else { return value }
+    throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
+  }
+
+  private static func span(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
+    guard let text else { return nil }
+    guard let span = Duration(span: text), (least...Design.longestSpan).contains(span) else {
+      throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")
+    }
+    return span
+  }
+}

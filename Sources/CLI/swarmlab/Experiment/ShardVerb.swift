@@ -1,0 +1,87 @@
+import ArgumentParser
+import Experiment
+import OSSupport
+import RealSwarmBackend
+import SimBase
+
+/// One task of `experiment --on`: runs its share of the seeds, and writes their results as lines of Base64.
+struct ShardVerb: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "experiment-shard", shouldDisplay: false)
+
+  /// All that the tasks of one job are told.
+  private struct Order: Archivable {
+    var words: [String] = []
+    var files: InputFiles = InputFiles()
+    var seeds: [UInt64] = []
+    var shards: Int = 1
+
+    mutating func archive(_ a: inout Archive) {
+      a.field(&words)
+      a.field(&files)
+      a.field(&seeds)
+      a.field(&shards)
+    }
+  }
+
+  /// Histories are exact within one build only. Unlike `Build.identity`, this is the same for every copy of the binary.
+  private static let build: String = "\(Build.version)+\(Files.size(of: ProcessFacts.executable))"
+  private static let rounds: Int = 3
+
+  func run() throws {
+    Terminal.say("build \(Self.build)")
+    guard let order = Order(archived: try Files.read(ShardJob.inputPath)) else { return }
+    // For slot 0 the template gives the node's ID.
+    let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
+    let runner = SeedRunner(
+      plans: try ExperimentOptions.parse(order.words).plans(InputReader(order.files)), total: order.seeds.count)
+    let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
+    for (seed, result) in zip(own, runner.run(own, jobs: ProcessFacts.coreCount)) {
+      // Docker splits longer lines.
+      let bytes = result.archived()
+      for start in stride(from: 0, to: bytes.count, by: 6_000) {
+        Terminal.say("\(seed) \(Base64.text(bytes[start...].prefix(6_000)))")
+      }
+    }
+  }
+
+  /// Runs seeds as jobs on a real swarm, until each has a result.
+  static func run(
+    _ seeds: [UInt64], of options: ExperimentOptions, _ files: InputFiles, on job: ShardJob, image: String,
+    shards: Int?, _ runner: SeedRunner
+  ) throws(LabError) -> [SeedResult] {
+    var results: [UInt64: SeedResult] = [:]
+    var (lastError, otherBuild) = (String?.none, String?.none)
+    for round in 1...rounds {
+      let missing = seeds.filter { results[$0] == nil }
+      if round > 1 {
+        Terminal.complain("swarmlab: the results of \(missing.count) seeds were lost; running them again")
+      }
+      let order = Order(
+        words: options.words, files: files, seeds: missing, shards: max(1, min(missing.count, shards ?? job.nodeCount)))
+      lastError = try job.run(
+        image: image, command: ["swarmlab", _commandName], input: order.archived(), shards: order.shards
+      ) { text in
+        var pieces: [UInt64: [UInt8]] = [:]
+        for words in text.split(separator: "\n").map({ $0.split(separator: " ") }) where words.count == 2 {
+          if words[0] == "build", words[1] != build { otherBuild = String(words[1]) }
+          if let seed = UInt64(words[0]) { pieces[seed, default: []] += Base64.bytes(String(words[1])) ?? [] }
+        }
+        for (seed, bytes) in pieces {
+          guard let result = SeedResult(archived: bytes), result.runs.count == runner.runsPerSeed else { continue }
+          if results.updateValue(result, forKey: seed) == nil { runner.advance(by: runner.runsPerSeed) }
+        }
+      }
+      if let otherBuild {
+        throw .undecided(
+          "the image \(image) holds swarmlab \(otherBuild), and this is \(build). `make dist` makes the image of this build."
+        )
+      }
+      if seeds.allSatisfy({ results[$0] != nil }) { return seeds.compactMap { results[$0] } }
+      if results.isEmpty, lastError?.hasPrefix("No such image") == true { break }
+    }
+    throw .undecided(
+      "the job did not deliver all seeds: \(lastError ?? "its logs could not be read"). Every node needs the image \(image): "
+        + "load the one that `make dist` makes, or push it to a registry and name it with --image.")
+  }
+}

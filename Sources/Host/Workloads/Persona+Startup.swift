@@ -1,0 +1,19 @@
+import SimBase
+
+extension Persona {
+  /// How long its main program takes from its start until it listens.
+  public var startup: Duration {
+    get { binaries.first?.program.value.prologue.compactMap(\.pause).reduce(.zero, +) ?? .zero }
+    set {
+      guard var program = binaries.first?.program.value, program.ending == .serve else { return }
+      // A program counts as listening from its last step on.
+      program.prologue = [.pause(newValue)] + program.prologue.filter { $0.pause == nil } + [.pause(.zero)]
+      binaries[0].program = Shared(program)
+      if runsAnything { stranger = binaries[0].program }
+    }
+  }
+}
+
+extension Step {
+  fileprivate var pause: Duration? { if case .pause(let span) = self { span } else { nil } }
+}

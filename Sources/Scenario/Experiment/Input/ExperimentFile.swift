@@ -1,0 +1,221 @@
+import SimBase
+import World
+import YAML
+
+/// Reads an experiment's YAML file. docs/EXPERIMENTS.md has the format.
+package struct ExperimentFile {
+  private let folder: String
+  private var design: Design = Design()
+
+  private static let keys: [String] = [
+    "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout", "probes", "thresholds",
+    "update-to", "scenarios", "variants",
+  ]
+
+  /// One design for each variant.
+  package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [Design] {
+    let text = try input.text(path)
+    do throws(YAMLFileError) {
+      let documents = try YAMLField.documents(of: text, file: path)
+      guard documents.count == 1, let root = documents.first else {
+        throw YAMLFileError(path, line: nil, "an experiment is one YAML document, with `stacks:` at least.")
+      }
+      if let services = try root.pairs().first(where: { $0.key == "services" }) {
+        throw services.value.trouble("this is a stack file: write `swarmlab experiment -c \(path)`.")
+      }
+      var base = ExperimentFile(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
+      try base.read(root, keys: keys)
+      var designs: [Design] = []
+      for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
+        var variant = base
+        try variant.read(field, keys: keys.filter { !["variants", "seeds"].contains($0) })
+        variant.design.variant = name
+        designs.append(variant.design)
+      }
+      return designs.isEmpty ? [base.design] : designs
+    } catch { throw .badInput(error.description) }
+  }
+
+  private mutating func read(_ root: YAMLField, keys: [String]) throws(YAMLFileError) {
+    let pairs = try root.pairs()
+    for (key, value) in pairs where !keys.contains(key) { throw value.unknown(keys) }
+    // In the order of `keys`: probes and scenarios take defaults from what comes before them.
+    for (key, value) in keys.flatMap({ key in pairs.filter { $0.key == key } }) {
+      switch key {
+      case "cluster": try readCluster(value)
+      case "stacks": design.stacks = try stacks(value)
+      case "env": for (name, text) in try value.assignments() { design.variables[name] = text }
+      case "personas": design.personas = path(try value.text())
+      case "startup" where value.isText: design.startups[""] = try span(value)
+      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try span(time) }
+      case "seeds": design.seeds = try value.number(in: Design.seedCounts)
+      case "for": design.window = try span(value, least: .seconds(1))
+      case "rate": design.rate = try value.number(in: Design.rates)
+      case "timeout": design.timeout = try span(value, least: .milliseconds(1))
+      case "probes": design.probes = try value.elements().map(probe)
+      case "thresholds": try readThresholds(value)
+      case "update-to": design.updateFiles = try value.texts().map(path)
+      case "scenarios": design.scenarios = try scenarios(value)
+      default: break
+      }
+    }
+  }
+
+  private func path(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
+
+  private func span(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
+    let span = try field.span()
+    guard (least...Design.longestSpan).contains(span) else { throw field.trouble("write a span from \(least) to 1h.") }
+    return span
+  }
+
+  private mutating func readCluster(_ field: YAMLField) throws(YAMLFileError) {
+    for (key, value) in try field.pairs() {
+      switch key {
+      case "managers": design.managers = try value.number(in: Design.managerCounts)
+      case "workers": design.workers = try value.number(in: Design.workerCounts)
+      case "cpus": design.cpus = try value.number(in: 1...1_024)
+      case "memory":
+        design.memoryBytes = Design.bytes(ofMemory: try value.text())
+        if design.memoryBytes == nil { throw value.trouble("write a size such as 512M or 8G.") }
+      case "labels":
+        design.labels = []
+        for (nodes, labels) in try value.pairs() {
+          design.labels += try labels.assignments().map {
+            Design.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
+          }
+        }
+      default: throw value.unknown(["managers", "workers", "cpus", "memory", "labels"])
+      }
+    }
+  }
+
+  /// Names with their files, or only files for the stack `s`.
+  private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [Design.Stack] {
+    guard case .mapping = field.node.content else {
+      return [Design.Stack(name: "s", files: try field.texts().map(path))]
+    }
+    var stacks: [Design.Stack] = []
+    for (name, files) in try field.pairs() {
+      stacks.append(Design.Stack(name: name, files: try files.texts().map(path)))
+    }
+    return stacks
+  }
+
+  private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
+    for (key, value) in try field.pairs() {
+      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknown(["max-outage", "max-lost"]) }
+      let text = try value.text()
+      do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
+        throw value.trouble(error.reason + ".")
+      }
+    }
+  }
+
+  private func probe(_ field: YAMLField) throws(YAMLFileError) -> Probe {
+    var probe = Probe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
+    for (key, value) in field.isText ? [("port", field)] : try field.pairs() {
+      switch key {
+      case "port": probe.port = UInt16(try value.number(in: 1...65_535))
+      case "path", "host":
+        let text = try value.text()
+        guard text.utf8.allSatisfy({ 33...126 ~= $0 }), text.hasPrefix("/") == (key == "path") else {
+          throw value.trouble(
+            key == "path" ? "write a path such as /health." : "write a name such as shop.example.com.")
+        }
+        if key == "path" { probe.path = text } else { probe.hostHeader = text }
+        probe.onlyConnects = probe.onlyConnects ?? false
+      case "protocol": probe.onlyConnects = try value.choice([("http", false), ("tcp", true)])
+      case "rate": probe.rate = try value.number(in: Design.rates)
+      case "timeout": probe.timeout = try span(value, least: .milliseconds(1))
+      default: throw value.unknown(["port", "path", "host", "protocol", "rate", "timeout"])
+      }
+    }
+    if probe.port == 0 { throw field.trouble("`port` is missing: which published port to ask.") }
+    return probe
+  }
+
+  // MARK: Scenarios
+
+  private func scenarios(_ field: YAMLField) throws(YAMLFileError) -> [FaultScenario] {
+    var scenarios: [FaultScenario] = []
+    for element in try field.elements() {
+      var scenario = FaultScenario(name: element.isText ? try element.text() : "scenario \(scenarios.count + 1)")
+      for (key, value) in element.isText ? [("steps", element)] : try element.pairs() {
+        switch key {
+        case "name": scenario.name = try value.text()
+        case "steps": scenario.steps = try value.elements().map(step)
+        case "storm": scenario.storm = try storm(value)
+        case "for": scenario.window = try span(value, least: .seconds(1))
+        default: throw value.unknown(["name", "steps", "storm", "for"])
+        }
+      }
+      if scenario.steps.isEmpty == (scenario.storm == nil) { throw element.trouble("give either `steps` or `storm`.") }
+      if scenarios.contains(where: { $0.name == scenario.name }) {
+        throw element.trouble("two scenarios are called '\(scenario.name)'; give each a name of its own.")
+      }
+      scenarios.append(scenario)
+    }
+    return scenarios
+  }
+
+  private func step(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Step {
+    var step = FaultScenario.Step(action: .partition, origin: field.origin)
+    var actions: [FaultScenario.Action] = []
+    for (key, value) in field.isText ? [("fault", field)] : try field.pairs() {
+      switch key {
+      case "at": step.time = try span(value)
+      case "after": step.delay = try span(value)
+      case "when": step.trigger = try trigger(value)
+      case "run": actions.append(.command(try value.text()))
+      case "update" where value.node.text == "force": actions.append(.update(nil))
+      case "update":
+        var updated = try stacks(value)
+        guard updated.count == 1 else { throw value.trouble("name one stack, with its new files.") }
+        if case .mapping = value.node.content {} else { updated[0].name = design.stacks.first?.name ?? "s" }
+        actions.append(.update(updated[0]))
+      case "fault":
+        let line = try value.text()
+        do { actions.append(try FaultScenario.Action(fault: line)) } catch { throw value.trouble(error.reason + ".") }
+      default: throw value.unknown(["fault", "run", "update", "at", "when", "after"])
+      }
+    }
+    guard actions.count == 1 else { throw field.trouble("a step has one of `fault`, `run` and `update`.") }
+    step.action = actions[0]
+    return step
+  }
+
+  private func trigger(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Trigger {
+    let words = try field.text().split(separator: " ")
+    if words.count == 3, words[1] == "below", let count = Int(words[2]) {
+      return .below(service: String(words[0]), count: count)
+    }
+    let named: [(word: String, value: FaultScenario.Trigger)] = [
+      ("no leader", .noLeader), ("new leader", .newLeader), ("updating", .updating), ("recovered", .recovered),
+      ("requests fail", .requestsFail),
+    ]
+    if let known = named.first(where: { $0.word == words.joined(separator: " ") }) { return known.value }
+    throw field.trouble("write one of: \(named.map(\.word).joined(separator: ", ")), SERVICE below COUNT.")
+  }
+
+  private func storm(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Storm {
+    var storm = FaultScenario.Storm()
+    for (key, value) in try field.pairs() {
+      switch key {
+      case "faults": storm.count = try value.number(in: 1...1_000)
+      case "over": storm.span = try span(value, least: .seconds(1))
+      case "kinds":
+        storm.kinds = []
+        for kind in try value.elements() {
+          storm.kinds.append(try kind.choice(FaultScenario.Storm.allKinds.map { ($0, $0) }))
+        }
+      default: throw value.unknown(["faults", "over", "kinds"])
+      }
+    }
+    return storm
+  }
+}
+
+extension YAMLField {
+  fileprivate var origin: String { "\(file):\(node.line)" }
+}

@@ -1,0 +1,86 @@
+import SimBase
+import World
+
+/// What is done to a stack in its steady state.
+package struct FaultScenario: Sendable {
+  enum Action: Sendable {
+    /// The words of `swarmlab chaos`.
+    case fault([String])
+    /// Cuts off the leader, as many more managers as leave a majority, and a third of the workers.
+    case partition
+    /// Drains the nodes that a selector means; without one, the node with the most tasks.
+    case drain(String?)
+    /// Deploys other files, or without any forces an update of every service.
+    case update(Design.Stack?)
+    case command(String)
+  }
+
+  enum Trigger: Sendable, Equatable {
+    case noLeader, newLeader, updating, recovered, requestsFail
+    case below(service: String, count: Int)
+  }
+
+  /// Steps follow each other. Each waits for its time, then its trigger, then its delay.
+  struct Step: Sendable {
+    var action: Action
+    var time: Duration = .zero
+    var trigger: Trigger?
+    var delay: Duration = .zero
+    /// Where the user wrote it; nil for a step that was generated, and may hit nothing.
+    var origin: String?
+  }
+
+  /// Random faults, drawn from each run's seed.
+  struct Storm: Sendable {
+    static let allKinds: [String] = ["kill", "power-cut", "stop", "cut", "freeze", "slow", "lossy", "kill-task"]
+
+    var count: Int = 8
+    var span: Duration = .minutes(5)
+    var kinds: [String] = allKinds
+
+    func steps(seed: UInt64, services: [String]) -> [Step] {
+      var dice = Dice(seed: seed, label: "experiment/storm")
+      return (0..<count).map { _ in dice.duration(in: .zero..<span) }.sorted().map { time in
+        let kind = dice.pick(kinds) ?? "kill"
+        if kind == "kill-task" { return Step(action: .fault([kind, "one(\(dice.pick(services) ?? ""))"]), time: time) }
+        let amount =
+          kind == "slow" ? ["\(dice.int(in: 50..<400))ms"] : kind == "lossy" ? ["\(dice.int(in: 10..<60))%"] : []
+        return Step(action: .fault([kind, "one(all)"] + amount + ["--for", "\(dice.int(in: 5..<60))s"]), time: time)
+      }
+    }
+  }
+
+  package var name: String
+  var steps: [Step] = []
+  var storm: Storm?
+  var window: Duration?
+}
+
+extension FaultScenario {
+  /// A scenario of `--fault`: faults that come at once, with `;` between them.
+  package init(faults line: String) throws(ExperimentError) {
+    name = line.trimmed()
+    for part in line.split(separator: ";") where !part.allSatisfy(\.isWhitespace) {
+      do { steps.append(Step(action: try Action(fault: String(part)), origin: "--fault")) } catch {
+        throw .badInput("--fault '\(line)': \(error.reason).")
+      }
+    }
+    if steps.isEmpty { throw .badInput("--fault is empty: write one such as 'cut node-of(s_web.1)'.") }
+  }
+}
+
+extension FaultScenario.Action {
+  /// A fault's words, or `drain NODES`. Only the verb can be checked before there is a swarm.
+  init(fault line: String) throws(FaultParser.ParseError) {
+    let words = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
+    let verbs = FaultParser.verbs.map(\.word)
+    if words.first == "drain", words.count == 2 {
+      self = .drain(words[1])
+    } else if verbs.contains(words.first ?? "") {
+      self = .fault(words)
+    } else {
+      throw FaultParser.ParseError(
+        reason: "that is no fault; there are \(verbs.joined(separator: ", ")) and `drain NODES`")
+    }
+  }
+}

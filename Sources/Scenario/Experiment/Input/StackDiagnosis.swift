@@ -1,0 +1,62 @@
+import SimBase
+import YAML
+
+/// Adds a file, a line and a remedy to what docker says of a stack file.
+struct StackDiagnosis {
+  let complaint: String
+  let files: [(path: String, text: String)]
+  let unsetVariables: [String]
+
+  var message: String {
+    if let variable = complaint.firstMatch(of: /required variable (\w+)/)?.1 {
+      return "\(place(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
+        + "Export it, or add --env \(variable)=VALUE."
+    }
+    for (path, text) in files {
+      do { _ = try YAMLField.documents(of: text, file: path) } catch { return error.description }
+    }
+    let unset = unsetVariables.filter { place(ofVariable: $0) != nil }
+    let remedy =
+      unset.isEmpty
+      ? "`docker stack deploy` refuses it too; correct that entry."
+      : "These variables are not set: \(unset.joined(separator: ", ")). Export them, or add --env NAME=VALUE."
+    return "\(placeOfKeys): \(complaint.trimmed()). \(remedy)"
+  }
+
+  func place(ofVariable name: String) -> String? {
+    for (path, text) in files {
+      let index = text.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { line in
+        line.matches(of: /\$\{?(\w+)/).contains { $0.1 == name }
+      }
+      if let index { return "\(path):\(index + 1)" }
+    }
+    return nil
+  }
+
+  /// The entry whose path of keys has the most words of the complaint, and ends in one.
+  private var placeOfKeys: String {
+    let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
+    var best = (score: 0, place: files[0].path)
+    func visit(_ field: YAMLField, score: Int) {
+      for (key, value) in (try? field.pairs()) ?? [] {
+        let score = score + (words.contains(key) ? 1 : 0)
+        if words.contains(key), score > best.score { best = (score, "\(field.file):\(field.line(ofKey: key))") }
+        visit(value, score: score)
+      }
+      if case .sequence = field.node.content {
+        for element in (try? field.elements()) ?? [] { visit(element, score: score) }
+      }
+    }
+    for (path, text) in files {
+      for root in (try? YAMLField.documents(of: text, file: path)) ?? [] { visit(root, score: 0) }
+    }
+    return best.place
+  }
+}
+
+extension YAMLField {
+  fileprivate func line(ofKey key: String) -> Int {
+    guard case .mapping(let pairs) = node.content else { return node.line }
+    return pairs.first { $0.key.text == key }?.key.line ?? node.line
+  }
+}

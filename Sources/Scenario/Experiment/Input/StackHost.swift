@@ -1,0 +1,73 @@
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// What the built-in docker runs in during an experiment: the experiment's files and variables, and one engine.
+///
+/// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
+final class StackHost: CLIHost {
+  static let placeholder: [UInt8] = Array("# supplied by swarmlab experiment\n".utf8)
+
+  private let input: InputReader
+  private let variables: Table<String, String>
+  private let engine: (any EngineClient)?
+  /// Files as docker is to read them, by absolute path.
+  var substitutes: Table<String, [UInt8]>
+  private(set) var missingFiles: [String] = []
+  private(set) var unsetVariables: [String] = []
+  private var errors: [UInt8] = []
+
+  /// Without an engine it reads stack files, and notes what they lack.
+  init(
+    _ input: InputReader, variables: Table<String, String>, substitutes: Table<String, [UInt8]> = [:],
+    engine: (any EngineClient)? = nil
+  ) {
+    (self.input, self.variables, self.substitutes, self.engine) = (input, variables, substitutes, engine)
+  }
+
+  /// Runs a docker command; throws its last complaint.
+  func docker(_ words: [String]) throws(ExperimentError) {
+    errors = []
+    if DockerCommandLine.run(words, in: self) == 0 { return }
+    let complaint = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
+    throw .cannotTell("`docker \(words.prefix(2).joined(separator: " "))` failed: \(complaint)")
+  }
+
+  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
+    if let bytes = substitutes[input.absolute(path)] { return bytes }
+    do { return try input.read(path) } catch {
+      if engine != nil || input.list(path) != nil { throw error }
+      missingFiles.append(path)
+      substitutes[input.absolute(path)] = Self.placeholder
+      return Self.placeholder
+    }
+  }
+
+  func environment(_ name: String) -> String? {
+    let value = variables[name] ?? input.variable(name)
+    if value == nil, !unsetVariables.contains(name) { unsetVariables.append(name) }
+    return value
+  }
+
+  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
+    guard let engine else { throw EngineUnreachable(reason: "there is no engine yet") }
+    return engine
+  }
+
+  func write(_ bytes: [UInt8], to stream: CLIStream) { if stream == .error { errors += bytes } }
+  func readInput() -> [UInt8]? { nil }
+  func isTerminal(_ stream: CLIStream) -> Bool { false }
+  var terminalSize: (columns: Int, rows: Int)? { nil }
+  var workingDirectory: String { input.recorded.workingDirectory }
+  var isInterrupted: Bool { false }
+
+  func fileExists(_ path: String) -> Bool { substitutes.contains(path) || input.recorded.files.contains(path) }
+  func isFolder(_ path: String) -> Bool { input.recorded.folders.contains(path) }
+  func list(_ folder: String) -> [String] { input.recorded.folders[folder] ?? [] }
+  func mode(_ path: String) -> UInt16? { nil }
+
+  private static let readOnly: FileTrouble = FileTrouble(reason: "read-only file system")
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { throw Self.readOnly }
+  func makeFolder(_ path: String) throws(FileTrouble) { throw Self.readOnly }
+  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) { throw Self.readOnly }
+}

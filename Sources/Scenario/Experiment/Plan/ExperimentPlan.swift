@@ -1,0 +1,147 @@
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// An experiment that is ready to run: its stacks are read, and what they expect is supplied. Its runs depend on nothing else
+/// but their seeds.
+package struct ExperimentPlan: Sendable {
+  package let design: Design
+  package let cluster: ClusterPlan
+  package let images: ImagePlan
+  package private(set) var scenarios: [FaultScenario] = []
+  /// Whether it runs on real engines, with real images.
+  let isReal: Bool
+  let supplies: Supplies
+  /// The services that are to keep running: no jobs, and none without replicas.
+  let services: [String]
+  private(set) var probes: [Probe] = []
+  private(set) var assumptions: [String] = []
+  /// What the experiment does not look at, a line each.
+  private(set) var gaps: [String] = []
+  private let files: InputFiles
+  private let substitutes: Table<String, [UInt8]>
+
+  package init(_ design: Design, _ input: InputReader, isReal: Bool = false) throws(ExperimentError) {
+    if design.stacks.allSatisfy(\.files.isEmpty) {
+      throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
+    }
+    (self.design, self.isReal) = (design, isReal)
+    let host = StackHost(input, variables: design.variables)
+    let update = design.updateFiles.isEmpty ? nil : Design.Stack(name: design.stacks[0].name, files: design.updateFiles)
+    let later = design.scenarios.flatMap(\.steps).compactMap {
+      if case .update(let stack) = $0.action { stack } else { nil }
+    }
+    var stacks: [(description: StackDescription, folder: String)] = []
+    var unset: [String] = []
+    for stack in design.stacks + later + [update].compactMap({ $0 }) {
+      stacks.append((try Self.read(stack, in: host, input, unset: &unset), input.absolute(stack.files[0] + "/..")))
+    }
+    let all = stacks.flatMap(\.description.services.values)
+    let first = Table(stacks.prefix(design.stacks.count).flatMap(\.description.services))
+    cluster = try ClusterPlan(design, services: all, supplies: !isReal)
+    images = try ImagePlan(design, images: isReal ? [] : all.compactMap { $0["image"].string }, input)
+    supplies = Supplies(for: stacks, input)
+    services = first.filter {
+      $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
+    }.map(\.key)
+    (files, substitutes) = (input.recorded, host.substitutes)
+    if services.isEmpty { throw .cannotTell("\(design.stacks[0].files[0]) has no service that keeps running.") }
+    assumptions =
+      supplies.assumptions + host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" }
+      + cluster.assumptions + images.assumptions + Set(unset).sorted().map { "the variable \($0) is not set" }
+    gaps = first.keys.filter { !services.contains($0) }.map { "\($0) is a job or has no replicas, and is not watched" }
+    try chooseProbes(first.filter { services.contains($0.key) })
+    scenarios = design.scenarios.isEmpty ? standardScenarios(update: update) : design.scenarios
+    if design.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
+      gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
+    }
+    try checkTriggers()
+    if update != nil, !design.scenarios.isEmpty {
+      scenarios.append(FaultScenario(name: "rolling update", steps: [.init(action: .update(update))]))
+    }
+  }
+
+  /// The name that reports give a scenario.
+  package func title(of scenario: FaultScenario) -> String {
+    design.variant.isEmpty ? scenario.name : "\(design.variant): \(scenario.name)"
+  }
+
+  func host(on engine: any EngineClient) -> StackHost {
+    StackHost(InputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
+  }
+
+  private static func read(
+    _ stack: Design.Stack, in host: StackHost, _ input: InputReader, unset: inout [String]
+  ) throws(ExperimentError) -> StackDescription {
+    var texts: [(path: String, text: String)] = []
+    for path in stack.files { texts.append((path, try input.text(path))) }
+    if texts.isEmpty { throw .badInput("the stack \(stack.name) has no file.") }
+    for (path, text) in texts { host.substitutes[input.absolute(path)] = Array(text.utf8) }
+    do throws(Failure) {
+      let description = try StackDescription(stack.name, files: stack.files, in: host)
+      for object in description.secrets.values + description.configs.values {
+        if let path = object["file"].string { _ = try host.contents(of: path) }
+      }
+      let places = StackDiagnosis(complaint: "", files: texts, unsetVariables: [])
+      unset += host.unsetVariables.filter { places.place(ofVariable: $0) != nil }
+      return description
+    } catch {
+      throw .badInput(
+        StackDiagnosis(complaint: error.message, files: texts, unsetVariables: host.unsetVariables).message)
+    }
+  }
+
+  private mutating func chooseProbes(_ services: [(key: String, value: JSON)]) throws(ExperimentError) {
+    var published: [Probe] = []
+    for (name, service) in services {
+      for port in service["ports"].array ?? [] {
+        guard let number = port["published"].int.flatMap({ UInt16(exactly: $0) }), number > 0,
+          port["protocol"].string ?? "tcp" == "tcp"
+        else {
+          gaps.append("port \(port["target"].text) of \(name) is not probed: only TCP ports with a fixed number are")
+          continue
+        }
+        published.append(
+          Probe(
+            port: number, rate: design.rate, timeout: design.timeout, service: name, isHostMode: port["mode"] == "host")
+        )
+      }
+    }
+    if design.probes.isEmpty { probes = published }
+    for var probe in design.probes {
+      guard let known = published.first(where: { $0.port == probe.port }) else {
+        let ports = published.map { String($0.port) }.joined(separator: ", ")
+        throw .badInput(
+          "\(probe.origin): no service publishes port \(probe.port)\(ports.isEmpty ? "" : "; there are " + ports).")
+      }
+      (probe.service, probe.isHostMode) = (known.service, known.isHostMode)
+      probes.append(probe)
+    }
+  }
+
+  private func standardScenarios(update: Design.Stack?) -> [FaultScenario] {
+    func scenario(_ name: String, _ action: FaultScenario.Action) -> FaultScenario {
+      FaultScenario(name: name, steps: [.init(action: action)])
+    }
+    // A real node cannot be expected to have a power switch.
+    let lose = isReal ? "cut" : "power-cut"
+    let zones = cluster.zoneKeys.flatMap { key in
+      Set(cluster.nodes.compactMap { $0.labels[key] }).sorted().map { "\(key)=\($0)" }
+    }
+    var all = cluster.nodes.map { scenario("lose \($0.name)", .fault([lose, $0.name])) }
+    all.append(scenario("lose the leader", .fault([lose, "leader"])))
+    all += zones.map { scenario("lose \($0)", .fault([lose, "label:" + $0])) }
+    all.append(scenario("drain a node", .drain(nil)))
+    if cluster.managers > 2 || design.workers > 0 { all.append(scenario("partition", .partition)) }
+    all += services.map { scenario("kill a task of \($0)", .fault(["kill-task", "one(\($0))"])) }
+    return all + [scenario("rolling update", .update(update))]
+  }
+
+  private func checkTriggers() throws(ExperimentError) {
+    for step in scenarios.flatMap(\.steps) {
+      guard case .below(let name, _)? = step.trigger, !services.contains(name) else { continue }
+      throw .badInput(
+        "\(step.origin ?? ""): there is no service \(name); there are \(services.joined(separator: ", ")).")
+    }
+  }
+}

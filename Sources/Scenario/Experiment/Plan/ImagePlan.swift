@@ -1,0 +1,65 @@
+import Engine
+import EngineTypes
+import Personas
+import SimBase
+import Workloads
+import YAML
+
+/// What stands in for the images of an experiment's stacks.
+package struct ImagePlan: Sendable {
+  struct StandIn: Sendable {
+    enum Kind: String {
+      case generic = "generic stand-in"
+      case builtIn = "built-in model"
+      case persona = "your persona"
+    }
+
+    let image: String
+    let kind: Kind
+    let startup: Duration
+  }
+
+  /// How long a program of which nothing is known takes to listen. It is long enough to show a missing health check.
+  static let genericStartup: Duration = .seconds(2)
+
+  package private(set) var shelf: PersonaShelf
+  private(set) var standIns: [StandIn] = []
+  private(set) var assumptions: [String] = []
+
+  init(_ design: Design, images: [String], _ input: InputReader) throws(ExperimentError) {
+    var files: [PersonaFile] = []
+    if let path = design.personas {
+      let names = input.list(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }
+      if names?.isEmpty == true {
+        throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
+      }
+      for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.text(name))) }
+    }
+    do { shelf = try PersonaShelf(files) } catch { throw .badInput(error.description) }
+    let library = shelf.engine.library.value
+    var unused = Set(design.startups.keys).subtracting([""])
+    for image in Set(images).sorted() {
+      guard let reference = try? ImageReference(image), let persona = try? library.persona(for: reference) else {
+        continue
+      }
+      let isOwn = library.own.contains { $0.name == persona.name }
+      let kind: StandIn.Kind = isOwn ? .persona : persona.answersPlainly ? .generic : .builtIn
+      let names = [image, reference.familiarName, reference.lastComponent]
+      unused.subtract(names)
+      let startup =
+        names.lazy.compactMap { design.startups[$0] }.first
+        ?? (kind == .generic ? design.startups[""] ?? Self.genericStartup : nil)
+      if let startup { shelf.startups[persona.name] = startup }
+      standIns.append(StandIn(image: image, kind: kind, startup: startup ?? persona.startup))
+      let host = String(reference.domain.prefix { $0 != ":" })
+      if !host.contains(".") || IPv4Address(host) != nil {
+        shelf.preloaded.append(image)
+        assumptions.append("image \(image) is on every node, as its registry is not in the lab")
+      }
+    }
+    if let name = unused.min() {
+      throw .badInput(
+        "a start-up time is given for '\(name)', but the images are: \(Set(images).sorted().joined(separator: ", ")).")
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import DockerCLI
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+
+/// What stack files expect to exist before they are deployed, other than nodes.
+struct Supplies: Sendable {
+  private(set) var networks: [String] = []
+  private(set) var secrets: [String] = []
+  private(set) var configs: [String] = []
+  /// The sources of bind mounts, for every node.
+  private(set) var files: FileChanges = FileChanges()
+  /// What was supplied, a line each.
+  private(set) var assumptions: [String] = []
+
+  /// How much of the user's files a bind source may bring to the nodes.
+  private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
+
+  init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader) {
+    let descriptions = stacks.map(\.description)
+    func external(_ section: KeyPath<StackDescription, Table<String, JSON>>, besides known: [String] = []) -> [String] {
+      let entries = descriptions.flatMap { $0[keyPath: section] }
+      let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
+      return Set(entries.map(\.key)).subtracting(made).sorted()
+    }
+    networks = external(
+      \.networks, besides: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" })
+    (secrets, configs) = (external(\.secrets), external(\.configs))
+    assumptions =
+      networks.map { "external network \($0) is an overlay" }
+      + secrets.map { "external secret \($0) holds a placeholder" }
+      + configs.map { "external config \($0) holds a placeholder" }
+      + external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
+    supplyBindSources(of: stacks, input)
+  }
+
+  private mutating func supplyBindSources(
+    of stacks: [(description: StackDescription, folder: String)], _ input: InputReader
+  ) {
+    var tree = EngineDisk.freshMachine
+    for (stack, folder) in stacks {
+      let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
+      let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
+      for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
+        guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isKeptBySystem(path) else { continue }
+        try? tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+        // Only what lies beside the stack file is taken to be on the nodes too.
+        var budget = Self.copyLimit
+        if path.hasPrefix(folder + "/") || path == folder, Self.copy(path, from: input, to: &tree, within: &budget) {
+          let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
+          assumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
+          continue
+        }
+        let name = path.split(separator: "/").last ?? ""
+        let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d")
+        try? isFile ? tree.write(path, [], at: .zero) : tree.makeDirectory(path, parents: true, at: .zero)
+        assumptions.append("bind source \(path) is on every node, an empty \(isFile ? "file" : "folder")")
+      }
+    }
+    files = FileChanges(from: EngineDisk.freshMachine, to: tree)
+  }
+
+  /// Returns whether there is something at the path.
+  private static func copy(
+    _ path: String, from input: InputReader, to tree: inout FileTree, within budget: inout (files: Int, bytes: Int)
+  ) -> Bool {
+    budget.files -= 1
+    if let names = input.list(path) {
+      try? tree.makeDirectory(path, parents: true, at: .zero)
+      for name in names where !name.hasPrefix(".") && budget.files >= 0 && budget.bytes >= 0 {
+        _ = copy(path + "/" + name, from: input, to: &tree, within: &budget)
+      }
+      return true
+    }
+    guard let bytes = input.read(path, atMost: budget.bytes) else { return false }
+    budget.bytes -= bytes.count
+    try? tree.write(path, bytes, at: .zero)
+    return true
+  }
+}

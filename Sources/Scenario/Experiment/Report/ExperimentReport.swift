@@ -1,0 +1,228 @@
+import SimBase
+import World
+
+/// The results of an experiment, gathered over its seeds.
+package struct ExperimentReport {
+  package enum Verdict: String {
+    case passed
+    case failed
+    case cannotTell = "cannot tell"
+
+    package var exitCode: Int32 { self == .passed ? 0 : self == .failed ? 1 : 2 }
+  }
+
+  /// One probe, or one service, in one scenario.
+  struct Row {
+    let name: String
+    let service: String
+    let isPort: Bool
+    /// One for each seed that gave a result.
+    let samples: [(seed: UInt64, measure: RunResult.Measure)]
+
+    var outage: Spread { Spread(samples.map { $0.measure.outages.length.inSeconds }) }
+    var lost: Spread { Spread(samples.map { Double($0.measure.lost) }) }
+    /// In how many runs the outage had no end.
+    var endless: Int { samples.count(where: \.measure.endsInOutage) }
+  }
+
+  struct Section {
+    let plan: ExperimentPlan
+    let scenario: FaultScenario
+    let title: String
+    /// The runs that gave a result.
+    let runs: [RunResult]
+    let ports: [Row]
+    let services: [Row]
+    /// Why some runs, or all, gave none.
+    let undecided: String?
+    /// The worst breach of each row.
+    let breaches: [String]
+
+    var verdict: Verdict { !breaches.isEmpty ? .failed : undecided != nil ? .cannotTell : .passed }
+    var worstRun: RunResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
+
+    /// The time from the first missing replica until none was missing any more; nil where some never came back.
+    func fullStrength(of service: String? = nil) -> Spread? {
+      let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
+      if measures.joined().contains(where: \.endsShort) { return nil }
+      return Spread(
+        measures.map { all in
+          let times = all.flatMap(\.shortages)
+          return ((times.map(\.end).max() ?? .zero) - (times.map(\.start).min() ?? .zero)).inSeconds
+        })
+    }
+  }
+
+  /// A weakness, with the run that shows it best.
+  struct Weakness {
+    let finding: Finding
+    let variant: String
+    let scenario: String
+    let seed: UInt64
+    var runs: Int
+    let command: String
+  }
+
+  let plans: [ExperimentPlan]
+  let seeds: [UInt64]
+  /// Worst first.
+  let sections: [Section]
+  let weaknesses: [Weakness]
+
+  /// `command` gives the line that opens a run, by its scenario's title and its seed.
+  package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
+    let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
+    let unsorted = scenarios.enumerated().map { index, pair in
+      Section(pair.1, of: pair.0, results.map { $0.runs[index] })
+    }
+    let severities = unsorted.map(\.severity)
+    sections = unsorted.indices.sorted {
+      severities[$0] == severities[$1] ? $0 < $1 : severities[$1].lexicographicallyPrecedes(severities[$0])
+    }.map { unsorted[$0] }
+    (self.plans, seeds) = (plans, results.compactMap(\.runs.first?.seed))
+    var weaknesses: [Weakness] = []
+    for section in sections {
+      for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
+        for finding in run.findings {
+          let variant = section.plan.design.variant
+          if let known = weaknesses.firstIndex(where: {
+            ($0.finding.kind, $0.finding.service, $0.variant) == (finding.kind, finding.service, variant)
+          }) {
+            weaknesses[known].runs += 1
+            continue
+          }
+          weaknesses.append(
+            Weakness(
+              finding: finding, variant: variant, scenario: section.title, seed: run.seed, runs: 1,
+              command: command(section.title, run.seed)))
+        }
+      }
+    }
+    self.weaknesses = weaknesses
+  }
+
+  package var verdict: Verdict {
+    [.failed, .cannotTell].first { verdict in sections.contains { $0.verdict == verdict } } ?? .passed
+  }
+
+  /// Lines of all variants, each once.
+  func merged(_ lines: (ExperimentPlan) -> [String]) -> [String] {
+    var seen = Set<String>()
+    return plans.flatMap { plan in
+      lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.design.variant): \(line)"
+      }
+    }.filter { seen.insert($0).inserted }
+  }
+
+  var imageLines: [String] {
+    merged {
+      $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
+    }
+  }
+
+  var imageAdvice: String {
+    plans[0].isReal
+      ? "The images were real, and so were their start-up times."
+      : "No real program ran. A generic stand-in answers 200 on its ports and calls no other service. Set start-up times with "
+        + "--startup 20s or --startup IMAGE=20s, and describe more with --personas."
+  }
+
+  var headline: String {
+    let clusters = merged { ["\(counted($0.design.managers, "manager")) and \(counted($0.design.workers, "worker"))"] }
+    let stacks = merged { $0.design.stacks.flatMap(\.files) }
+    return
+      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(counted(sections.count, "scenario")), \(counted(seeds.count, "seed")) each."
+  }
+
+  /// The verdict and its reasons, each reason once.
+  var conclusion: (summary: String, reasons: [String]) {
+    var undecided: [String] = []
+    for reason in sections.compactMap(\.undecided) {
+      let sharing = sections.filter { $0.undecided == reason }
+      let line = (sharing.count == 1 ? sharing[0].title + ": " : "") + reason
+      if !undecided.contains(line) { undecided.append(line) }
+    }
+    let reasons = sections.flatMap { section in section.breaches.map { "\(section.title): \($0)" } } + undecided
+    return switch verdict {
+    case .failed: ("Failed: a threshold was broken.", reasons)
+    case .cannotTell: ("Cannot tell.", reasons)
+    case .passed where plans.allSatisfy(\.design.thresholds.isEmpty):
+      ("Passed, as no threshold was set: --max-outage 10s and --max-lost 1% set some.", [])
+    case .passed: ("Passed: no threshold was broken.", [])
+    }
+  }
+}
+
+extension ExperimentReport.Section {
+  fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [RunResult]) {
+    let runs = all.filter { $0.undecided == nil }
+    func rows(_ measures: KeyPath<RunResult, [RunResult.Measure]>) -> [ExperimentReport.Row] {
+      var samples = Table<String, [(seed: UInt64, measure: RunResult.Measure)]>()
+      for run in runs {
+        for measure in run[keyPath: measures] { samples[measure.name, default: []].append((run.seed, measure)) }
+      }
+      return samples.map {
+        .init(name: $0.key, service: $0.value[0].measure.service, isPort: measures == \.ports, samples: $0.value)
+      }
+    }
+    let (ports, services) = (rows(\.ports), rows(\.services))
+    var undecided = all.lazy.compactMap(\.undecided).first.map {
+      runs.isEmpty ? $0 : "\($0) (\(all.count - runs.count) of \(all.count) seeds)"
+    }
+    if undecided == nil, !runs.contains(where: \.hadEffect) {
+      undecided = "the fault hit nothing: no message, packet or pull met it"
+    }
+    let breaches = (ports + services).flatMap { row -> [String] in
+      let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
+        seed, measure in
+        plan.design.thresholds.breaches(
+          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lost: measure.lost, of: measure.requests
+        )
+        .map { "\(row.name): \($0) (seed \(seed))" }
+      }
+      return found.first { !$0.isEmpty } ?? []
+    }
+    self.init(
+      plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
+      undecided: undecided, breaches: breaches)
+  }
+
+  fileprivate var severity: [Double] {
+    let outages = (ports + services).map(\.outage)
+    return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, fullStrength()?.max ?? .infinity]
+  }
+
+  /// The rows worth showing, worst first: ports that lost requests, and services without a probe that were down or stayed short.
+  var troubledRows: [ExperimentReport.Row] {
+    let shown = ports.filter { $0.lost.max > 0 }
+    let others = services.filter { row in
+      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || fullStrength(of: row.name) == nil)
+    }
+    return (shown + others).sorted { ($1.outage.p95, $0.name) < ($0.outage.p95, $1.name) }
+  }
+}
+
+/// The least, middle and greatest of some figures. Ranks are nearest ranks, so each is one that was measured.
+struct Spread {
+  let min: Double
+  let median: Double
+  let p95: Double
+  let max: Double
+
+  init(_ values: [Double]) {
+    let sorted = values.isEmpty ? [0] : values.sorted()
+    func percentile(_ percent: Int) -> Double { sorted[Swift.max(0, (sorted.count * percent + 99) / 100 - 1)] }
+    (min, median, p95, max) = (percentile(0), percentile(50), percentile(95), percentile(100))
+  }
+}
+
+extension Duration {
+  /// To the millisecond.
+  var inSeconds: Double { Double(milliseconds) / 1_000 }
+}
+
+extension Double {
+  var tenths: String { Duration.milliseconds(Int64((self * 1_000).rounded())).tenths }
+}
+
+func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

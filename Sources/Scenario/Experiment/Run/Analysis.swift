@@ -1,0 +1,239 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import World
+
+/// A weakness that a run has shown.
+struct Finding: Sendable, Archivable {
+  /// A fixed word for programs: `single-replica`.
+  var kind: String = ""
+  /// The service; empty for the swarm itself.
+  var service: String = ""
+  /// What happened.
+  var evidence: String = ""
+  var remedy: String = ""
+
+  mutating func archive(_ a: inout Archive) {
+    a.field(&kind)
+    a.field(&service)
+    a.field(&evidence)
+    a.field(&remedy)
+  }
+}
+
+/// What the steps of a run did, as far as findings depend on it.
+struct Causes {
+  var lostNodes: Set<String> = []
+  /// The label by which nodes were chosen: `zone=a`.
+  var zone: String?
+  var hungServices: Set<String> = []
+  var isUpdate: Bool = false
+
+  mutating func note(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
+    switch fault {
+    case .kill, .powerCut, .stop, .wipe, .cut, .freeze:
+      lostNodes.formUnion(fault.hosts.map(cluster.hostname))
+      zone = selectors.first { $0.hasPrefix("label:") }.map { String($0.dropFirst(6)) } ?? zone
+    case .task(.hang, _, _, let name): hungServices.insert(String(name[..<(name.lastIndex(of: ".") ?? name.endIndex)]))
+    default: break
+    }
+  }
+}
+
+/// Explains a run. Every finding rests on harm that was measured, never on the stack file alone.
+struct Analysis {
+  let plan: ExperimentPlan
+  let steady: SteadyState
+  /// Nil where the swarm ended without a leader.
+  let after: SwarmView?
+  let result: RunResult
+  let observation: Observation
+  let causes: Causes
+
+  var findings: [Finding] {
+    let rules = [singleReplica, sharedFate, notReplaced, emptyVolume, earlyTraffic, hostPort, update]
+    return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
+  }
+
+  private func spec(of service: RunResult.Measure) -> JSON {
+    (after ?? steady.view).services[service.name]?["Spec"] ?? .null
+  }
+
+  private func downtime(of service: RunResult.Measure) -> String {
+    service.endsInOutage ? "for good" : "for \(service.outages.length.tenths) s"
+  }
+
+  private var lostQuorum: Finding {
+    let (count, lost) = (
+      plan.cluster.managers, plan.cluster.nodes.filter { $0.isManager && causes.lostNodes.contains($0.name) }
+    )
+    let remedy =
+      count < 3
+      ? "Run 3 managers (--managers 3), so that one may fail."
+      : causes.zone != nil
+        ? "Place the managers in three zones, so that no zone has half of them."
+        : "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
+    let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
+    return Finding(
+      kind: "lost-quorum", evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
+      remedy: remedy)
+  }
+
+  private func singleReplica(_ service: RunResult.Measure) -> Finding? {
+    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service)["Mode"]["Global"].isNull
+    else { return nil }
+    return Finding(
+      kind: "single-replica", service: service.name,
+      evidence: "\(service.name) has one replica, and was down \(downtime(of: service)).",
+      remedy: "Set `deploy.replicas: 2` or more, if the program can run twice.")
+  }
+
+  /// All replicas were on the nodes that failed.
+  private func sharedFate(_ service: RunResult.Measure) -> Finding? {
+    let nodes = steady.view.nodes(of: service.name)
+    guard steady.replicas[service.name] ?? 0 > 1, !service.outages.isEmpty, !service.endsInOutage,
+      causes.lostNodes.isSuperset(of: nodes)
+    else { return nil }
+    let key = causes.zone?.prefix { $0 != "=" }
+    return Finding(
+      kind: "replicas-together", service: service.name,
+      evidence:
+        "All replicas of \(service.name) were \(causes.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")), so it was down \(downtime(of: service)).",
+      remedy: key.map { "Add `deploy.placement.preferences: [{spread: node.labels.\($0)}]`." }
+        ?? (nodes.count == 1
+          ? "Set `deploy.placement.max_replicas_per_node`, below the number of replicas."
+          : "Run more than \(causes.lostNodes.count) replicas, if it must survive the loss of so many nodes at once."))
+  }
+
+  /// Replicas were still missing at the end, although the swarm had a leader.
+  private func notReplaced(_ service: RunResult.Measure) -> Finding? {
+    guard let after, service.endsShort, !observation.isProgressing else { return nil }
+    let (name, spec) = (service.name, spec(of: service))
+    func finding(_ kind: String, _ evidence: String, _ remedy: String) -> Finding {
+      Finding(kind: kind, service: name, evidence: evidence, remedy: remedy)
+    }
+    let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
+    let shortages = [
+      (
+        "insufficient resources",
+        "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
+      ),
+      ("max replicas", "Add a node, or raise `deploy.placement.max_replicas_per_node`."),
+      ("host-mode port", "Add a node, or publish the port through the routing mesh (`mode: ingress`)."),
+    ]
+    if let pending, let shortage = shortages.first(where: { pending.includes($0.0) }) {
+      return finding("no-capacity", "There was no capacity to reschedule \(name): \(pending).", shortage.1)
+    }
+    let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
+    if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.nodes(of: name).isEmpty {
+      return finding(
+        "pinned",
+        "\(name) is pinned to \(steady.view.nodes(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
+        "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
+      )
+    }
+    if let pending {
+      return finding("no-capacity", "There was no capacity to reschedule \(name): \(pending).", "Add a node.")
+    }
+    if causes.hungServices.contains(name), after.lastError(of: name) == nil {
+      return finding(
+        "hang-unnoticed", "A task of \(name) hung, and nothing noticed.", "Add a `healthcheck` that asks the server.")
+    }
+    let policy = spec["TaskTemplate"]["RestartPolicy"]
+    if policy["Condition"].string ?? "any" != "any" || policy["MaxAttempts"].int ?? 0 > 0,
+      after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
+    {
+      return finding(
+        "not-restarted", "A task of \(name) ended, and its restart policy did not replace it.",
+        "Remove `deploy.restart_policy.condition` and `max_attempts`.")
+    }
+    guard let error = after.lastError(of: name) else { return nil }
+    let remedy =
+      error.hasPrefix("No such image")
+      ? "Pull the image on every node in advance, or run a registry mirror."
+      : "Remove that cause: the swarm keeps trying, also on the same node."
+    return finding("tasks-fail", "New tasks of \(name) failed: \(error).", remedy)
+  }
+
+  private func localVolumes(_ object: JSON?) -> [String] {
+    (object?["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].array ?? []).filter { mount in
+      let driver = mount["VolumeOptions"]["DriverConfig"]
+      let isShared =
+        !["", "local"].contains(driver["Name"].string ?? "")
+        || ["nfs", "nfs4", "cifs"].contains(driver["Options"]["type"].string)
+      return mount["Type"] == "volume" && mount["ReadOnly"].bool != true && !isShared
+    }.compactMap { $0["Source"].string }
+  }
+
+  private func emptyVolume(_ service: RunResult.Measure) -> Finding? {
+    for volume in localVolumes(steady.view.services[service.name]) {
+      let holders = steady.view.services.filter { localVolumes($0.value).contains(volume) }.flatMap {
+        steady.view.nodes(of: $0.key)
+      }
+      guard let node = after?.nodes(of: service.name).first(where: { !holders.contains($0) }) else { continue }
+      return Finding(
+        kind: "empty-volume", service: service.name,
+        evidence:
+          "\(service.name) came back on \(node) with an empty volume \(volume); its data stayed on \(steady.view.nodes(of: service.name).joined(separator: ", ")).",
+        remedy:
+          "Put the volume on shared storage (`driver_opts: {type: nfs, o: addr=SERVER, device: \":/path\"}`), or pin the service to its node and accept the outage."
+      )
+    }
+    return nil
+  }
+
+  private func lostEarly(at service: RunResult.Measure) -> Int {
+    let times = result.services.firstIndex { $0.name == service.name }.map { observation.deafTimes[$0] } ?? []
+    return zip(steady.probes, observation.losses).reduce(0) { count, pair in
+      count
+        + pair.1.count { loss in
+          // Behind a proxy, a refused connection shows as the proxy's error.
+          (pair.0.service == service.name ? loss.reason == "connection refused" : loss.reason.hasPrefix("5"))
+            && times.contains { $0.start < loss.time && loss.time <= $0.end }
+        }
+    }
+  }
+
+  private func earlyTraffic(_ service: RunResult.Measure) -> Finding? {
+    let count = lostEarly(at: service)
+    if count == 0 { return nil }
+    return Finding(
+      kind: "early-traffic", service: service.name,
+      evidence: "\(count) requests were sent to a new task of \(service.name) before its server listened.",
+      remedy: "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed.")
+  }
+
+  private func hostPort(_ service: RunResult.Measure) -> Finding? {
+    let isLost = zip(steady.probes, result.ports).contains {
+      $0.isHostMode && $0.service == service.name && $1.endsInOutage
+    }
+    guard isLost, !service.endsShort else { return nil }
+    return Finding(
+      kind: "host-port-moved", service: service.name,
+      evidence: "\(service.name) publishes a port in host mode, and moved to a node that its clients do not ask.",
+      remedy: "Publish the port with `mode: ingress`, or run the service with `deploy.mode: global`.")
+  }
+
+  private func update(_ service: RunResult.Measure) -> Finding? {
+    guard causes.isUpdate else { return nil }
+    let status = after?.services[service.name]?["UpdateStatus"] ?? .null
+    if let state = status["State"].string, state == "paused" || state.hasPrefix("rollback") {
+      return Finding(
+        kind: "update-failed", service: service.name,
+        evidence:
+          "The update of \(service.name) failed (\(state)): \(after?.lastError(of: service.name) ?? status["Message"].string ?? "").",
+        remedy: "Correct the new version"
+          + (state == "paused" ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
+    }
+    // Two tasks at once must not write to one volume, so stop-first is right for such a service.
+    guard !service.outages.isEmpty, causes.lostNodes.isEmpty, localVolumes(steady.view.services[service.name]).isEmpty,
+      spec(of: service)["UpdateConfig"]["Order"] != "start-first"
+    else { return nil }
+    return Finding(
+      kind: "update-stops-first", service: service.name,
+      evidence:
+        "The update stopped every task of \(service.name) before a new one ran, for \(service.outages.length.tenths) s.",
+      remedy: "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are.")
+  }
+}

@@ -1,0 +1,241 @@
+import Control
+import Engine
+import EngineTypes
+import Scenario
+import SimBase
+import SimKernel
+import World
+
+/// Carries out the steps of a scenario from the steady state, and watches until the swarm has settled.
+final class ScenarioRun {
+  /// Called once, just before the first step that is no command.
+  var beforeFirstFault: (() -> Void)?
+  private let plan: ExperimentPlan
+  private let scenario: FaultScenario
+  private let steady: SteadyState
+  private let testbed: any Testbed
+  private let seed: UInt64
+  private let observation: Observation
+  private lazy var prompts: Prompts = Prompts(on: testbed)
+  private var deeds: [RunResult.Deed] = []
+  private var causes: Causes = Causes()
+  private var drained: Set<HostID> = []
+  /// The nodes that the probes keep away from.
+  private var victims: Set<HostID> = []
+  private var firstLeader: HostID?
+  /// When the last step ended, or will with its fault's `--for`.
+  private var busyUntil: Duration = .zero
+  /// Whether all steps so far show their whole effect promptly, so that a calm swarm stays calm.
+  private var isPrompt: Bool = true
+  /// Whether a step has had an effect that leaves no lasting fault to ask.
+  private var hadEffect: Bool = false
+
+  /// How long a scenario is watched after its last step, unless it has settled before or is still recovering.
+  private static let usualWindow: Duration = .minutes(2)
+  private static let longestRecovery: Duration = .minutes(15)
+  private static let calm: Duration = .seconds(15)
+
+  init(
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any Testbed, seed: UInt64
+  ) {
+    (self.scenario, self.plan, self.steady, self.testbed, self.seed) = (scenario, plan, steady, testbed, seed)
+    observation = Observation(of: steady, on: testbed)
+    firstLeader = observation.census.leader
+  }
+
+  func run() throws(ExperimentError) -> RunResult {
+    defer {
+      observation.stop()
+      prompts.close()
+    }
+    let steps = scenario.storm?.steps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
+    for step in steps {
+      try wait(for: step)
+      try perform(step)
+      busyUntil = max(busyUntil, observation.elapsed)
+    }
+    try watch { isOver }
+    var result = try observation.finish()
+    (result.seed, result.deeds, result.hadEffect) = (seed, deeds, hadEffect || testbed.haveFaultsHadEffect)
+    let after = observation.census.leader.flatMap { try? SwarmView(on: testbed, at: $0, nodeNames: steady.nodeNames) }
+    result.findings =
+      Analysis(plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes)
+      .findings
+    return result
+  }
+
+  // MARK: Time
+
+  private var window: Duration? { scenario.window ?? plan.design.window }
+
+  private var isOver: Bool {
+    if let window { return observation.elapsed >= window }
+    let since = observation.elapsed - busyUntil
+    if isPrompt, since >= Self.calm, observation.elapsed - observation.lastTrouble >= Self.calm { return true }
+    return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
+  }
+
+  private func watch(until isDone: () -> Bool) throws(ExperimentError) {
+    while !isDone() {
+      observation.avoid(victims)
+      try testbed.pass(until: testbed.now + testbed.samplingInterval)
+      observation.sample()
+    }
+  }
+
+  private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
+    try watch { observation.elapsed >= step.time }
+    if let trigger = step.trigger {
+      let (since, limit) = (observation.elapsed, window ?? observation.elapsed + Self.longestRecovery)
+      try watch { observation.elapsed > since && holds(trigger, since: since) || observation.elapsed >= limit }
+      if !holds(trigger, since: since) {
+        throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
+      }
+    }
+    let due = observation.elapsed + step.delay
+    try watch { observation.elapsed >= due }
+    if let window, observation.elapsed >= window {
+      throw .cannotTell("\(step.origin ?? scenario.name): the scenario ends before this step; give it a longer `for`")
+    }
+  }
+
+  private func holds(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
+    switch trigger {
+    case .noLeader: observation.census.leader == nil
+    case .newLeader: observation.census.leader != nil && observation.census.leader != firstLeader
+    case .updating: observation.census.isUpdating
+    case .recovered: observation.elapsed - max(since, observation.lastTrouble) >= .seconds(2)
+    case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
+    case .below(let service, let count): observation.serving(service) < count
+    }
+  }
+
+  // MARK: Steps
+
+  private func perform(_ step: FaultScenario.Step) throws(ExperimentError) {
+    if case .command = step.action {} else { beforeFirstFault.take()?() }
+    firstLeader = observation.census.leader ?? firstLeader
+    do throws(ExperimentError) {
+      switch step.action {
+      case .fault(let words): try inject(words)
+      case .partition: try inject(partition)
+      case .drain(let selector): try drain(selector)
+      case .update(let stack): try update(to: stack)
+      case .command(let line): try runCommand(line)
+      }
+    } catch {
+      // A storm's fault may find its node down already.
+      if scenario.storm != nil, testbed.failure == nil, testbed.summary.skips.isEmpty { return }
+      throw .cannotTell(step.origin.map { "\($0): \(error.reason)" } ?? error.reason)
+    }
+  }
+
+  private func note(_ command: String) { deeds.append(RunResult.Deed(time: observation.elapsed, command: command)) }
+
+  private func orders(_ words: [String]) throws(ExperimentError) -> [FaultParser.Order] {
+    do { return try FaultParser.orders(words, in: testbed.faultContext) } catch {
+      throw .cannotTell("`\(words.joined(separator: " "))` hits nothing: \(error.reason)")
+    }
+  }
+
+  private func inject(_ words: [String]) throws(ExperimentError) {
+    let orders = try orders(words)
+    if let reason = FaultOutcome(of: orders, in: testbed.faultContext).reason {
+      throw .cannotTell("`\(words.joined(separator: " "))` changes nothing: \(reason)")
+    }
+    spare(from: orders.map(\.fault))
+    for order in orders {
+      let line =
+        FaultParser.words(for: order.fault, in: testbed.faultContext) + (order.span.map { " --for \($0)" } ?? "")
+      note("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
+      do { try testbed.inject(order) } catch { throw .cannotTell("\(error)") }
+      busyUntil = max(busyUntil, observation.elapsed + (order.span ?? .zero))
+      causes.note(order.fault, selectors: order.selectors, in: testbed.faultContext)
+      switch order.fault {
+      case .task(let fault, _, _, _) where !fault.lasts: hadEffect = true
+      case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
+      default: isPrompt = false
+      }
+    }
+  }
+
+  /// Moves the probes away from the nodes that lasting faults have hit, and those that these will.
+  private func spare(from coming: [Fault]) {
+    victims = drained
+    for fault in testbed.faultContext.lastingFaults.map(\.fault) + coming {
+      switch fault {
+      case .task, .fullDisk, .skew: break
+      case .partition(let some, let others):
+        func managers(_ side: [HostID]) -> Int { side.count { $0.index < plan.cluster.managers } }
+        let minority = managers(some) > managers(others) ? others : some
+        victims.formUnion(minority)
+        causes.lostNodes.formUnion(minority.map { testbed.firstNodeNames[$0.index] })
+      default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
+      }
+    }
+    observation.avoid(victims)
+  }
+
+  private var partition: [String] {
+    var dice = Dice(seed: seed, label: "experiment/partition")
+    let (names, managers) = (testbed.firstNodeNames, plan.cluster.managers)
+    var workers = Array(names.dropFirst(managers))
+    dice.shuffle(&workers)
+    let leader = names[firstLeader?.index ?? 0]
+    let minority =
+      ([leader] + names.prefix(managers).filter { $0 != leader }).prefix((managers - 1) / 2)
+      + workers.prefix(max(1, workers.count / 3))
+    return ["partition"] + minority + ["|"] + names.filter { !minority.contains($0) }
+  }
+
+  private var manager: HostID {
+    observation.census.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
+  }
+
+  private func drain(_ selector: String?) throws(ExperimentError) {
+    func load(_ name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
+    let busiest = testbed.firstNodeNames.reversed().max { load($0) < load($1) } ?? ""
+    let hosts = try orders(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
+    drained.formUnion(hosts)
+    spare(from: [])
+    for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
+      let id = steady.nodeNames.first { $0.value == name }?.key ?? name
+      note("swarmlab docker node update --availability drain \(name)")
+      try plan.host(on: testbed.client(at: manager)).docker(["node", "update", "--availability", "drain", id])
+      causes.lostNodes.insert(name)
+    }
+    hadEffect = true
+  }
+
+  private func update(to stack: Design.Stack?) throws(ExperimentError) {
+    spare(from: [])
+    let host = plan.host(on: testbed.client(at: manager))
+    (hadEffect, causes.isUpdate) = (true, true)
+    if let stack {
+      // A new version may begin to fail well after its update has completed.
+      isPrompt = false
+      note(
+        "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
+      return try host.deploy(stack)
+    }
+    for name in steady.replicas.keys {
+      note("swarmlab docker service update --detach --force \(name)")
+      try host.docker(["service", "update", "--detach", "--force", name])
+    }
+  }
+
+  /// Runs a line in the simulated shell of a surviving manager, while the watching goes on.
+  private func runCommand(_ line: String) throws(ExperimentError) {
+    spare(from: [])
+    note(line)
+    let session = prompts.session(at: .node(testbed.firstNodeNames[manager.index]))
+    var outcome: (output: [UInt8], status: Int?)?
+    testbed.scheduler.start { outcome = session.run(line, limit: Self.longestRecovery) }
+    try watch { outcome != nil }
+    (hadEffect, isPrompt) = (true, false)
+    spare(from: [])
+    guard let (output, status) = outcome, status != 0 else { return }
+    let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
+    throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")
+  }
+}

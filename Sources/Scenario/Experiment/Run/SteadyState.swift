@@ -1,0 +1,145 @@
+import Control
+import EngineTypes
+import Shell
+import SimBase
+import SimKernel
+
+/// The stacks of an experiment, deployed and at rest: where every scenario begins.
+struct SteadyState {
+  /// The services that run, with how many replicas. Those whose tasks have completed are left out.
+  private(set) var replicas: Table<String, Int> = [:]
+  /// Each knows whether its port speaks HTTP.
+  private(set) var probes: [Probe] = []
+  private(set) var nodeNames: Table<String, String> = [:]
+  let view: SwarmView
+
+  private static let patience: Duration = .minutes(10)
+  private static let calm: Duration = .seconds(10)
+  private static let manager: HostID = HostID(0)
+
+  init(of plan: ExperimentPlan, on testbed: any Testbed, seed: UInt64) throws(ExperimentError) {
+    nodeNames = try Self.labelNodes(plan, on: testbed)
+    try Self.deploy(plan, on: testbed)
+    replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
+    // So that faults meet every phase of the swarm's timers.
+    var dice = Dice(seed: seed, label: "experiment/phase")
+    try testbed.pass(until: testbed.now + dice.duration(in: .zero ..< .seconds(5)))
+    view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
+    for probe in plan.probes { probes.append(try check(probe, on: testbed)) }
+  }
+
+  /// The node at which a probe comes in: the first that is spared, and in host mode has a task.
+  func entry(of probe: Probe, sparing victims: Set<HostID>, on testbed: any Testbed) -> HostID {
+    let (names, holders) = (testbed.firstNodeNames, view.nodes(of: probe.service))
+    let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
+    return candidates.first { !victims.contains($0) } ?? candidates.first ?? Self.manager
+  }
+
+  /// Returns the nodes' names by ID.
+  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) -> Table<
+    String, String
+  > {
+    var names = Table<String, String>()
+    for node in try testbed.call("GET", "/nodes", at: manager).array ?? [] {
+      let (id, name) = (node["ID"].string ?? "", node["Description"]["Hostname"].string ?? "")
+      names[id] = name
+      guard let labels = plan.cluster.nodes.first(where: { $0.name == name })?.labels, !labels.isEmpty else { continue }
+      let host = plan.host(on: testbed.client(at: manager))
+      try host.docker(["node", "update", id] + labels.flatMap { ["--label-add", "\($0)=\($1)"] })
+    }
+    return names
+  }
+
+  private static func deploy(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) {
+    for node in testbed.firstNodeNames where !plan.supplies.files.isEmpty {
+      do { try testbed.apply(plan.supplies.files, to: node) } catch { throw .cannotTell("\(error)") }
+    }
+    let data = JSON.string(Base64.text(StackHost.placeholder))
+    let objects: [(kind: String, names: [String], field: JSON.Field)] = [
+      ("networks", plan.supplies.networks, .init("Driver", "overlay")),
+      ("secrets", plan.supplies.secrets, .init("Data", data)),
+      ("configs", plan.supplies.configs, .init("Data", data)),
+    ]
+    for (kind, names, field) in objects where !names.isEmpty {
+      let existing = try testbed.call("GET", "/" + kind, at: manager).array?.map {
+        $0["Name"].string ?? $0["Spec"]["Name"].string
+      }
+      for name in names where existing?.contains(name) != true {
+        try testbed.call("POST", "/\(kind)/create", .object([.init("Name", .string(name)), field]), at: manager)
+      }
+    }
+    for stack in plan.design.stacks { try plan.host(on: testbed.client(at: manager)).deploy(stack) }
+  }
+
+  /// Waits until every service has had all its replicas for a while.
+  private static func awaitReplicas(
+    of services: [String], on testbed: any Testbed, nodeNames: Table<String, String>
+  ) throws(ExperimentError) -> Table<String, Int> {
+    var (services, began, calmSince, nextLook) = (services, testbed.now, testbed.now, testbed.now + .seconds(20))
+    while true {
+      try testbed.pass(until: testbed.now + .milliseconds(500))
+      let counts = zip(services, testbed.census(of: services, from: manager).services)
+      let short = counts.filter { $0.1.serving != $0.1.desired || $0.1.serving == 0 }
+      if !short.isEmpty { calmSince = testbed.now }
+      if testbed.now - calmSince >= calm { return Table(counts.map { ($0, $1.serving) }) }
+      if testbed.now < nextLook { continue }
+      nextLook = testbed.now + .seconds(20)
+      let view = try SwarmView(on: testbed, at: manager, nodeNames: nodeNames)
+      for (name, count) in short {
+        let tasks = view.tasks(of: name)
+        if !tasks.isEmpty, tasks.allSatisfy({ $0.state == "complete" && !$0.isWanted }) {
+          services.removeAll { $0 == name }
+          continue
+        }
+        let isStuck = tasks.isEmpty || tasks.contains { $0.isWanted && $0.error.hasPrefix("no suitable node") }
+        guard
+          isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && testbed.now - began > .minutes(2)
+            || testbed.now - began > patience
+        else { continue }
+        throw .cannotTell(
+          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(reason(view, name))")
+      }
+      if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
+      if testbed.now - began > patience * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
+    }
+  }
+
+  private static func reason(_ view: SwarmView, _ service: String) -> String {
+    if view.tasks(of: service).isEmpty {
+      return "no node meets its constraints. Give the nodes what it needs with --label"
+    }
+    guard let error = view.lastError(of: service) else { return "its tasks end, or do not become healthy" }
+    let remedies = [
+      ("insufficient resources", "Give the nodes' real size with --cpus and --memory"),
+      ("max replicas", "Give the cluster's real size with --workers"),
+      ("host-mode port", "Give the cluster's real size with --workers"),
+      ("missing plugin", "A lab has no plugins: override that driver in a second file, -c override.yml"),
+      ("constraints not satisfied", "Give the nodes what it needs with --label, --managers and --workers"),
+      ("unhealthy", "If the real image passes its health check, describe it with --personas, or lower --startup"),
+    ]
+    return error + (remedies.first { error.includes($0.0) }.map { ". " + $0.1 } ?? "")
+  }
+
+  /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
+  private func check(_ probe: Probe, on testbed: any Testbed) throws(ExperimentError) -> Probe {
+    var (probe, reason) = (probe, "")
+    for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] where !reason.hasPrefix("5") {
+      probe.onlyConnects = onlyConnects
+      let running = testbed.startProbe(probe, at: entry(of: probe, sparing: [], on: testbed))
+      defer { running.stop() }
+      try testbed.pass(
+        until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
+      guard let loss = running.takeLosses().first else { return probe }
+      reason = loss.reason
+    }
+    throw .cannotTell(
+      "no steady state: requests to \(probe.name) fail before any fault: \(reason). Check that the service listens on the "
+        + "port's target, or name other probes in an experiment file")
+  }
+}
+
+extension StackHost {
+  func deploy(_ stack: Design.Stack) throws(ExperimentError) {
+    try docker(["stack", "deploy", "--detach"] + stack.files.flatMap { ["-c", $0] } + [stack.name])
+  }
+}

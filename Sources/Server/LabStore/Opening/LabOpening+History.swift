@@ -1,0 +1,50 @@
+import OSSupport
+import SimBase
+import SimKernel
+import Simulation
+import World
+
+extension LabOpening {
+  /// Fills a new lab's folder with a history that ran in process. Its server replays that, and begins paused at `end`.
+  package func adopt(_ history: [Recorder.Entry], end: Instant, traceHash: UInt64) throws(LabError) {
+    let lab = try open()
+    func advance(to instant: Instant) {
+      _ = lab.world.run(instant, .max)
+      _ = lab.world.drainOutputs()
+    }
+    for entry in history {
+      guard let input = JournalInput(entry.input) else {
+        throw .refused("this run has a step before its fault that a lab cannot repeat.")
+      }
+      advance(to: entry.instant)
+      try lab.store.note(input)
+      lab.world.accept(input)
+    }
+    advance(to: end)
+    if lab.world.traceHash() != traceHash {
+      throw .refused("the lab went another way than the run: a bug of swarmlab's, please report it.")
+    }
+    try lab.store.noteGathered()
+    lab.store.serverState.isPaused = true
+    lab.store.forgetWork()
+    try lab.store.keep(synced: true)
+    try Files.removeFile(folder.unfinishedPath)
+    try Files.write([], to: folder.formedPath)
+  }
+}
+
+extension JournalInput {
+  /// Nil for the kinds that a journal holds in another form.
+  fileprivate init?(_ input: Input) {
+    switch input {
+    case .request(let id, let node, let request): self = .request(id, node: node.index, request)
+    case .bytes(let id, let bytes): self = .bytes(id, bytes)
+    case .closeWriting(let id): self = .closeWriting(id)
+    case .hangUp(let id): self = .hangUp(id)
+    case .run(let id, .outside, let words): self = .run(id, node: nil, words)
+    case .run(let id, .node(let node), let words): self = .run(id, node: node.index, words)
+    case .files(let node, let changes): self = .files(node: node.index, changes)
+    case .run, .connect, .fault, .daemon, .real: return nil
+    }
+  }
+}

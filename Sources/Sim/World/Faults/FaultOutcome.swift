@@ -1,0 +1,56 @@
+import SimBase
+import SimKernel
+import SimSockets
+
+/// What a fault command comes to.
+public enum FaultOutcome: Sendable, Equatable {
+  case effective
+  /// A remedy found nothing to mend: things are as the user wants them.
+  case needless(String)
+  /// Nothing changed, and things are not as the user meant to make them.
+  case moot(String)
+
+  /// Judges orders before they are carried out.
+  public init(of orders: [FaultParser.Order], in cluster: any FaultContext) {
+    let (faults, lasting) = (orders.map(\.fault), cluster.lastingFaults)
+    if faults.contains(where: { Self.changes(cluster, $0) }) {
+      self = .effective
+    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.defeats(active.fault, $0) } }) {
+      let words = FaultParser.words(for: obstacle.fault, in: cluster)
+      self = .moot("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
+    } else if case .restart? = faults.first {
+      self = .needless("nothing there is down. To reboot a node: `chaos stop NODE --for 5s`")
+    } else {
+      self = faults.allSatisfy(\.isRemedy) ? .needless("there is no such fault to end") : .moot("that is so already")
+    }
+  }
+
+  /// Why nothing changed.
+  public var reason: String? {
+    switch self {
+    case .effective: nil
+    case .needless(let reason), .moot(let reason): reason
+    }
+  }
+
+  public var isMoot: Bool { if case .moot = self { true } else { false } }
+
+  private static func changes(_ cluster: any FaultContext, _ fault: Fault) -> Bool {
+    let isNew = !cluster.lastingFaults.contains { $0.fault == fault }
+    return switch fault {
+    case .wipe: true
+    case .kill(let host), .powerCut(let host), .stop(let host), .freeze(let host): isNew && cluster.isUp(host)
+    case .restart(let host) where !cluster.isUp(host): true
+    default: fault.isRemedy ? cluster.lastingFaults.contains(where: fault.ends) : isNew
+    }
+  }
+
+  /// Whether a lasting fault keeps broken what a remedy is meant to mend.
+  private static func defeats(_ lasting: Fault, _ remedy: Fault) -> Bool {
+    switch remedy {
+    case .unblock(let a, let b): lasting.separates(a, b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(lasting)
+    case .unblockPort(let host, let port, let transport): lasting.closes(port, of: host, over: transport ?? .tcp)
+    default: false
+    }
+  }
+}

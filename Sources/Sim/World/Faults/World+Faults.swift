@@ -1,0 +1,171 @@
+import Dataplane
+import Engine
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// Breaking things, and mending them.
+extension World {
+  /// What a fault has done so far, in words, and whether that is anything at all.
+  public func effect(of active: ActiveFault) -> (text: String, isAny: Bool) {
+    let hits = faultHits[active.id, default: 0] + networkHits(of: active.fault)
+    switch active.fault {
+    case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
+    case .freeze(let host): return ("\(sites[host].stash.count) things wait", !sites[host].stash.isEmpty)
+    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort:
+      return ("\(hits) messages were held up", hits > 0)
+    case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
+    case .lossy: return ("\(hits) messages were lost and sent again", hits > 0)
+    case .narrowMTU: return ("\(hits) packets were too large", hits > 0)
+    case .registry: return ("\(hits) requests were refused", hits > 0)
+    case .fullDisk: return ("nothing can be written", true)
+    case .skew(_, let span): return ("the clock is \(span < .zero ? "behind" : "ahead")", true)
+    case .task(let fault, _, _, _): return (fault == .hang ? "it answers nothing" : "its health checks fail", true)
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: return ("", false)
+    }
+  }
+
+  /// What the network has counted at a fault's nodes since the world began.
+  private func networkHits(of fault: Fault) -> Int {
+    switch fault {
+    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort: Int(network.stopped(at: fault.hosts))
+    case .lossy: Int(network.lost(at: fault.hosts))
+    default: 0
+    }
+  }
+
+  mutating func befall(_ order: FaultParser.Order) {
+    noteClusters()
+    apply(order)
+    gossipChanged()
+    scheduleNetwork(cause: 0)
+  }
+
+  private mutating func apply(_ order: FaultParser.Order) {
+    if order.fault.isRemedy { mend(order.fault.ends) }
+    switch order.fault {
+    case .kill(let host): if crash(host, losingPower: false) { begin(order) }
+    case .powerCut(let host): if crash(host, losingPower: true) { begin(order) }
+    case .stop(let host):
+      if !sites[host].node.isUp || sites[host].isStopping { return }
+      begin(order)
+      beginStop(of: host)
+    case .wipe(let host):
+      // A machine that is down already can lose its disk, too.
+      let isNew = crash(host, losingPower: false)
+      touch(host, cause: 0) { site, _, _ in site.node.wipe() }
+      if isNew { begin(order) }
+    case .restart(let host): boot(host)
+    case .freeze(let host):
+      if !sites[host].node.isUp || sites[host].isFrozen { return }
+      halt(host)
+      begin(order)
+      tellLaptop(of: host, isFrozen: true)
+    case .thaw(let host):
+      thaw(host)
+      tellLaptop(of: host, isFrozen: false)
+    case .task(let fault, let host, let container, _):
+      if !self[host].engine.isAlive(container) || faults.contains(order.fault) { return }
+      if fault.lasts { begin(order) }
+      changeEngine(of: host) { $0.inject(fault, into: container, at: $1, into: &$2) }
+    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
+      .registry:
+      if !faults.contains(order.fault) { begin(order) }
+    case .heal, .unblock, .unblockPort, .mend: break
+    }
+  }
+
+  /// A lasting fault's time is over, unless it was mended before.
+  mutating func faultEnds(_ id: FaultID) { befall(FaultParser.Order(fault: .mend(id))) }
+
+  /// The faults of a node's tasks end with their containers.
+  mutating func endFaultsOfDeadTasks(on host: HostID) {
+    let dead = faults.active.filter { active in
+      if case .task(_, host, let container, _) = active.fault { !self[host].engine.isAlive(container) } else { false }
+    }
+    if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
+  }
+
+  private mutating func begin(_ order: FaultParser.Order) {
+    let until = order.span.map { now + $0 }
+    let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
+    faultHits[id] = -networkHits(of: order.fault)
+    if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
+    update(for: order.fault)
+  }
+
+  private mutating func mend(_ isMeant: (ActiveFault) -> Bool) {
+    for ended in faults.remove(where: isMeant) {
+      if effect(of: ended).isAny { effectiveFaults += 1 }
+      faultHits[ended.id] = nil
+      switch ended.fault {
+      case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): boot(host)
+      case .freeze(let host):
+        thaw(host)
+        tellLaptop(of: host, isFrozen: false)
+      case .task(let fault, let host, let container, _):
+        changeEngine(of: host) { $0.heal(fault, of: container, at: $1, into: &$2) }
+      default: update(for: ended.fault)
+      }
+    }
+  }
+
+  mutating func changeEngine(of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineNotice>) -> Void) {
+    touch(host, cause: 0) { site, now, _ in site.node.changeEngine(at: now) { change(&$0, now, &$1) } }
+  }
+
+  /// Brings network and machines to what all lasting faults together make of them, where this one matters.
+  mutating func update(for fault: Fault) {
+    switch fault {
+    case .cut(let host):
+      if faults.contains(fault) { network.cut(host) } else { network.heal(host, at: now) }
+    case .block(let a, let b): layCable(a, b)
+    case .blockOneWay(let a, let b): network.blockOneWay(from: a, to: b, faults.contains(fault), at: now)
+    case .partition(let some, let others): for a in some { for b in others where a != b { layCable(a, b) } }
+    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): layPort(port, of: host)
+    case .slow(let host, _), .lossy(let host, _): layBadCable(of: host)
+    case .fullDisk(let host), .skew(let host, _): updateCondition(of: host)
+    default: break
+    }
+  }
+
+  mutating func updateCondition(of host: HostID) {
+    var condition = MachineCondition()
+    condition.isDiskFull = faults.contains(.fullDisk(host))
+    for case .skew(host, let span) in faults.active.map(\.fault) { condition.clockSkew += span }
+    sites[host].node.setCondition(condition)
+    guard hasLaptop, let container = fleet.container(of: host) else { return }
+    sites[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
+  }
+
+  private mutating func layPort(_ port: UInt16, of host: HostID) {
+    let closing = faults.active.map(\.fault).filter { $0.closes(port, of: host, over: .tcp) }
+    if closing.isEmpty {
+      network.unblockPort(port, of: host, at: now)
+    } else {
+      network.blockPort(
+        port, of: host, rejecting: closing.allSatisfy { if case .rejectPort = $0 { true } else { false } })
+    }
+    network.blockDatagrams(port, of: host, faults.active.contains { $0.fault.closes(port, of: host, over: .udp) })
+  }
+
+  /// Of several such faults on one cable the worst of each kind counts.
+  private mutating func layBadCable(of host: HostID) {
+    var (slowness, loss) = (Duration.zero, 0)
+    for active in faults.active {
+      switch active.fault {
+      case .slow(host, let delay): slowness = max(slowness, delay)
+      case .lossy(host, let percent): loss = max(loss, percent)
+      default: break
+      }
+    }
+    network.spoilCable(of: host, by: slowness, lossPercent: loss)
+  }
+
+  private mutating func layCable(_ a: HostID, _ b: HostID) {
+    let isBroken = faults.active.contains { $0.fault.separates(a, b) }
+    if isBroken == network.isBlocked(a, b) { return }
+    if isBroken { network.block(a, b) } else { network.unblock(a, b, at: now) }
+  }
+}

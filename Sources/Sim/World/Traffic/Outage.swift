@@ -1,0 +1,79 @@
+import SimBase
+
+/// A stretch of time in which requests were lost.
+public struct Outage: Sendable, Equatable, Archivable {
+  public var start: Duration = .zero
+  public var end: Duration = .zero
+
+  public init() {}
+  public init(start: Duration, end: Duration) { (self.start, self.end) = (start, end) }
+
+  /// Groups the times at which lost requests were sent. An outage ends once none was lost for a second, so it also covers a
+  /// time in which only some replicas fail.
+  public static func episodes(of losses: [Duration], interval: Duration) -> [Outage] {
+    var episodes: [Outage] = []
+    for time in losses.sorted() {
+      if let last = episodes.last, time - last.end < .seconds(1) {
+        episodes[episodes.count - 1].end = time + interval
+      } else {
+        episodes.append(Outage(start: time, end: time + interval))
+      }
+    }
+    return episodes
+  }
+
+  public mutating func archive(_ a: inout Archive) {
+    a.field(&start)
+    a.field(&end)
+  }
+}
+
+extension [Outage] {
+  public var length: Duration { reduce(.zero) { $0 + ($1.end - $1.start) } }
+}
+
+/// How much harm is acceptable.
+public struct Thresholds: Sendable, Equatable {
+  public private(set) var maxOutage: Duration?
+  private var maxLost: Int?
+  private var maxLostPercent: Double?
+
+  public init() {}
+
+  public var isEmpty: Bool { self == Thresholds() }
+
+  public mutating func setMaxOutage(_ text: String) throws(LoadPlan.Trouble) {
+    guard let span = Duration(span: text), span >= .zero else {
+      throw LoadPlan.Trouble(reason: "max-outage takes a span of time such as 10s, not '\(text)'")
+    }
+    maxOutage = span
+  }
+
+  public mutating func setMaxLost(_ text: String) throws(LoadPlan.Trouble) {
+    (maxLost, maxLostPercent) = text.hasSuffix("%") ? (nil, Double(text.dropLast())) : (Int(text), nil)
+    guard maxLost.map({ $0 >= 0 }) ?? maxLostPercent.map((0...100).contains) ?? false else {
+      throw LoadPlan.Trouble(reason: "max-lost takes a number of requests or a share such as 1%, not '\(text)'")
+    }
+  }
+
+  /// The thresholds that a result breaks, in words. An outage that had not ended breaks any limit.
+  public func breaches(outage: Duration, hasEnded: Bool = true, lost: Int, of requests: Int) -> [String] {
+    var found: [String] = []
+    if let maxOutage, outage > maxOutage || !hasEnded {
+      found.append("an outage \(hasEnded ? "of \(outage.tenths) s" : "without an end") exceeds max-outage \(maxOutage)")
+    }
+    if let maxLost, lost > maxLost { found.append("\(lost) lost requests exceed max-lost \(maxLost)") }
+    if let maxLostPercent, Double(lost) * 100 > maxLostPercent * Double(requests) {
+      found.append("\(lost) lost requests of \(requests) exceed max-lost \(maxLostPercent)%")
+    }
+    return found
+  }
+}
+
+extension Duration {
+  /// In seconds, rounded to one decimal: `12.5`.
+  public var tenths: String {
+    let count = (milliseconds + 50) / 100
+    return "\(count / 10).\(count % 10)"
+  }
+}

@@ -1,0 +1,58 @@
+import Engine
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// What the cables of a way do to traffic.
+extension World {
+  /// Whether all cables of a way let something pass.
+  mutating func passes(_ way: Way) -> Bool {
+    if faults.active.isEmpty { return true }
+    if let entrance = way.entrance {
+      let isBlocked = network.isBlocked(entrance.port, at: entrance.to, datagrams: entrance.transport == .udp)
+      if isBlocked || faults.contains(.cut(entrance.to)) {
+        network.noteStopped(entrance.to, entrance.to)
+        return false
+      }
+    }
+    for leg in way.legs {
+      let isOpen = network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp)
+      // To a firewall, each direction of a tunnel is an exchange of its own.
+      if isOpen, leg.overlay == nil || network.isOpen(leg.port, from: leg.to, to: leg.from, datagrams: true) {
+        continue
+      }
+      network.noteStopped(leg.from, leg.to)
+      return false
+    }
+    return true
+  }
+
+  /// Whether a firewall on a way tells the caller at once that it does not pass.
+  func isRejected(_ way: Way) -> Bool {
+    if let entrance = way.entrance, network.rejects(entrance.port, from: nil, at: entrance.to) { return true }
+    return way.legs.contains { $0.overlay == nil && network.rejects($0.port, from: $0.from, at: $0.to) }
+  }
+
+  /// Whether the packets that so many bytes are cut into pass every narrow link of a way.
+  mutating func fits(_ size: Int, through way: Way) -> Bool {
+    for active in faults.active {
+      guard case .narrowMTU(let host, let limit) = active.fault else { continue }
+      for leg in way.legs + (way.entrance.map { [$0] } ?? []) where leg.from == host || leg.to == host {
+        let overlay = leg.overlay.flatMap { self[leg.from].engine.network($0) }
+        if min(size + (overlay?.tunnelOverhead ?? 0), overlay?.linkMTU ?? 1500) <= limit { continue }
+        faultHits[active.id, default: 0] += 1
+        return false
+      }
+    }
+    return true
+  }
+
+  /// How long something takes on a way: a little within a machine, and what its cables take.
+  mutating func travelTime(_ way: Way) -> Duration {
+    var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
+    for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
+    if let entrance = way.entrance { time += network.slowness(at: entrance.to) }
+    return time
+  }
+}

@@ -1,0 +1,143 @@
+import Dataplane
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// How machines start, stop, die and freeze.
+extension World {
+  /// Starts the machines of a world that was kept, with its faults as they were.
+  mutating func restore(_ kept: FaultBook) {
+    faults = kept
+    for active in faults.active {
+      update(for: active.fault)
+      if let until = active.until { queue.schedule(.faultEnds(active.id), at: max(until, now), causedBy: 0) }
+    }
+    for host in hosts where !faults.keepsDown(host) && !fleet.off.contains(host) {
+      start(host)
+      sites[host].isFrozen = faults.contains(.freeze(host))
+    }
+    for host in machines where self[host].isUp { tellLaptop(of: host, isUp: true) }
+    scheduleNetwork(cause: 0)
+  }
+
+  /// Switches all machines off in good order, as a laptop's system does that goes down, and gives their containers the time
+  /// that they take, at most `patience`. Whoever has asked something finds the connection gone.
+  public mutating func shutDown(patience: Duration = .seconds(15)) {
+    isShuttingDown = true
+    for host in hosts where sites[host].node.isUp && !sites[host].isFrozen { beginShutDown(of: host) }
+    let limit = now + patience
+    while let next = nextEventAt, next <= limit, hosts.contains(where: { self[$0].engine.hasRunningContainers }) {
+      run(until: next, atMost: 1)
+    }
+  }
+
+  /// A machine answers no more, and asks its containers to stop.
+  mutating func beginShutDown(of host: HostID) {
+    sites[host].service = EngineService()
+    touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
+    closeRequests(at: host)
+  }
+
+  /// A machine begins to shut down. Its tasks first leave their services, for as long as other nodes need to hear of it.
+  mutating func beginStop(of host: HostID) {
+    _ = faults.remove { $0.fault == .freeze(host) }
+    thaw(host)
+    sites[host].isStopping = true
+    let tasks = self[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
+    changeEngine(of: host) { engine, _, _ in for task in tasks { engine.disable(task.id) } }
+    let due = now + (tasks.isEmpty ? .zero : .seconds(2))
+    queue.schedule(.stopping(host, boot: sites[host].boot), at: due, causedBy: 0)
+  }
+
+  /// Asks its containers to stop, and switches it off once they have.
+  mutating func continueStop(of host: HostID, boot: UInt32) {
+    if sites[host].boot != boot { return }
+    if !self[host].engine.isShuttingDown { beginShutDown(of: host) }
+    if !self[host].engine.hasRunningContainers { return changeFleet { $0.finishStop(of: host) } }
+    queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
+  }
+
+  private mutating func finishStop(of host: HostID) {
+    switchOff(host, inGoodOrder: true)
+    tellLaptop(of: host, isUp: false)
+  }
+
+  /// A machine is switched on, and its container on the laptop's Docker with it.
+  mutating func boot(_ host: HostID) {
+    if sites[host].isStopping { finishStop(of: host) }
+    if sites[host].node.isUp { return }
+    fleet.off.removeAll { $0 == host }
+    start(host)
+    tellLaptop(of: host, isUp: true)
+  }
+
+  /// A machine starts from its disk.
+  mutating func start(_ host: HostID) {
+    traffic.endpoints.forget(host, at: now)
+    traffic.gossip.started(host)
+    traffic.balancer.forget(host)
+    if !faults.active.isEmpty { updateCondition(of: host) }
+    touch(host, cause: 0) { site, now, _ in
+      site.boot += 1
+      site.node.boot(at: now)
+    }
+  }
+
+  mutating func crash(_ host: HostID, losingPower: Bool) -> Bool {
+    if !sites[host].node.isUp { return false }
+    end(host, losingPower: losingPower)
+    tellLaptop(of: host, isUp: false)
+    return true
+  }
+
+  /// A machine's processes are gone; if that is to be in good order, after its containers were asked to stop.
+  mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
+    if !sites[host].node.isUp { return }
+    if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
+      traffic.gossip.left(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
+    }
+    if inGoodOrder { touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
+    end(host, losingPower: false)
+    if inGoodOrder, !isShuttingDown { sites[host].node.removeTaskContainers(at: now) }
+  }
+
+  /// A machine stands still.
+  mutating func halt(_ host: HostID) { sites[host].isFrozen = true }
+
+  private mutating func end(_ host: HostID, losingPower: Bool) {
+    _ = faults.remove { $0.fault == .freeze(host) }
+    sites[host].isFrozen = false
+    sites[host].isStopping = false
+    sites[host].stash = []
+    sites[host].boot += 1
+    sites[host].service = EngineService()
+    touch(host, cause: 0) { site, now, _ in
+      site.node.crash(losingPower: losingPower, at: now)
+    }
+    loseFlows(of: host, silently: losingPower)
+    closeRequests(at: host)
+  }
+
+  /// The node's processes go on: first with what came while they stood still, in its order, then with what became due.
+  mutating func thaw(_ host: HostID) {
+    if !sites[host].isFrozen { return }
+    sites[host].isFrozen = false
+    let stash = sites[host].stash
+    sites[host].stash = []
+    for waiting in stash {
+      switch waiting {
+      case .notice(let notice): tell(host, notice, cause: 0)
+      case .synced(let records, let boot): synced(host, records: records, boot: boot, cause: 0)
+      case .input(let input): perform(input)
+      case .news(let program, let event): tell(.program(host, program), event, cause: 0)
+      }
+    }
+    touch(host, cause: 0) { site, now, out in
+      site.node.wake(at: now)
+      site.service.wake(on: &site.node, at: now, into: &out)
+    }
+  }
+}
