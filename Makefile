@@ -90,9 +90,9 @@ golden:  ## rewrite the expected texts of the tests; read the difference before 
 	@UPDATE_GOLDEN=1 sh scripts/unit
 	@git --no-pager diff --stat -- Tests
 
-bench: build  ## measure, and write docs/BENCHMARKS.md; needs python3, wrk, nginx, haproxy, docker.io and busybox-static
+bench: build  ## measure, and write docs/BENCHMARKS.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
 	@sh scripts/build bench
-	@$(OPTIMISED)-bench --write docs/BENCHMARKS.md
+	@$(OPTIMISED)-bench $(ARGS) --write docs/BENCHMARKS.md
 
 bench-build:  ## time the first build, `make test` and `make build` in fresh clones
 	@bash scripts/bench-build

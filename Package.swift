@@ -130,7 +130,7 @@ let package = Package(
     module(
       "Backends", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
     module("Backends", "InProcessBackend", ["Experiment", "GuestCLI", "Simulation"]),
-    module("Backends", "LiveBackend", ["LabClient", "Scenario"]),
+    module("Backends", "LiveBackend", ["InProcessBackend", "LabClient"]),
 
     .executableTarget(
       name: "swarmlab-bench", dependencies: ["Chaos", "InProcessBackend"],

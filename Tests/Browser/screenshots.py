@@ -2,10 +2,11 @@
 
 import unittest
 
-from stage import ROOT, Stage
+from experiment_test import ExperimentStage
+from stage import ROOT
 
 
-class Screenshots(Stage):
+class Screenshots(ExperimentStage):
     def shoot(self, name):
         self.page.screenshot(path=ROOT / f"docs/pictures/{name}.png", animations="disabled")
 
@@ -21,6 +22,11 @@ class Screenshots(Stage):
         slot = page.locator("#truth .dead .task").get_attribute("data-task")
         page.locator(f"#truth .running[data-task='{slot}']").click()
         self.shoot("failover")
+
+    def test_experiment(self):
+        faults = ["power-cut leader", "power-cut node-of(s_db.1)", "drain node-of(s_api.1)", "kill-task s_db"]
+        self.open_report("--seeds", "30", "--max-outage", "30s", *(f"--fault={fault}" for fault in faults))
+        self.shoot("experiment")
 
     def test_partition(self):
         self.up()

@@ -1,10 +1,12 @@
-"""`--backend`, on three real engines that this script starts in network namespaces of their own.
+"""`--backend` and `--on`, on three real engines that this script starts in network namespaces of their own.
 
-backend.py BINARY
+backend.py BINARY [PART...]
 """
 
 import contextlib
+import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -29,6 +31,15 @@ faults:
   cut:
     inject: ip link set {{node}} down
     undo: ip link set {{node}} up
+"""
+WEB = """
+services:
+  web:
+    image: busybox
+    command: httpd -f -p 80 -h /bin
+    stop_signal: KILL
+    ports: [{target: 80, published: 8080, mode: host}]
+    deploy: {placement: {constraints: [node.labels.web == yes]}}
 """
 
 
@@ -144,6 +155,45 @@ def interruption():
     assert_unchanged(before)
 
 
+def experiment():
+    """A real web server in host mode, since the routing mesh needs IPVS."""
+    Path("web.yml").write_text(WEB)
+    before = belongings()
+    words = "experiment -c web.yml --backend real.yml --managers 1 --workers 2 --json --fault 'kill-task s_web'"
+    report = json.loads(sh(f"{binary} {words}"))
+    assert 4 < report["scenarios"][0]["probes"][0]["outageSeconds"]["max"] < 20, report
+    assert {finding["kind"] for finding in report["findings"]} == {"single-replica"}, report
+    assert_unchanged(before)
+
+
+def shards():
+    """`--on` gives the JSON of a local run, also when a node is cut off with its shard."""
+    Path("web.yml").write_text(WEB.replace("busybox", "nginx").replace("command:", "x-command:"))
+    files = [binary, *re.findall(r"/\S+", sh(f"ldd {binary}"))]
+    sh(f"mkdir -p root/bin && cp -L --parents {' '.join(files[1:])} root && cp {binary} root/bin/swarmlab")
+    docker = [f"docker -H {engine.host}" for engine in engines]
+    sh(f"{docker[0]} swarm init --advertise-addr 10.77.0.1 --dispatcher-heartbeat 2s")
+    token = sh(f"{docker[0]} swarm join-token -q worker")
+    sh(f"docker context create real --docker host={engines[0].host} 2>&1")
+    words = f"{binary} experiment -c web.yml --json --seeds 6"
+    missing = subprocess.run(f"{words} --on real --jobs 1", shell=True, capture_output=True, text=True)
+    assert missing.returncode == 2 and "No such image" in missing.stderr, missing
+    for own in docker:
+        sh(f"tar -cC root . | {own} import - swarmlab")
+    for own in docker[1:]:
+        sh(f"{own} swarm join --token {token} 10.77.0.1")
+    local = sh(words)
+    assert sh(f"{words} --on real") == local
+    with subprocess.Popen(f"{words} --on real", shell=True, stdout=subprocess.PIPE, text=True) as run:
+        sh(f"timeout 60 sh -c 'until {docker[2]} ps -a | grep -q swarmlab-experiment; do sleep 0.05; done'")
+        sh("ip link set gamma down")
+        assert run.communicate(timeout=240)[0].strip() == local
+    sh("ip link set gamma up")
+    assert sh(f"{docker[0]} service ls -q; {docker[0]} secret ls -q") == ""
+    for own in reversed(docker):
+        sh(f"{own} swarm leave --force")
+
+
 def somebodys_swarm():
     os.environ["DOCKER_HOST"] = engines[0].host
     sh(f"docker swarm init --advertise-addr 10.77.0.1 && {SERVICE} --name theirs --replicas 0 busybox")
@@ -177,7 +227,9 @@ os.chdir(folder)
 os.environ.update(DOCKER_CONFIG=folder + "/docker", DOCKER_HOST="unix:///run/none.sock")
 with contextlib.ExitStack() as stack:
     engines = start_engines(stack)
-    for part in [life, skips, blessing, interruption, somebodys_swarm]:
+    for part in [life, skips, blessing, interruption, experiment, shards, somebodys_swarm]:
+        if sys.argv[2:] and part.__name__ not in sys.argv[2:]:
+            continue
         began = time.monotonic()
         part()
         print(f"{part.__name__}: {time.monotonic() - began:.0f} s", flush=True)

@@ -131,7 +131,7 @@ import Testing
   }
 
   @Test("a scheduler may decide on the node as it was when its pass began, and no later than that") func lateNodes() {
-    func place(decidedAt second: Int64) -> [Invariant] {
+    func place(decidedAt second: Int64, committedAfter wait: Duration = .milliseconds(1)) -> [Invariant] {
       var task = Self.task(1, of: web)
       task.status.state = .pending
       var rig = Rig(basis + [.putTask(Shared(Self.task(1, of: web)))])
@@ -139,10 +139,13 @@ import Testing
       let drained = Self.node(1) { $0.spec.availability = .drain }
       _ = rig.commit([.putNode(Shared(drained))], at: .zero + .seconds(5))
       task.status.timestamp = .zero + .seconds(second)
-      return rig.commit([.putTask(Shared(Self.placed(task, on: here)))], at: .zero + .seconds(7))
+      return rig.commit(
+        [.putTask(Shared(Self.placed(task, on: here)))], at: max(task.status.timestamp + wait, .zero + .seconds(5)))
     }
     #expect(place(decidedAt: 4) == [])
     #expect(place(decidedAt: 6) == [.placement])
+    // Where commits are slow, the pass may have waited long for its turn to write.
+    #expect(place(decidedAt: 6, committedAfter: .seconds(1)) == [])
   }
 
   @Test("a node that can be reached gives up within a minute the secrets that it no longer needs") func secrets() {

@@ -36,7 +36,7 @@ import Testing
     let quoted = try FaultParser.orders(["partition", "worker1|manager1"], in: world)
     #expect(quoted.map(\.fault) == [.partition([HostID(1)], [HostID(0)])])
     let brief = try FaultParser.orders(["cut", "worker1", "--for", "30s"], in: world)
-    #expect(brief == [.init(fault: .cut(HostID(1)), span: .seconds(30))])
+    #expect(brief == [.init(fault: .cut(HostID(1)), span: .seconds(30), selectors: ["worker1"])])
   }
 
   @Test("a pattern hits each node once, in the nodes' order")

@@ -21,6 +21,7 @@ extension InProcessBackend {
       if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
       program.sleep(try checked(span))
       return .null
+    case .experiment(let words): return ["code": .int(try SeedRunner.run(words, atPrompt: program))]
     case .tool(let words, let place): return ["code": .int(Int64(run(words, at: place, for: program)))]
     }
   }

@@ -1,6 +1,7 @@
 import Control
 import DockerCLI
 import EngineTypes
+import InProcessBackend
 import LabClient
 import OSSupport
 import SimBase
@@ -18,6 +19,7 @@ extension ControlClient {
     case .clock(.advance(let span)): try advance(by: span)
     case .clock(.step(let events)): try post("/clock/step", ["events": .int(events)])
     case .wait(let span): try post("/wait", ["for": .string("\(span.nanoseconds)ns")])
+    case .experiment(let words): ["code": .int(try SeedRunner.run(words, atPrompt: host))]
     case .tool(let words, let place): try run(words, at: place, for: host)
     }
   }

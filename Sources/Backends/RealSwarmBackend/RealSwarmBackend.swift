@@ -99,6 +99,7 @@ package final class RealSwarmBackend: ClusterBackend {
     case .listFaults: return ["rows": .array(([FaultParser.listingHead] + faults.listing).map(JSON.strings))]
     case .tool(let words, _):
       throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
+    case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)
     case .wait(let span), .clock(.advance(let span)):
       if span > Self.longestWait { throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true) }
       program.sleep(span)

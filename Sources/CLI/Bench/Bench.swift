@@ -13,7 +13,7 @@ import World
 
 /// Measurements and comparisons for the people who work on swarmlab; no part of the product.
 ///
-/// - `swarmlab-bench [ROW…] [--write FILE]`: measure, and write the table;
+/// - `swarmlab-bench [ROW… | simulation | served] [--write FILE]`: measure, and write the tables that are whole;
 /// - `swarmlab-bench history N`: hashes of the standard history, a line per seed;
 /// - `swarmlab-bench events SEED`: that history, a line per event;
 /// - `swarmlab-bench storm FROM TO`: storms, with their reports where something was found;

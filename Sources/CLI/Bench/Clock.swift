@@ -29,10 +29,20 @@ enum Clock {
     return words.count > 1 ? Int(String(decoding: words[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
   }
 
+  /// How many pieces of work were timed.
+  nonisolated(unsafe) private(set) static var sections: Int = 0
+
   /// Wall and processor seconds that a piece of work took.
-  static func time<Result>(_ body: () throws -> Result) rethrows -> (result: Result, wall: Double, cpu: Double) {
+  static func time<Result>(_ body: () throws -> Result) throws -> (result: Result, wall: Double, cpu: Double) {
+    sections += 1
     let (wall, cpu) = (Clock.wall, Clock.cpu)
-    let result = try body()
+    var result: Result?
+    try timed { result = try body() }
+    guard let result else { preconditionFailure("the work did not run") }
     return (result, Clock.wall - wall, Clock.cpu - cpu)
   }
 }
+
+/// callgrind counts the instructions inside the function of this name.
+@_silgen_name("swarmlab_timed") @inline(never) @_optimize(none)
+func timed(_ body: () throws -> Void) throws { try body() }

@@ -16,7 +16,7 @@ extension Rows {
 
   private static func cost(_ words: String, _ what: String, _ unit: Table.Unit) -> Table.Row {
     .init(
-      key: "page-" + words.replacing(" ", with: "-"), what: what, reference: "none", referenceValue: nil, hold: "none",
+      key: "page-" + words.replacing(" ", with: "-"), what: what,
       unit: unit
     ) { try figure(printedBy: "sh scripts/browser cost.py \(words)") }
   }

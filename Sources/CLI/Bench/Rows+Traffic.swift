@@ -9,15 +9,7 @@ import World
 extension Rows {
   static var traffic: [Table.Row] {
     [
-      .init(
-        key: "mesh4", what: "simulated requests to nginx through the routing mesh, 4 nodes", reference: "none",
-        referenceValue: nil, hold: "20,000 a second", unit: .perSecond
-      ) { try requests(workers: 3) },
-      .init(
-        key: "mesh100", what: "the same, 100 nodes with a task each", reference: "none", referenceValue: nil,
-        hold: "20,000 a second", unit: .perSecond
-      ) { try requests(workers: 99) },
-      published("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`", hold: "half of the next row"),
+      published("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
       published("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
       published("lab memory", "memory (PSS) of the whole lab after that, its logs included"),
       published("real memory", "memory (PSS) of the real nginx and haproxy after that"),
@@ -27,20 +19,20 @@ extension Rows {
   }
 
   private static func start(_ way: String, _ what: String) -> Table.Row {
-    .init(key: "start-" + way, what: what, reference: "none", referenceValue: nil, hold: "none", unit: .seconds) {
+    .init(key: "start-" + way, what: what, unit: .seconds) {
       try figure(of: "real.py", way)
     }
   }
 
-  private static func published(_ words: String, _ what: String, hold: String = "none") -> Table.Row {
+  private static func published(_ words: String, _ what: String) -> Table.Row {
     .init(
-      key: words.replacing(" ", with: "-"), what: what, reference: "none", referenceValue: nil, hold: hold,
+      key: words.replacing(" ", with: "-"), what: what,
       unit: words.hasSuffix("rate") ? .perSecond : .bytes
     ) { try figure(of: "published.py", words) }
   }
 
-  /// How many whole requests the world carries in a second of the laptop's: each opens a connection, and is answered on it.
-  private static func requests(workers: Int) throws -> Double {
+  /// The time for 2,000 requests: each opens a connection, and is answered on it.
+  static func requests(workers: Int) throws -> Double {
     var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
     let service: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],
@@ -50,9 +42,8 @@ extension Rows {
     _ = try lab.call("POST", "/services/create", service, at: HostID(0))
     lab.advance(by: .seconds(30))
     let url = "http://\(lab.world[HostID(0)].ip):8080/"
-    let count = 20_000
-    let took = Clock.time { lab.run(["load", url, "--rate", "2000", "--for", "10s"], at: .outside) }
-    precondition(took.result.text().includes("\(count) requests, 0 lost"), took.result.text())
-    return Double(count) / took.wall
+    let took = try Clock.time { lab.run(["load", url, "--rate", "2000", "--for", "1s"], at: .outside) }
+    precondition(took.result.text().includes("2000 requests, 0 lost"), took.result.text())
+    return took.wall
   }
 }

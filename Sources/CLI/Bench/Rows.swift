@@ -19,93 +19,64 @@ import World
 
 /// What is measured, and how.
 enum Rows {
-  static var all: [Table.Row] {
-    [
-      .init(
-        key: "ready4", what: "new world to 1 + 3 nodes Ready over the API", reference: "four bare real engines: 1.8 s",
-        referenceValue: 1.8, hold: "50 ms", unit: .seconds
-      ) { try best(of: 5) { _ = try Simulation.formed(managers: 1, workers: 3, seed: 1, checker: nil) } },
-      .init(
-        key: "ready80", what: "up to ready, 80 nodes", reference: "58 s", referenceValue: 58, hold: "100 ms",
-        unit: .seconds
-      ) { try best(of: 3) { _ = try Simulation.formed(managers: 3, workers: 77, seed: 1, checker: nil) } },
-      .init(
-        key: "ready5000", what: "up to ready, 5,000 nodes", reference: "out of reach", referenceValue: nil, hold: "3 s",
-        unit: .seconds
-      ) { try best(of: 1) { _ = try Simulation.formed(managers: 3, workers: 4_997, seed: 1, checker: nil) } },
-      .init(
-        key: "memory1000", what: "memory per idle worker, at 1,000 nodes", reference: "38 MiB",
-        referenceValue: 38 * 1_048_576,
-        hold: "16 KB", unit: .bytes
-      ) { try memoryPerWorker },
-      .init(
-        key: "memorytask", what: "memory per running task, at 2,000", reference: "4.8 MiB",
-        referenceValue: 4.8 * 1_048_576,
-        hold: "2 KB", unit: .bytes
-      ) { try memoryPerTask },
-      .init(
-        key: "replicas", what: "200 replicas until Running, 1 + 3 nodes", reference: "19.7 s", referenceValue: 19.7,
-        hold: "20 ms", unit: .seconds
-      ) { try replicas },
-      .init(
-        key: "scheduler", what: "scheduler alone, 5,000 nodes, 100,000 tasks: decide and commit", reference: "5.4 s",
-        referenceValue: 5.4, hold: "0.5 s", unit: .seconds
-      ) { scheduler },
-      .init(
-        key: "idle", what: "an hour of an idle 4-node swarm", reference: "59 CPU s and an hour", referenceValue: 59,
-        hold: "50 ms", unit: .seconds
-      ) { try idleHour },
-      .init(
-        key: "rate1000", what: "speed of 1,000 idle nodes, 3 managers", reference: "ns-3's core at 5,000: 3,450×",
-        referenceValue: 3_450, hold: "600× at 5,000", unit: .times
-      ) { try rate(nodes: 1_000) },
-      .init(
-        key: "event", what: "whole-stack price of an event (standard history)",
-        reference: "ns-3 core 92 ns, SimPy 1,483 ns",
-        referenceValue: 1_483, hold: "400 ns", unit: .nanoseconds
-      ) { try eventPrice },
-      .init(
-        key: "failover", what: "leader failover, 3 managers", reference: "10 to 13 s", referenceValue: 10,
-        hold: "0.4 ms",
-        unit: .seconds
-      ) { try failover },
-      .init(
-        key: "tasks200", what: "GET /tasks, 200 tasks", reference: "p50 1.35 ms", referenceValue: 0.001_35,
-        hold: "0.4 ms",
-        unit: .seconds
-      ) { try listTasks(200) },
-      .init(
-        key: "create", what: "POST /services/create, 1 + 3 nodes", reference: "p50 2.5 ms", referenceValue: 0.002_5,
-        hold: "0.3 ms", unit: .seconds
-      ) { try creation },
-      .init(
-        key: "weather", what: "a storm over 3 + 3 nodes, all invariants on, per 10 virtual minutes", reference: "none",
-        referenceValue: nil, hold: "20 ms", unit: .seconds
-      ) { try storm },
-      .init(
-        key: "snapshots", what: "slow-down by a snapshot a virtual second, 1,000 nodes", reference: "none",
-        referenceValue: nil, hold: "1.15×", unit: .times
-      ) { try snapshots },
-      .init(
-        key: "checkpoint", what: "writing down a change, 1 + 3 nodes with 100 tasks", reference: "none",
-        referenceValue: nil, hold: "0.1 ms", unit: .seconds
-      ) { try checkpoint },
-      .init(
-        key: "commands", what: "`up` after a kill, 10,000 commands old", reference: "none", referenceValue: nil,
-        hold: "1 s", unit: .seconds
-      ) { try resume("commands") },
-      .init(
-        key: "week", what: "`up` after a kill, a virtual week old", reference: "none", referenceValue: nil,
-        hold: "1 s", unit: .seconds
-      ) { try resume("week") },
-      .init(
-        key: "polls", what: "`up` after a kill, 50,000 polls old", reference: "none", referenceValue: nil,
-        hold: "1 s", unit: .seconds
-      ) { try resume("polls") },
-    ] + traffic + page
+  static var simulation: [Table.Row] {
+    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double) -> Table.Row {
+      Table.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) { try measure() / per }
+    }
+    func ready(_ managers: Int, _ workers: Int) throws -> Double {
+      try Clock.time { _ = try Simulation.formed(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
+    }
+    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> Table.Row {
+      Table.Row(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
+        try Clock.time { try figure(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall / per
+      }
+    }
+    let failing =
+      "experiment -c Tests/Experiments/three-replicas.yml --fault 'cut node-of(s_web.1)' --seeds 10 --jobs 1"
+    return [
+      command(
+        "experiment", "`experiment`: a seed of a failover on 3 + 3 nodes, watched for two minutes",
+        failing + " --for 2m", per: 10),
+      command("settling", "the same, watched until it has settled", failing, per: 10),
+      command(
+        "transcript", "`lab run` of the transcript of a manager's failover",
+        "lab run Tests/Transcripts/06-manager-failover.md"),
+      timed("ready4", "forming a swarm of 1 + 3 nodes") { try ready(1, 3) },
+      timed("ready80", "the same, 80 nodes") { try ready(3, 77) },
+      timed("ready1000", "the same, 1,000 nodes") { try ready(3, 997) },
+      timed("replicas", "200 replicas until Running, 1 + 3 nodes") { try replicas },
+      timed("scheduler", "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
+      timed("idle", "an hour of an idle 4-node swarm") { try idle(.hours(1), managers: 1, workers: 3) },
+      timed("idle1000", "a minute of 1,000 idle nodes") { try idle(.minutes(1), managers: 3, workers: 997) },
+      timed("failover", "leader failover, 3 managers") { try failover },
+      timed("tasks200", "GET /tasks, 200 tasks") { try listTasks(200) },
+      timed("create", "POST /services/create, 1 + 3 nodes") { try creation },
+      timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) { try requests(workers: 3) },
+      timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try requests(workers: 99) },
+      timed("storm", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
+      timed("checkpoint", "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
+      .init(key: "snapshots", what: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
+        try snapshots
+      },
+      .init(key: "memory1000", what: "memory per idle worker, at 1,000 nodes", unit: .bytes) { try memoryPerWorker },
+      .init(key: "memorytask", what: "memory per running task, at 2,000", unit: .bytes) { try memoryPerTask },
+    ]
   }
 
-  private static func best(of runs: Int, _ body: () throws -> Void) rethrows -> Double {
+  static var served: [Table.Row] {
+    [("commands", "10,000 commands"), ("week", "a virtual week"), ("polls", "50,000 polls")].map { key, age in
+      Table.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) { try figure(of: "resume.py", key) }
+    } + traffic + page
+  }
+
+  /// The binary beside this one, quoted.
+  static var swarmlab: String {
+    "'"
+      + CommandLine.arguments[0].split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(
+        separator: "/") + "/swarmlab'"
+  }
+
+  private static func best(of runs: Int, _ body: () throws -> Void) throws -> Double {
     var least = Double.infinity
     for _ in 0..<runs { least = min(least, try Clock.time(body).wall) }
     return least
@@ -129,14 +100,9 @@ enum Rows {
       lab.advance(by: .milliseconds(100))
       let tasks = lab.world[HostID(0)].store?.tasks.values ?? []
       runs = tasks.count { $0.value.status.state == .running } == replicas
-      if lab.now > .zero + .seconds(600) { throw Unreached(what: "\(replicas) replicas never ran") }
+      if lab.now > .zero + .seconds(600) { throw BenchFailure(description: "\(replicas) replicas never ran") }
     }
     return lab
-  }
-
-  private struct Unreached: Error, CustomStringConvertible {
-    let what: String
-    var description: String { what }
   }
 
   private static var memoryPerWorker: Double {
@@ -179,32 +145,20 @@ enum Rows {
   }
 
   private static var scheduler: Double {
-    var bench = SchedulerBenchmark(nodes: 5_000, tasks: 100_000, perService: 1_000)
-    let took = Clock.time {
-      _ = bench.decide()
-      return bench.commit()
-    }
-    precondition(took.result == 100_000, "\(took.result) tasks have a node")
-    return took.cpu
-  }
-
-  private static var idleHour: Double {
     get throws {
-      var lab = try Simulation.formed(managers: 1, workers: 3, seed: 1, checker: nil)
-      return Clock.time { lab.advance(by: .hours(1)) }.wall
+      var bench = SchedulerBenchmark(nodes: 1_000, tasks: 10_000, perService: 1_000)
+      let took = try Clock.time {
+        _ = bench.decide()
+        return bench.commit()
+      }
+      precondition(took.result == 10_000, "\(took.result) tasks have a node")
+      return took.wall
     }
   }
 
-  private static func rate(nodes: Int) throws -> Double {
-    var lab = try Simulation.formed(managers: 3, workers: nodes - 3, seed: 1, checker: nil)
-    return 60 / Clock.time { lab.advance(by: .minutes(1)) }.wall
-  }
-
-  private static var eventPrice: Double {
-    get throws {
-      let took = try Clock.time { try (1...5).map { try StandardHistory.run(seed: $0).world.handledEvents } }
-      return took.cpu * 1e9 / Double(took.result.reduce(0, +))
-    }
+  private static func idle(_ span: Duration, managers: Int, workers: Int) throws -> Double {
+    var lab = try Simulation.formed(managers: managers, workers: workers, seed: 1, checker: nil)
+    return try Clock.time { lab.advance(by: span) }.wall
   }
 
   private static var failover: Double {
@@ -215,7 +169,7 @@ enum Rows {
         lab.apply(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
-          throw Unreached(what: "nobody was elected")
+          throw BenchFailure(description: "nobody was elected")
         }
       }
     }
@@ -241,16 +195,14 @@ enum Rows {
     }
   }
 
-  private static var storm: Double {
+  private static var storms: Double {
     get throws {
-      var seconds: Int64 = 0
-      let took = try Clock.time {
-        for seed in UInt64(1)...10 {
+      try Clock.time {
+        for seed in UInt64(1)...3 {
           var storm = try Storm(StormPlan(seed: seed))
-          seconds += (storm.run().end - .zero).seconds
+          _ = storm.run()
         }
-      }
-      return took.wall * 600 / Double(max(1, seconds))
+      }.wall
     }
   }
 
@@ -258,10 +210,10 @@ enum Rows {
     get throws {
       let start = try Simulation.formed(managers: 3, workers: 997, seed: 1, checker: nil)
       var plain = start
-      let without = Clock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
+      let without = try Clock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
       var kept: [Simulation] = []
       var snapped = start
-      let with = Clock.time {
+      let with = try Clock.time {
         for _ in 0..<30 {
           kept.append(snapped)
           snapped.advance(by: .seconds(1))
@@ -281,27 +233,20 @@ enum Rows {
       return try median(
         (0..<50).map { number in
           _ = try lab.call("POST", "/services/create", service("more\(number)", replicas: 1), at: HostID(0))
-          return Clock.time { _ = lab.changes(since: &kept) }.wall
+          return try Clock.time { _ = lab.changes(since: &kept) }.wall
         })
     }
   }
 
-  /// The whole way of a person: the command, its server, and clients served again.
-  private static func resume(_ life: String) throws -> Double {
-    try figure(of: "resume.py", life)
-  }
-
   /// What a script prints that measures a served lab from outside.
   static func figure(of script: String, _ words: String) throws -> Double {
-    let folder = CommandLine.arguments[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
-    let binary = folder.joined(separator: "/") + "/swarmlab"
-    return try figure(printedBy: "python3 Tests/Clients/\(script) '\(binary)' \(words)")
+    try figure(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(words)")
   }
 
   /// The number that a command prints.
   static func figure(printedBy command: String) throws -> Double {
     guard let figure = try ShellCommand.firstLine(of: command).flatMap({ Double($0) }) else {
-      throw Unreached(what: "`\(command)` gave no figure")
+      throw BenchFailure(description: "`\(command)` gave no figure")
     }
     return figure
   }

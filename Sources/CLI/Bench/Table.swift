@@ -1,7 +1,7 @@
 import OSSupport
 import SimBase
 
-/// The table of measurements: a row each, with what the real thing takes.
+/// The tables of measurements. All figures of one table are from one run on one machine.
 enum Table {
   /// A measurement.
   struct Row {
@@ -9,19 +9,23 @@ enum Table {
     let key: String
     /// What is measured.
     let what: String
-    /// What the reference takes, in words.
-    let reference: String
-    /// The same as a number in the row's unit; nil where there is none to compare with.
-    let referenceValue: Double?
-    /// What we want to hold.
-    let hold: String
     let unit: Unit
+    /// How its instructions are counted.
+    var counting: Counting = .none
     let measure: () throws -> Double
+  }
+
+  enum Counting {
+    case none
+    /// Those of its `Clock.time` sections, on average, divided by the number of things that a section does.
+    case timedSections(per: Double)
+    /// Those of `swarmlab` with these words, divided alike.
+    case command(String, per: Double)
   }
 
   /// How a number is written.
   enum Unit {
-    case seconds, bytes, nanoseconds, times, perSecond
+    case seconds, bytes, times, perSecond
 
     func text(_ value: Double) -> String {
       switch self {
@@ -31,7 +35,6 @@ enum Table {
       case .bytes:
         if value > 1e6 { return "\(rounded(value / 1_048_576)) MiB" }
         return value < 10_000 ? "\(Int(value)) B" : "\(rounded(value / 1_024)) KiB"
-      case .nanoseconds: return "\(rounded(value)) ns"
       case .times: return "\(rounded(value))×"
       case .perSecond: return "\(rounded(value)) a second"
       }
@@ -44,51 +47,62 @@ enum Table {
     }
   }
 
-  private static let head = [
-    "| What | Reference | Target | Measured | Ratio to the reference |", "|---|---|---|---|---|",
-  ]
-
-  /// Measures the rows that are asked for, or all: in a process each, so that none finds another's heap.
+  /// Measures the rows that are asked for, by their keys or their table's name: in a process each, so that none finds
+  /// another's heap.
   static func measure(only keys: [String], writingTo file: String?) throws {
-    if keys.count == 1 {
-      for row in Rows.all where keys.contains(row.key) { print(try line(of: row)) }
-      return
+    let tables = [("simulation", Rows.simulation), ("served", Rows.served)]
+    if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
+      let figure = row.unit.text(try row.measure())
+      return print("\(Clock.sections) \(figure)")
     }
-    var lines = head
-    for row in Rows.all where keys.isEmpty || keys.contains(row.key) {
-      let line = try runAlone(row.key)
-      print(line)
-      lines.append(line)
+    for (name, rows) in tables {
+      let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
+      let lines = try chosen.map { row in
+        let line = try line(of: row, hasInstructions: name == "simulation")
+        print(line)
+        return line
+      }
+      if let file, chosen.count == rows.count { try write(lines, as: name, to: file) }
     }
-    if let file { try write(lines, to: file) }
   }
 
-  private static func line(of row: Row) throws -> String {
-    let value = try row.measure()
-    let ratio = row.referenceValue.map { reference in
-      let times = [.times, .perSecond].contains(row.unit) ? value / reference : reference / value
-      return times >= 10 ? "\(Int(times.rounded()))×" : "\(Double(Int(times * 10)) / 10)×"
+  private static func line(of row: Row, hasInstructions: Bool) throws -> String {
+    let own = "'\(CommandLine.arguments[0])' \(row.key)"
+    guard let words = try ShellCommand.firstLine(of: own)?.split(separator: " ", maxSplits: 1), words.count == 2 else {
+      throw BenchFailure(description: "the row '\(row.key)' could not be measured")
     }
-    return "| \(row.what) | \(row.reference) | \(row.hold) | \(row.unit.text(value)) | \(ratio ?? "") |"
-  }
-
-  private static func runAlone(_ key: String) throws -> String {
-    guard let line = try ShellCommand.firstLine(of: "'\(CommandLine.arguments[0])' \(key)") else {
-      throw RowFailure(key: key)
+    let count: Double? =
+      switch row.counting {
+      case .none: nil
+      case .timedSections(let per):
+        try instructions("--toggle-collect=swarmlab_timed \(own)") / per / (Double(words[0]) ?? 1)
+      case .command(let words, let per): try instructions("\(Rows.swarmlab) \(words)") / per
+      }
+    let cell = count.map {
+      $0 < 1e6 ? "\(Int($0 / 1e3)) k" : $0 < 1e8 ? "\(Double(Int($0 / 1e5)) / 10) M" : "\(Int($0 / 1e6)) M"
     }
-    return line
+    return "| \(row.what) | \(words[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
   }
 
-  private struct RowFailure: Error, CustomStringConvertible {
-    let key: String
-    var description: String { "the row '\(key)' could not be measured" }
+  private static func instructions(_ command: String) throws -> Double {
+    try Rows.figure(
+      printedBy:
+        "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
   }
 
-  /// Replaces the table, which ends the page.
-  private static func write(_ lines: [String], to path: String) throws {
-    let page = String(decoding: try Files.read(path), as: UTF8.self).split(
-      separator: "\n", omittingEmptySubsequences: false)
-    let text = (page.map(String.init).prefix { $0 != head[0] } + lines).joined(separator: "\n") + "\n"
-    try Files.write(Array(text.utf8), to: path, mode: 0o666)
+  /// Replaces the rows of the table that follows the mark `<!-- NAME -->`.
+  private static func write(_ rows: [String], as name: String, to path: String) throws {
+    var lines = String(decoding: try Files.read(path), as: UTF8.self).split(
+      separator: "\n", omittingEmptySubsequences: false
+    ).map(String.init)
+    guard let first = lines.firstIndex(of: "<!-- \(name) -->").map({ $0 + 3 }) else {
+      throw BenchFailure(description: "\(path) has no table '\(name)'")
+    }
+    lines.replaceSubrange(first..<first + lines[first...].prefix { $0.hasPrefix("|") }.count, with: rows)
+    try Files.write(Array(lines.joined(separator: "\n").utf8), to: path, mode: 0o666)
   }
+}
+
+struct BenchFailure: Error, CustomStringConvertible {
+  let description: String
 }

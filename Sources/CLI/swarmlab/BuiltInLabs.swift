@@ -1,7 +1,7 @@
 import EmbeddedFiles
 import OSSupport
 
-/// The lessons, tutorials, compose file and backend file in the binary. A file of the user's with the same name comes first.
+/// The lessons, tutorials and example files in the binary. A file of the user's with the same name comes first.
 enum BuiltInLabs {
   static let names: [String] = EmbeddedFiles.labs.keys.sorted()
 

@@ -24,13 +24,6 @@ struct UserFile {
     throw LabError.refused("\(path):\(line): this line is \(cause); save the file as UTF-8.")
   }
 
-  /// Writes it as a shell's `>` does, so that the path may be a link or `/dev/stdout`.
-  func create(_ bytes: [UInt8]) throws {
-    let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o666)
-    defer { close(file) }
-    if file < 0 || !Files.writeAll(file, bytes) { throw LabError.system(doing: "write", path, errno) }
-  }
-
   /// Gives it other bytes. They go into the file that is there, so its mode, its owner and all links to it stay.
   func rewrite(_ bytes: [UInt8]) throws {
     let file = open(path, O_WRONLY | O_CLOEXEC)

@@ -86,7 +86,7 @@ package struct RunSummary: Sendable, Equatable {
   }
 }
 
-/// What `swarmlab chaos`, `clock`, `wait` and `load` ask of a cluster.
+/// What `swarmlab chaos`, `clock`, `wait`, `load` and `experiment` ask of a cluster.
 package enum ControlCommand: Equatable {
   /// Answers with `moot`, and the `reason` where nothing changed.
   case fault([String])
@@ -97,6 +97,8 @@ package enum ControlCommand: Equatable {
   case wait(Duration)
   /// Runs `curl`, `ping`, `load` or their like, which write to the program that asks. Answers with `code`.
   case tool([String], at: LabPlace)
+  /// Runs an experiment on swarms of its own, with the files of the program that asks. Answers with `code`.
+  case experiment([String])
 
   package enum Clock: Equatable {
     case status, pause, resume
@@ -107,7 +109,7 @@ package enum ControlCommand: Equatable {
 
   var onlyLooks: Bool {
     switch self {
-    case .listFaults, .clock(.status), .wait, .tool: true
+    case .listFaults, .clock(.status), .wait, .tool, .experiment: true
     case .fault, .clock: false
     }
   }

@@ -7,7 +7,7 @@ extension Unifier {
     var step = LabStep(
       file: file, line: command.line, place: command.place, script: substituted(command.script),
       expected: command.expected.map(substituted), actual: Self.lines(output, status), status: status, verdict: .failed)
-    let actual = command.expected.contains(where: Self.isClockLine) ? step.actual : step.actualWithoutClock
+    let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
     // What the lab's own verbs print counts only where the lab shows it.
     let counts = !command.isOwnVerb || !Unifier.tidy(command.expected).isEmpty
     if counts ? agrees(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
@@ -27,9 +27,10 @@ extension Unifier {
     return lines + (status == 0 ? [] : ["[exit \(status)]"])
   }
 
-  /// Whether `swarmlab clock` has printed a line. Like progress, it counts only where a lab shows it.
-  fileprivate static func isClockLine(_ line: String) -> Bool {
+  /// Whether a line is one of `swarmlab clock`, or the outage of a `load`. Like progress, it counts only where a lab shows it.
+  fileprivate static func isOptionalLine(_ line: String) -> Bool {
     ClockVerb.lineBeginnings.contains { line.hasPrefix($0.trimmed() + "  ") }
+      || line.hasPrefix("outage ") && line.hasSuffix(" s")
   }
 
   /// The IDs, tokens and drawn names of a text.
@@ -39,7 +40,7 @@ extension Unifier {
 }
 
 extension LabStep {
-  var actualWithoutClock: [String] { actual.filter { !Unifier.isClockLine($0) } }
+  var actualWithoutOptionalLines: [String] { actual.filter { !Unifier.isOptionalLine($0) } }
 }
 
 extension LabCommand {

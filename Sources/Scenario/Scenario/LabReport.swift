@@ -33,7 +33,7 @@ public struct LabStep: Sendable, Equatable {
   /// Whether `lab bless` writes its output down: it differs, or the lab does not show what its own verb has printed.
   public var needsBlessing: Bool {
     verdict == .failed
-      || verdict == .passed && Unifier.tidy(expected).isEmpty && !Unifier.tidy(actualWithoutClock).isEmpty
+      || verdict == .passed && Unifier.tidy(expected).isEmpty && !Unifier.tidy(actualWithoutOptionalLines).isEmpty
   }
 
   /// The step as a reader of a failure needs it: where, what, and the lines that differ.

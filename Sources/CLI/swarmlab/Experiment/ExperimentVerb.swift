@@ -2,6 +2,8 @@ import ArgumentParser
 import Control
 import EngineTypes
 import Experiment
+import InProcessBackend
+import NIOConcurrencyHelpers
 import OSSupport
 import RealSwarmBackend
 import Scenario
@@ -19,17 +21,7 @@ struct ExperimentVerb: ParsableCommand {
       Exit codes: 0 passed, 1 a threshold was broken, 2 cannot tell, 64 a wrong flag or file.
       """)
 
-  @OptionGroup var options: ExperimentOptions
-  @Option(parsing: .unconditional, help: "How many seeds; 10 if left out, and 1 with --backend.") var seeds: Int?
-  @Option(parsing: .unconditional, help: "The first seed; the others count up from it.") var seed: UInt32 = 1
-  @Option(
-    parsing: .unconditional,
-    help: "How many seeds run at once; one for each core, or with --on for each node, if left out.")
-  var jobs: Int?
-  @Flag(help: "Print JSON.") var json: Bool = false
-  @Option(help: ArgumentHelp("Write JUnit XML, a test case for each scenario.", valueName: "file")) var junit: String?
-  @Option(help: ArgumentHelp("Write CSV, a line for each probe of each run.", valueName: "file")) var csv: String?
-  @Option(help: ArgumentHelp("Write a self-contained page with timelines.", valueName: "file")) var html: String?
+  @OptionGroup var command: ExperimentCommand
   @Option(
     help: ArgumentHelp(
       "Open this scenario's run of --seed as a lab, paused just before its fault.", valueName: "scenario"))
@@ -45,64 +37,77 @@ struct ExperimentVerb: ParsableCommand {
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
       throw ValidationError("Give one of --open, --on and --backend.")
     }
-    let simulatedOnly =
-      options.cpus != nil || options.memory != nil || options.personas != nil || !options.startup.isEmpty
-    if backend.backend != nil, simulatedOnly {
+    if backend.backend != nil, command.options.describesSimulation {
       throw ValidationError(
         "--cpus, --memory, --startup and --personas describe a simulation; leave them out with --backend.")
-    }
-    for path in [junit, csv, html].compactMap({ $0 })
-    where Files.isFolder(path) || !Files.isFolder(Files.folder(of: Files.absolute(path))) {
-      throw ValidationError("\(path) cannot be written: name a file in a folder that exists.")
     }
   }
 
   func run() throws {
-    do { try conduct() } catch let error as ExperimentError {
-      guard case .badInput = error else { throw LabError.undecided(error.reason.printable) }
-      throw LabError.malformed(error.reason.printable)
+    let host = TerminalHost(variables: [:])
+    let input = InputReader(host) { Files.isPlain($0) ? Files.size(of: $0) : nil }
+    do {
+      if let open {
+        return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(
+          open, seed: UInt64(command.seed))
+      }
+      let code = try command.conduct(in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand)
+      {
+        try run($0, seeds: $1, input.recorded)
+      }
+      if code != 0 { throw ExitCode(code) }
+    } catch let error as ExperimentError {
+      throw error.labError
     } catch let error as LabError where error.exitCode == 1 && open == nil {
       // Here 1 means a broken threshold, and nothing else.
       throw LabError.undecided("\(error)")
     }
   }
 
-  private func conduct() throws {
-    let input = InputReader(TerminalHost(variables: [:]))
-    let plans = try options.plans(input, isReal: backend.backend != nil)
-    if let open { return try ExperimentOpener(plans: plans, lab: lab).open(open, seed: UInt64(seed)) }
-    let count =
-      try ExperimentOptions.checked(seeds, "--seeds", in: Design.seedCounts) ?? plans[0].design.seeds
-      ?? (backend.backend == nil ? 10 : 1)
-    let jobs = try ExperimentOptions.checked(jobs, "--jobs", in: 1...1_024)
-    let seeds = (0..<count).map { UInt64(seed) + UInt64($0) }
-    let runner = SeedRunner(plans: plans, total: count)
-    let results: [SeedResult]
-    if let real = try backend.realSwarm() {
-      results = try runner.run(seeds, on: real)
-    } else if let on {
-      results = try ShardVerb.run(
-        seeds, of: options, input.recorded, on: ShardJob(context: on), image: image, shards: jobs, runner)
-    } else {
+  private func run(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: InputFiles) throws -> [SeedResult] {
+    let runsPerSeed = plans.flatMap(\.scenarios).count
+    let bar = ProgressBar(total: seeds.count * runsPerSeed)
+    defer { Terminal.progress("") }
+    if let on {
+      let order = ShardVerb.Order(words: command.options.words, files: files, seeds: seeds)
+      return try ShardVerb.run(order, on: ShardJob(context: on), image: image, shards: command.jobs) {
+        bar.advance(by: runsPerSeed)
+      }
+    }
+    guard let real = try backend.realSwarm() else {
       QuickBuild.suggestOptimising()
-      results = runner.run(seeds, jobs: jobs ?? ProcessFacts.coreCount)
+      return SeedRunner.run(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
     }
-    Terminal.progress("")
-    let report = ExperimentReport(plans: plans, results: results, command: openingCommand)
-    Terminal.write(json ? report.json.text + "\n" : report.text)
-    for (path, text) in [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)] {
-      if let path { try UserFile(path: path).create(Array(report[keyPath: text].utf8)) }
+    return try seeds.map { seed in
+      var result = SeedResult()
+      for plan in plans {
+        let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
+        result.runs += try plan.run(seed: seed, prepare: { try real.prepare(nodes, seed: seed) }) { bar.advance(by: 1) }
+        try real.finish()
+      }
+      return result
     }
-    if report.verdict != .passed { throw ExitCode(report.verdict.exitCode) }
   }
 
   private func openingCommand(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
-    let words = options.words + ["--open", scenario, "--seed", String(seed)]
+    let words = command.options.words + ["--open", scenario, "--seed", String(seed)]
     let quoted = words.map { word in
       !word.isEmpty && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./=:,%".contains($0)) }
         ? word : word.shellQuoted
     }
     return ([Terminal.program, "experiment"] + quoted).joined(separator: " ")
+  }
+}
+
+private struct ProgressBar: Sendable {
+  let total: Int
+  let finished: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
+
+  func advance(by runs: Int) {
+    finished.withLockedValue { done in
+      done += runs
+      Terminal.progress("[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
+    }
   }
 }

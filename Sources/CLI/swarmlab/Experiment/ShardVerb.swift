@@ -1,5 +1,6 @@
 import ArgumentParser
 import Experiment
+import InProcessBackend
 import OSSupport
 import RealSwarmBackend
 import SimBase
@@ -10,7 +11,7 @@ struct ShardVerb: ParsableCommand {
     commandName: "experiment-shard", shouldDisplay: false)
 
   /// All that the tasks of one job are told.
-  private struct Order: Archivable {
+  struct Order: Archivable {
     var words: [String] = []
     var files: InputFiles = InputFiles()
     var seeds: [UInt64] = []
@@ -33,10 +34,9 @@ struct ShardVerb: ParsableCommand {
     guard let order = Order(archived: try Files.read(ShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
-    let runner = SeedRunner(
-      plans: try ExperimentOptions.parse(order.words).plans(InputReader(order.files)), total: order.seeds.count)
+    let plans = try ExperimentOptions.parse(order.words).plans(InputReader(order.files))
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
-    for (seed, result) in zip(own, runner.run(own, jobs: ProcessFacts.coreCount)) {
+    for (seed, result) in zip(own, SeedRunner.run(plans, seeds: own, jobs: nil)) {
       // Docker splits longer lines.
       let bytes = result.archived()
       for start in stride(from: 0, to: bytes.count, by: 6_000) {
@@ -47,18 +47,17 @@ struct ShardVerb: ParsableCommand {
 
   /// Runs seeds as jobs on a real swarm, until each has a result.
   static func run(
-    _ seeds: [UInt64], of options: ExperimentOptions, _ files: InputFiles, on job: ShardJob, image: String,
-    shards: Int?, _ runner: SeedRunner
+    _ whole: Order, on job: ShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {
-    var results: [UInt64: SeedResult] = [:]
+    let seeds = whole.seeds
+    var (results, order) = ([UInt64: SeedResult](), whole)
     var (lastError, otherBuild) = (String?.none, String?.none)
     for round in 1...rounds {
       let missing = seeds.filter { results[$0] == nil }
       if round > 1 {
         Terminal.complain("swarmlab: the results of \(missing.count) seeds were lost; running them again")
       }
-      let order = Order(
-        words: options.words, files: files, seeds: missing, shards: max(1, min(missing.count, shards ?? job.nodeCount)))
+      (order.seeds, order.shards) = (missing, max(1, min(missing.count, shards ?? job.nodeCount)))
       lastError = try job.run(
         image: image, command: ["swarmlab", _commandName], input: order.archived(), shards: order.shards
       ) { text in
@@ -68,8 +67,8 @@ struct ShardVerb: ParsableCommand {
           if let seed = UInt64(words[0]) { pieces[seed, default: []] += Base64.bytes(String(words[1])) ?? [] }
         }
         for (seed, bytes) in pieces {
-          guard let result = SeedResult(archived: bytes), result.runs.count == runner.runsPerSeed else { continue }
-          if results.updateValue(result, forKey: seed) == nil { runner.advance(by: runner.runsPerSeed) }
+          guard let result = SeedResult(archived: bytes) else { continue }
+          if results.updateValue(result, forKey: seed) == nil { progress() }
         }
       }
       if let otherBuild {

@@ -7,7 +7,8 @@ import OSSupport
 /// `swarmlab` at a prompt of a lab file or of the page: the verbs that act on that prompt's cluster.
 package struct PromptVerbs: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "swarmlab", abstract: "Act on this lab. Run the other verbs in your own terminal.",
+    commandName: "swarmlab",
+    abstract: "Act on this lab. `experiment` works here too; run the other verbs in your own terminal.",
     discussion: ChaosVerb.faultTable, subcommands: [ChaosVerb.self, ClockVerb.self, LoadVerb.self, WaitVerb.self])
 
   package init() {}
@@ -24,6 +25,9 @@ package struct PromptVerbs: ParsableCommand {
     onlyLooking: Bool
   ) -> Int {
     do {
+      if words.first == "experiment" {
+        return Int(try backend.perform(.experiment(Array(words.dropFirst())), for: program)["code"].int ?? 2)
+      }
       var parsed = try parseVerbs(words)
       guard let verb = parsed as? any ControlVerb else {
         try parsed.run()

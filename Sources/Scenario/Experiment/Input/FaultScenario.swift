@@ -26,7 +26,7 @@ package struct FaultScenario: Sendable {
     var time: Duration = .zero
     var trigger: Trigger?
     var delay: Duration = .zero
-    /// Where the user wrote it; nil for a step that was generated, and may hit nothing.
+    /// Its file and line, if it has one.
     var origin: String?
   }
 
@@ -61,7 +61,7 @@ extension FaultScenario {
   package init(faults line: String) throws(ExperimentError) {
     name = line.trimmed()
     for part in line.split(separator: ";") where !part.allSatisfy(\.isWhitespace) {
-      do { steps.append(Step(action: try Action(fault: String(part)), origin: "--fault")) } catch {
+      do { steps.append(Step(action: try Action(fault: String(part)))) } catch {
         throw .badInput("--fault '\(line)': \(error.reason).")
       }
     }

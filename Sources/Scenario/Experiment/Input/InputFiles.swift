@@ -1,6 +1,5 @@
 import DockerCLI
 import EngineTypes
-import OSSupport
 import SimBase
 
 /// The files and variables of the user's machine that an experiment has read. With these alone it can run again, on another
@@ -25,9 +24,11 @@ package struct InputFiles: Sendable, Archivable {
 package final class InputReader {
   package private(set) var recorded: InputFiles
   private let machine: (any CLIHost)?
+  private var size: (String) -> Int? = { _ in 0 }
 
-  package init(_ machine: any CLIHost) {
-    (self.machine, recorded) = (machine, InputFiles())
+  /// `size` gives the size of a plain file without reading it, and nil for anything else.
+  package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
+    (self.machine, self.size, recorded) = (machine, size, InputFiles())
     recorded.workingDirectory = machine.workingDirectory
   }
 
@@ -47,7 +48,7 @@ package final class InputReader {
 
   /// Nil for what is larger, or is no plain file: a socket, say.
   func read(_ path: String, atMost limit: Int) -> [UInt8]? {
-    machine == nil || Files.isPlain(absolute(path)) && Files.size(of: absolute(path)) <= limit ? try? read(path) : nil
+    size(absolute(path)) ?? .max <= limit ? try? read(path) : nil
   }
 
   /// A YAML file's text, however it was saved.

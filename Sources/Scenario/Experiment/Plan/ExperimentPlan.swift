@@ -48,7 +48,8 @@ package struct ExperimentPlan: Sendable {
     if services.isEmpty { throw .cannotTell("\(design.stacks[0].files[0]) has no service that keeps running.") }
     assumptions =
       supplies.assumptions + host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" }
-      + cluster.assumptions + images.assumptions + Set(unset).sorted().map { "the variable \($0) is not set" }
+      + cluster.assumptions + images.assumptions
+      + Set(unset).sorted().map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = first.keys.filter { !services.contains($0) }.map { "\($0) is a job or has no replicas, and is not watched" }
     try chooseProbes(first.filter { services.contains($0.key) })
     scenarios = design.scenarios.isEmpty ? standardScenarios(update: update) : design.scenarios

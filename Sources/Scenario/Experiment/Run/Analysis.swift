@@ -52,7 +52,7 @@ struct Analysis {
   let causes: Causes
 
   var findings: [Finding] {
-    let rules = [singleReplica, sharedFate, notReplaced, emptyVolume, earlyTraffic, hostPort, update]
+    let rules = [singleReplica, sharedFate, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update]
     return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
   }
 
@@ -154,6 +154,16 @@ struct Analysis {
       ? "Pull the image on every node in advance, or run a registry mirror."
       : "Remove that cause: the swarm keeps trying, also on the same node."
     return finding("tasks-fail", "New tasks of \(name) failed: \(error).", remedy)
+  }
+
+  private func slowHealthCheck(_ service: RunResult.Measure) -> Finding? {
+    guard causes.hungServices.contains(service.name), service.shortages.length > .minutes(1),
+      after?.lastError(of: service.name)?.includes("unhealthy") == true
+    else { return nil }
+    return Finding(
+      kind: "slow-health-check", service: service.name,
+      evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
+      remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.")
   }
 
   private func localVolumes(_ object: JSON?) -> [String] {

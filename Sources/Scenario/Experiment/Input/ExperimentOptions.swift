@@ -1,10 +1,9 @@
 import ArgumentParser
-import Experiment
 import SimBase
 import World
 
 /// The flags that say what an experiment is. With a file, they come before what that says.
-struct ExperimentOptions: ParsableArguments {
+package struct ExperimentOptions: ParsableArguments {
   @Argument(help: ArgumentHelp("An experiment's YAML file; docs/EXPERIMENTS.md has the format.", valueName: "file"))
   var file: String?
   @Option(
@@ -53,8 +52,13 @@ struct ExperimentOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Fail if a port loses more requests in any run: 50, or 1%.", valueName: "count"))
   var maxLost: String?
 
+  package init() {}
+
+  /// Whether a flag says what only a simulation can be told.
+  package var describesSimulation: Bool { cpus != nil || memory != nil || personas != nil || !startup.isEmpty }
+
   /// The flags as words again, for another process or for a person to type.
-  var words: [String] {
+  package var words: [String] {
     let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
       ($0, $1.map { String($0) })
     }
@@ -71,7 +75,7 @@ struct ExperimentOptions: ParsableArguments {
   }
 
   /// A plan for each variant.
-  func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
+  package func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
     var plans: [ExperimentPlan] = []
     for var design in try file.map({ path throws(ExperimentError) in try ExperimentFile.designs(in: path, input) }) ?? [
       Design()

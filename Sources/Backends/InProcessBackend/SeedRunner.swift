@@ -1,0 +1,75 @@
+import ArgumentParser
+import DockerCLI
+import Experiment
+import NIOConcurrencyHelpers
+import OSSupport
+import SimBase
+
+/// Simulates an experiment's seeds on several threads. A seed's result depends on nothing but the seed.
+package enum SeedRunner {
+  /// `progress` is called after each run, on any of the threads.
+  package static func run(
+    _ plans: [ExperimentPlan], seeds: [UInt64], jobs: Int?, progress: @escaping @Sendable () -> Void = {}
+  ) -> [SeedResult] {
+    let state = NIOLockedValueBox((unclaimed: seeds[...], results: [UInt64: SeedResult]()))
+    func work() {
+      while let seed = state.withLockedValue({ $0.unclaimed.popFirst() }) {
+        let result = simulate(plans, seed: seed, progress)
+        state.withLockedValue { $0.results[seed] = result }
+      }
+    }
+    let helpers = (1..<max(1, min(jobs ?? ProcessFacts.coreCount, seeds.count))).map { _ in
+      let ended = BinarySemaphore()
+      startThread {
+        work()
+        ended.signal()
+      }
+      return ended
+    }
+    work()
+    for helper in helpers { helper.wait() }
+    return state.withLockedValue { state in seeds.compactMap { state.results[$0] } }
+  }
+
+  private static func simulate(_ plans: [ExperimentPlan], seed: UInt64, _ progress: () -> Void) -> SeedResult {
+    var result = SeedResult()
+    for plan in plans {
+      do {
+        result.runs += try plan.run(seed: seed, prepare: { try InProcessBackend(plan, seed: seed) }, done: progress)
+      } catch {
+        result.runs += plan.scenarios.map { _ in
+          RunResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
+        }
+      }
+    }
+    return result
+  }
+
+  /// `swarmlab experiment` at a prompt, on that prompt's files. Its swarms are its own, and it takes none of the lab's time.
+  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
+    do {
+      let command = try PromptExperiment.parse(words).command
+      let code = try command.conduct(in: host, reading: InputReader(host), opening: { _, _ in "" }) { plans, seeds in
+        if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
+          throw ExperimentError.badInput(
+            "at a lab's prompt an experiment has 1000 runs at most; type it in your own terminal.")
+        }
+        return run(plans, seeds: seeds, jobs: 1)
+      }
+      return Int64(code)
+    } catch let error as ExperimentError { throw error.labError } catch {
+      let code = PromptExperiment.exitCode(for: error)
+      host.write(
+        Array((PromptExperiment.fullMessage(for: error, columns: 80) + "\n").utf8),
+        to: code.isSuccess ? .output : .error)
+      return Int64(code.rawValue)
+    }
+  }
+}
+
+private struct PromptExperiment: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "experiment", _superCommandName: "swarmlab")
+
+  @OptionGroup var command: ExperimentCommand
+}

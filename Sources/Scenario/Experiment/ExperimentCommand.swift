@@ -1,0 +1,67 @@
+import ArgumentParser
+import DockerCLI
+import EngineTypes
+import OSSupport
+import Scenario
+import SimBase
+
+/// What `swarmlab experiment` takes and does wherever it is typed: in a terminal, a lab file or the page.
+package struct ExperimentCommand: ParsableArguments {
+  @OptionGroup package var options: ExperimentOptions
+  @ArgumentParser.Option(parsing: .unconditional, help: "How many seeds; 10 if left out, and 1 with --backend.")
+  var seeds: Int?
+  @ArgumentParser.Option(parsing: .unconditional, help: "The first seed; the others count up from it.") package
+    var seed: UInt32 = 1
+  @ArgumentParser.Option(
+    parsing: .unconditional,
+    help: "How many seeds run at once; one for each core, or with --on for each node, if left out.")
+  package var jobs: Int?
+  @Flag(help: "Print JSON.") var json: Bool = false
+  @ArgumentParser.Option(help: ArgumentHelp("Write JUnit XML, a test case for each scenario.", valueName: "file"))
+  var junit: String?
+  @ArgumentParser.Option(help: ArgumentHelp("Write CSV, a line for each probe of each run.", valueName: "file"))
+  var csv: String?
+  @ArgumentParser.Option(help: ArgumentHelp("Write a self-contained page with timelines.", valueName: "file")) var html:
+    String?
+
+  package init() {}
+
+  package func validate() throws {
+    do {
+      _ = try ExperimentOptions.checked(seeds, "--seeds", in: Design.seedCounts)
+      _ = try ExperimentOptions.checked(jobs, "--jobs", in: 1...1_024)
+    } catch { throw ValidationError(error.reason) }
+  }
+
+  /// Plans the experiment, has it run, and writes its reports. Returns the exit code.
+  ///
+  /// `opening` gives the command that opens a run as a lab, by its scenario's title and its seed; none if it gives "".
+  package func conduct(
+    in host: any CLIHost, reading input: InputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
+    run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
+  ) throws -> Int32 {
+    let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in
+      path.map { ($0, text) }
+    }
+    for (path, _) in files where host.isFolder(input.absolute(path)) || !host.isFolder(input.absolute(path + "/..")) {
+      throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
+    }
+    let plans = try options.plans(input, isReal: isReal)
+    let count = seeds ?? plans[0].design.seeds ?? (isReal ? 1 : 10)
+    let report = ExperimentReport(
+      plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: opening)
+    host.write(Array((json ? report.json.text + "\n" : report.text).utf8), to: .output)
+    for (path, text) in files {
+      do { try host.writeFile(input.absolute(path), Array(report[keyPath: text].utf8)) } catch {
+        throw ExperimentError.cannotTell("cannot write \(path): \(error.reason).")
+      }
+    }
+    return report.verdict.exitCode
+  }
+}
+
+extension ExperimentError {
+  package var labError: LabError {
+    if case .badInput = self { .malformed(reason.printable) } else { .undecided(reason.printable) }
+  }
+}

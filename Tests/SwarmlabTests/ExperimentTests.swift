@@ -1,0 +1,219 @@
+import Foundation
+import Testing
+
+@Suite struct ExperimentTests {
+  private static let sound = """
+    version: "3.8"
+    services:
+      web:
+        image: example/shop
+        ports: ["8080:3000"]
+        healthcheck: {test: "curl -f localhost:3000", interval: 3s}
+        deploy:
+          replicas: 3
+    volumes: {data: {}}
+
+    """
+
+  private struct Report: Decodable {
+    struct Spread: Decodable { let min, median, p95, max: Double }
+    struct Probe: Decodable { let outageSeconds: Spread }
+    struct Scenario: Decodable {
+      let name: String
+      let probes: [Probe]
+    }
+    struct Finding: Decodable { let kind, command: String }
+
+    let verdict: String
+    let scenarios: [Scenario]
+    let findings: [Finding]
+    let assumed: [String]
+  }
+
+  private let command: Command
+
+  init() throws { command = try Command() }
+
+  /// Runs an experiment on a stack; returns its exit code and all that it printed.
+  private func run(_ stack: String, _ words: String) throws -> (code: Int, text: String) {
+    try stack.write(toFile: command.home + "/stack.yml", atomically: true, encoding: .utf8)
+    let lines = try command.script(
+      "code=0; swarmlab experiment \(words) >out 2>&1 || code=$?; echo $code; grep -v 'quick build' out"
+    ).lines
+    return (Int(lines[0]) ?? -1, lines.dropFirst().joined(separator: "\n"))
+  }
+
+  private func report(_ stack: String, _ words: String) throws -> Report {
+    try JSONDecoder().decode(Report.self, from: Data(try run(stack, "-c stack.yml --json " + words).text.utf8))
+  }
+
+  @Test("a sound stack has no findings in the standard scenarios") func soundStack() throws {
+    let found = try report(Self.sound, "--seeds 1")
+    #expect(found.verdict == "passed" && found.findings.isEmpty && found.scenarios.count == 11)
+  }
+
+  /// Each has the lines of the sound stack that it replaces, what it has instead, and what the remedy makes of that.
+  private static let weaknesses: [[String]] = [
+    ["single-replica", "kill-task s_web.1", "replicas: 3", "replicas: 1", "replicas: 2"],
+    [
+      "pinned", "kill node-of(s_web.1)", "replicas: 3",
+      "replicas: 3\n      placement: {constraints: [node.hostname == big-1]}", "replicas: 3",
+    ],
+    [
+      "no-capacity", "kill node-of(s_web.1)", "replicas: 3",
+      "replicas: 6\n      resources: {reservations: {cpus: '1.5'}}",
+      "replicas: 6\n      resources: {reservations: {cpus: '1'}}",
+    ],
+    [
+      "empty-volume", "drain node-of(s_web.1)", "volumes: {data: {}}",
+      "    volumes: ['data:/data']\nvolumes: {data: {}}",
+      "    volumes: ['data:/data']\nvolumes: {data: {driver_opts: {type: nfs, o: addr=10.0.0.9, device: ':/x'}}}",
+    ],
+    ["early-traffic", "kill-task s_web.1", "healthcheck:", "x-none:", "healthcheck:"],
+    [
+      "not-restarted", "oom s_web.1", "replicas: 3", "replicas: 3\n      restart_policy: {condition: none}",
+      "replicas: 3",
+    ],
+    ["hang-unnoticed", "hang s_web.1", "healthcheck:", "x-none:", "healthcheck:"],
+  ]
+
+  @Test("a planted weakness is found, and its remedy removes the finding", arguments: weaknesses)
+  func weakness(_ parts: [String]) throws {
+    func kinds(_ lines: String) throws -> [String] {
+      try report(Self.sound.replacing(parts[2], with: lines), "--seeds 1 --fault '\(parts[1])'").findings.map(\.kind)
+    }
+    #expect(try kinds(parts[3]) == [parts[0]])
+    #expect(try kinds(parts[4]) == [])
+  }
+
+  @Test("two managers lose their quorum with one, and three do not") func quorum() throws {
+    #expect(
+      try report(Self.sound, "--seeds 1 --managers 2 --fault 'kill manager2'").findings.map(\.kind) == ["lost-quorum"])
+    #expect(try report(Self.sound, "--seeds 1 --managers 3 --fault 'kill manager2'").findings.isEmpty)
+  }
+
+  @Test("results do not depend on --jobs, and a lone replica is away for as long as on a real swarm") func jobs() throws
+  {
+    let stack = Self.sound.replacing("replicas: 3", with: "placement: {constraints: [node.role == worker]}")
+    let words = "-c stack.yml --seeds 4 --json --fault 'cut node-of(s_web.1)' --jobs "
+    let one = try run(stack, words + "1").text
+    #expect(try run(stack, words + "3").text == one)
+    let outage = try JSONDecoder().decode(Report.self, from: Data(one.utf8)).scenarios[0].probes[0].outageSeconds
+    #expect(outage.min > 16 && outage.min < outage.max && outage.max < 28)
+  }
+
+  @Test("a finding's command opens that run, paused, and the fault hits the same task there") func opening() throws {
+    let stack = Self.sound.replacing("replicas: 3", with: "replicas: 1")
+    let finding = try #require(try report(stack, "--seeds 1 --seed 5 --fault 'kill node-of(s_web.1)'").findings.first)
+    let lines = try command.script(
+      """
+      \(finding.command) >said; swarmlab clock | grep -c paused
+      swarmlab clock resume >/dev/null
+      grep -c "chaos kill $(swarmlab docker service ps --format '{{.Node}}' s_web)$" said
+      \(finding.command) 2>&1 | grep -c 'there is a lab lab already'
+      """
+    ).lines
+    #expect(lines == ["1", "1", "1"])
+  }
+
+  @Test("what a production stack expects is supplied, and listed") func assumptions() throws {
+    let stack = """
+      services:
+        web:
+          image: localhost:5000/web
+          env_file: [.env.production]
+          networks: [edge]
+          secrets: [key]
+          configs: [site]
+          volumes: ["/srv/uploads:/uploads", "./app.conf:/etc/app.conf:ro"]
+          deploy: {placement: {constraints: [node.labels.tier == front, engine.labels.disk == ssd, node.role == worker]}}
+      networks: {edge: {external: true}}
+      secrets: {key: {external: true, name: key-v2}}
+      configs: {site: {external: true}}
+      """
+    let found = try report(("\u{FEFF}" + stack).replacing("\n", with: "\r\n"), "--seeds 1 --fault 'kill-task s_web'")
+    #expect(found.verdict == "passed")
+    for word in [
+      "edge", "key-v2", "site", "/srv/uploads", "app.conf", ".env.production", "tier=front is on worker3", "disk=ssd",
+      "localhost:5000",
+    ] {
+      #expect(found.assumed.contains { $0.contains(word) }, "\(word)")
+    }
+  }
+
+  @Test(
+    "each verdict has its exit code and its reason",
+    arguments: [
+      ("", "--fault 'kill node-of(s_web.1)' --max-outage 1s", 1, "exceeds max-outage 1s"),
+      ("", "--fault 'drain node-of(s_web.1)' --max-lost 0", 0, "no threshold was broken"),
+      ("", "--fault 'kill nobody'", 2, "there is no node nobody"),
+      ("", "--fault 'block-port worker1 9' --for 10s", 2, "hit nothing"),
+      ("", "--fault 'smash worker1'", 64, "that is no fault"),
+      ("", "--label 'node9:a=b'", 64, "no node is called 'node9'"),
+      (
+        "      resources: {reservations: {memory: 64G}}\n", "", 2,
+        "no steady state: s_web has 0 of 3 replicas: no suitable node"
+      ),
+      ("      replicsa: 3\n", "", 64, "stack.yml:9: "),
+      ("      labels: ['a=${NO_SUCH_TAG:?}']\n", "", 64, "stack.yml:9: the required variable NO_SUCH_TAG"),
+    ])
+  func verdicts(lines: String, words: String, code: Int, reason: String) throws {
+    let result = try run(Self.sound.replacing("volumes:", with: lines + "volumes:"), "-c stack.yml --seeds 1 " + words)
+    #expect(result.code == code && result.text.contains(reason), "\(result.text)")
+  }
+
+  @Test(
+    "a wrong experiment file is refused with its line",
+    arguments: [
+      ("clustre: {}", "e.yml:2: `clustre`: there is no such key"),
+      ("probes: [81]", "e.yml:2: no service publishes port 81"),
+      ("scenarios:\n- steps:\n  - {when: soon, fault: kill leader}", "e.yml:4: "),
+      ("scenarios: [kill nobody]", "e.yml:2: `kill nobody` hits nothing"),
+    ])
+  func wrongFile(text: String, reason: String) throws {
+    try "stacks: stack.yml\r\n\(text)\r\n".write(toFile: command.home + "/e.yml", atomically: true, encoding: .utf16)
+    let result = try run(Self.sound, "e.yml --seeds 1")
+    #expect(result.code > 1 && result.text.contains(reason), "\(result.text)")
+  }
+
+  @Test(
+    "the examples show what they are about",
+    arguments: [
+      ("managers", #"three managers: two leaders die", seed"#, #"lost its quorum"#),
+      ("update-order", "start-first: update the API +all +0.0 s", "stop-first: update the API +s_api:3000/health +1"),
+      ("bad-day", "a node dies during an update", "Passed"), ("storm", "^storm ", "Passed"),
+    ])
+  func examples(name: String, first: String, second: String) throws {
+    try command.script(
+      "swarmlab lab copy all . >/dev/null; swarmlab experiment \(name).experiment.yml --seeds 1 >out; cat out; grep -E '\(first)' out; grep -E '\(second)' out"
+    )
+  }
+
+  @Test("a scenario's name stays text in CSV, JUnit and HTML") func formats() throws {
+    try "stacks: stack.yml\nscenarios: [{name: '=1+<b>\"x\"', steps: [kill-task s_web.1]}]".write(
+      toFile: command.home + "/e.yml", atomically: true, encoding: .utf8)
+    #expect(
+      try run(Self.sound, "e.yml --seeds 1 --max-lost 0 --rate 100 --csv r.csv --junit r.xml --html r.html").code == 1)
+    func text(_ name: String) throws -> String {
+      try String(contentsOfFile: command.home + "/" + name, encoding: .utf8)
+    }
+    #expect(try text("r.csv").contains(#""'=1+<b>""x""",1,port,"s_web:8080""#))
+    #expect(try text("r.xml").contains(#"name="=1+&lt;b&gt;&quot;x&quot;"><failure"#))
+    #expect(try !text("r.html").contains("<b>"))
+  }
+
+  @Test("load tells the outage, and fails on a threshold") func load() throws {
+    let lines = try command.script(
+      """
+      swarmlab up --workers 0 --speed 100 >/dev/null
+      swarmlab load http://manager1:1/ --for 3s --max-outage 2s >out 2>&1 || echo $?; tail -3 out
+      swarmlab load http://manager1:1/ --for 3s --max-lost 30 --json | grep -o '"outageSeconds":3.0'
+      """
+    ).lines
+    #expect(
+      lines == [
+        "1", "outage 3.0 s", "30 requests, 30 lost", "load: an outage of 3.0 s exceeds max-outage 2s",
+        "\"outageSeconds\":3.0",
+      ])
+  }
+}
