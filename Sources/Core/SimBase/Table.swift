@@ -51,6 +51,12 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
+  /// Looks at a part of a value without copying the rest, as `table[key]?.part` would.
+  public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
+    let place = find(key)
+    return place.found ? body(chunks[place.chunk][place.index].value) : nil
+  }
+
   /// The value of a key that is known to be there, changed in place. Traps where it is not.
   ///
   /// It is lent, not copied: reading one field of a large value touches no reference count.

@@ -136,7 +136,13 @@ public struct Gossip: Sendable {
 
   /// Whether every node knows by now what it will ever know of a table, as long as nothing changes.
   public func hasTold(_ table: EndpointTable, by now: Instant) -> Bool {
-    hearings.isEmpty && losses.isEmpty && now - table.lastChange > Gossip.longestDelay
+    losses.isEmpty && now - table.lastChange > Gossip.longestDelay
+      && hearings.allSatisfy { _, hearing in
+        switch hearing {
+        case .silent(_, let instant), .returning(let instant): instant <= now
+        case .inBulk: false
+        }
+      }
   }
 
   /// The instant as of which one node knows another's records; nil where it knows none. `salt` tells one piece of news from

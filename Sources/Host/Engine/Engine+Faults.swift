@@ -44,12 +44,19 @@ extension Engine {
 
   /// Visits the containers of tasks that run, and tells of each whether it does its work.
   public func forEachRunningTask(_ visit: (_ service: String, TaskReadiness) -> Void) {
-    for (number, run) in memory.running where run.phase == .running && run.pausedAt == nil && run.hungAt == nil {
-      guard !run.isStopAsked, let task = disk.containers[existing: number].task else { continue }
+    if memory.running.isEmpty { return }
+    for number in memory.running.keys {
+      let works = memory.running.read(number) {
+        $0.phase == .running && $0.pausedAt == nil && $0.hungAt == nil && !$0.isStopAsked
+      }
+      guard works == true, let task = disk.containers[existing: number].task else { continue }
       switch disk.containers[existing: number].health?.status {
       case .starting?: visit(task.value.serviceName, .awaitingHealth)
       case .unhealthy?: break
-      default: visit(task.value.serviceName, run.process?.isStarting ?? true ? .notListening : .serving)
+      default:
+        visit(
+          task.value.serviceName,
+          memory.running.read(number) { $0.process?.isStarting } ?? true ? .notListening : .serving)
       }
     }
   }

@@ -64,6 +64,9 @@ extension Engine {
   /// All networks that this engine knows: its own, then the swarm's that are here.
   public var networks: [NetworkRecord] { disk.networks.values }
 
+  /// The network of the routing mesh; nil where there is none.
+  public var ingressNetwork: EngineNetworkID? { disk.networks.keys.first { disk.networks[existing: $0].isIngress } }
+
   /// The network with this ID, name or beginning of an ID.
   ///
   /// Source: measured: full ID, then name, then a beginning that is unique.

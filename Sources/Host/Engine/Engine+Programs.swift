@@ -61,7 +61,7 @@ extension Engine {
     _ event: NetEvent, for id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     // A copy of the program would have to be made anew with all that it holds, at every piece of a large body.
-    guard let role = memory.programs[id]?.role else { return }
+    guard let role = memory.programs.read(id, { $0.role }) else { return }
     let inputs = tell(id, event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { step(owner, input, at: now, into: &out) }
@@ -84,7 +84,7 @@ extension Engine {
 
   /// The place, among what the image serves, of the service that a port leads to.
   func service(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
-    guard memory.running[number]?.process?.isServing ?? false else { return nil }
+    guard memory.running.read(number, { $0.process?.isServing }) ?? false else { return nil }
     return services(of: number).firstIndex { $0.port == port }
   }
 
@@ -92,7 +92,7 @@ extension Engine {
   private mutating func server(
     _ index: Int, of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID {
-    if let known = memory.running[number]?.servers[index] { return known }
+    if let known = memory.running.read(number, { $0.servers[index] }) { return known }
     let description = services(of: number)[index].server
     // What it reads is read from there, by whoever may not look it up.
     _ = freshFiles(of: number)
@@ -218,7 +218,11 @@ extension Engine {
     // The program is taken out, so that it changes in place, and looks at its container as it was before.
     memory.programs[existing: id].machine = Silent()
     var orders = Outbox<NetOrder>()
-    program.machine.step(event, in: place(of: program.container), at: now, into: &orders)
+    if case .server = program.role {
+      lendPlace(of: program.container) { program.machine.step(event, in: $0, at: now, into: &orders) }
+    } else {
+      program.machine.step(event, in: place(of: program.container), at: now, into: &orders)
+    }
     let due = program.machine.nextDeadline
     memory.programs[id] = program
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
@@ -231,8 +235,8 @@ extension Engine {
 
   /// Whether its container is paused, or it is a part of a main program that hangs.
   private func isStalled(_ program: RunningProgram) -> Bool {
-    if memory.running[program.container]?.pausedAt != nil { return true }
-    if memory.running[program.container]?.hungAt == nil { return false }
+    if memory.running.read(program.container, { $0.pausedAt }) != nil { return true }
+    if memory.running.read(program.container, { $0.hungAt }) == nil { return false }
     switch program.role {
     case .server, .daemon, .command(.main, _): return true
     case .command, .real: return false
@@ -272,21 +276,37 @@ extension Engine {
     return []
   }
 
+  /// A container as its programs see it. The place holds a copy of the engine, so it may be kept.
   func place(of number: ContainerNumber) -> NetPlace {
+    place(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
+  }
+
+  /// The same without that copy, which costs more than a server's answer.
+  private mutating func lendPlace(of number: ContainerNumber, to body: (NetPlace) -> Void) {
+    withoutActuallyEscaping({ (path: String) in file(path, in: number) }) { read in
+      withoutActuallyEscaping({ (path: String) in names(in: path, of: number) }) { list in
+        body(place(of: number, read: read, list: list))
+      }
+    }
+  }
+
+  private func place(
+    of number: ContainerNumber, read: @escaping (String) -> [UInt8]?, list: @escaping (String) -> [String]?
+  ) -> NetPlace {
     let container = disk.containers[existing: number]
-    let isNamed = container.endpoints.contains { disk.networks[$0.network].map { !$0.isPredefined } ?? false }
-    let engine = self
+    let isNamed = container.endpoints.contains { disk.networks.read($0.network) { !$0.isPredefined } ?? false }
     return NetPlace(
       hostname: container.hostname, addresses: container.endpoints.compactMap(\.address),
       nameserver: isNamed ? IPv4Address(127, 0, 0, 11) : IPv4Address(8, 8, 8, 8),
-      arguments: container.config.value.commandLine, environment: container.config.value.env,
-      read: { path in
-        // What a registry keeps is no file of its own here.
-        if path == "/var/lib/registry/catalog", let shelf = engine.disk.shelves[container.id] {
-          return Array(shelf.catalog.utf8)
-        }
-        return engine.contents(of: path, in: number)
-      }, list: { engine.names(in: $0, of: number) })
+      arguments: container.config.value.commandLine, environment: container.config.value.env, read: read, list: list)
+  }
+
+  private func file(_ path: String, in number: ContainerNumber) -> [UInt8]? {
+    // What a registry keeps is no file of its own here.
+    if path == "/var/lib/registry/catalog", let shelf = disk.shelves[disk.containers[existing: number].id] {
+      return Array(shelf.catalog.utf8)
+    }
+    return contents(of: path, in: number)
   }
 }
 

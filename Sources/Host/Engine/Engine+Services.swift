@@ -10,7 +10,7 @@ import Workloads
 /// `--expose` and `-p`, by its health check, or by its service. And a command may open a port of its own, for as long as it runs.
 extension Engine {
   /// What a running container answers by itself, as long as its main program is up.
-  func services(of number: ContainerNumber) -> [PersonaService] { memory.running[number]?.services ?? [] }
+  func services(of number: ContainerNumber) -> [PersonaService] { memory.running.read(number) { $0.services } ?? [] }
 
   /// Finds out what a container will answer, as its process begins.
   mutating func findServices(of number: ContainerNumber, at now: Instant) {

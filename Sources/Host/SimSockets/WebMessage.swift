@@ -58,8 +58,8 @@ public struct WebMessage: Hashable, Sendable {
 
   /// An answer's status; nil for a request.
   public var status: Int? {
-    let words = start.utf8.split(separator: 32, maxSplits: 2)
-    return words.count > 1 && start.utf8.starts(with: "HTTP/".utf8) ? Int(Substring(words[1])) : nil
+    if !start.utf8.starts(with: "HTTP/".utf8) { return nil }
+    return Int(String(decoding: start.utf8.drop { $0 != 32 }.drop { $0 == 32 }.prefix { $0 != 32 }, as: UTF8.self))
   }
 
   /// Whether the connection may carry another message after this one.

@@ -86,6 +86,7 @@ package final class LabServer {
   private var isPumping = false
   /// Whether time follows the wall: before, the lab is being formed or resumed.
   private var hasBegun = false
+  var isForming: Bool = false
   private var wake: Scheduled<Void>?
   private var keptAt: Int64 = 0
   /// Why the lab cannot be written down at present, as the log has been told.
@@ -426,6 +427,8 @@ extension LabServer {
 
   /// Does the same without keeping the loop from others while something large is written, and then goes on.
   private func onceKept(synced: Bool = true, _ goOn: @escaping (LabError?) -> Void) {
+    // A lab whose swarm was never formed is made anew, so nothing of it need be kept before that.
+    if isForming { return goOn(nil) }
     guard let store, hasBegun else { return goOn(keep(synced: synced)) }
     notePace()
     store.keep(synced: synced, on: loop) { [self] trouble in

@@ -21,6 +21,8 @@ extension LabServer {
   /// Forms the swarm that the plan wants, if it wants one.
   func form(_ plan: LabPlan) throws(LabError) {
     if plan.isBare { return }
+    isForming = true
+    defer { isForming = false }
     var endpoint = ServerFormingClient(server: self)
     do throws(FormingFailure) {
       try Forming(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers).run(through: &endpoint)

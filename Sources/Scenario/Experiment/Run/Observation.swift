@@ -32,6 +32,7 @@ final class Observation {
   private var senders: [Sender?]
   private var services: [RunResult.Measure]
   private var desired: [Int]
+  private var avoided: Set<HostID>?
   private var lastSample: Duration = .zero
   private let names: [String]
 
@@ -53,6 +54,7 @@ final class Observation {
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
   func avoid(_ victims: Set<HostID>) {
+    if exchange(&avoided, with: victims) == victims { return }
     observer = testbed.firstNodeNames.indices.map { HostID($0) }.first { !victims.contains($0) } ?? observer
     collectLosses()
     for (index, probe) in steady.probes.enumerated() {

@@ -95,6 +95,8 @@ struct LoadRun: NetProgram {
     _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     guard case .own(let number) = socket, shots.contains(number) else { return }
+    // A probe wants only the status, and an answer comes in one piece.
+    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return end(socket, "200", at: now, &out) }
     let answers = shots.update(number) { shot -> [WebMessage]? in try? shot.reader.take(bytes) } ?? nil
     guard let answers else { return end(socket, "no HTTP", at: now, &out) }
     if let answer = answers.first { end(socket, answer.start, at: now, &out) }

@@ -48,7 +48,8 @@ extension World {
 
   /// Tells a load who has taken its connection.
   private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
-    guard traffic.hostCommands[id]?.wantsAnswerers == true, var load = traffic.hostCommands[id]?.machine as? LoadRun,
+    guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
+      var load = traffic.hostCommands[id]?.machine as? LoadRun,
       let flow = traffic.sockets[.hostCommand(id, socket)],
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name
@@ -64,7 +65,7 @@ extension World {
   mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
     if case .connected(let socket) = event { noteAnswerer(of: id, on: socket) }
     // Not the errand itself: a copy of its program would have to be made anew with all that it holds, at every event.
-    guard let origin = traffic.hostCommands[id]?.origin else { return }
+    guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var orders = Outbox<NetOrder>()
     let (now, place) = (now, place(of: origin))
     traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &orders) }
@@ -78,15 +79,15 @@ extension World {
       default: obey(order, of: .hostCommand(id), from: origin)
       }
     }
-    guard let due = traffic.hostCommands[id]?.machine.nextDeadline else { return }
-    if let armed = traffic.hostCommands[id]?.armed, armed <= due, armed > now { return }
+    guard let due = traffic.hostCommands.read(id, { $0.machine.nextDeadline }) else { return }
+    if let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= due, armed > now { return }
     traffic.hostCommands.update(id) { $0.armed = due }
     traffic.schedule.append((.hostCommandDue(id), max(due, now)))
   }
 
   /// A program's deadline has come, unless it has another by now.
   mutating func wakeHostCommand(_ id: RequestID) {
-    guard let armed = traffic.hostCommands[id]?.armed, armed <= now else { return }
+    guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
     stepHostCommand(id, .due)
   }

@@ -207,10 +207,11 @@ extension World {
     _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
   ) -> Verdict {
     if !self[host].isUp { return .silence }
-    for record in self[host].engine.networks where record.isIngress {
-      guard let mesh = picture(of: record.id, at: host).tasks(behind: target.port, over: transport) else { continue }
-      guard let place = deal(mesh.rotation, on: record.id, at: host) else { return .refused(way) }
-      let source = self[host].balancerAddress(on: record.id) ?? source
+    if let ingress = self[host].engine.ingressNetwork,
+      let mesh = picture(of: ingress, at: host).tasks(behind: target.port, over: transport)
+    {
+      guard let place = deal(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
+      let source = self[host].balancerAddress(on: ingress) ?? source
       return carry(to: place, mesh.port, over: transport, from: source, on: host, way)
     }
     let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
