@@ -71,7 +71,7 @@ let package = Package(
     module("Host", "Shell", ["Crypto"]),
     module("Host", "SimSockets", ["EngineTypes"]),
     module("Host", "NetTools", ["SimSockets"]),
-    module("Host", "SimServers", ["SimSockets"]),
+    module("Host", "SimServers", ["SimSockets", "YAML"]),
     module("Host", "Workloads", ["Shell", "SimServers"]),
     module("Host", "Engine", ["Addresses", "Archives", "NetTools", "Workloads"]),
     module("Host", "Dataplane", ["Engine", "SimKernel"]),

@@ -39,6 +39,13 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
+  @Test("a reverse proxy answers as the real program did", arguments: files("Tests/Proxies"))
+  func proxies(name: String) throws {
+    let report = try InProcessBackendTests.run("Tests/Proxies/\(name)", seed: 7)
+    #expect(report.steps.count > 10)
+    #expect(report.isPassed, "\(report.text)")
+  }
+
   @Test("the first lab holds on its own seed, command for command") func firstLab() throws {
     let report = try InProcessBackendTests.run("labs/001-a-swarm-in-your-laptop.lab.md", seed: 1)
     #expect(report.steps.count > 20)

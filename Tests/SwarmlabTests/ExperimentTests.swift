@@ -7,8 +7,8 @@ import Testing
     services:
       web:
         image: example/shop
-        ports: ["8080:3000"]
-        healthcheck: {test: "curl -f localhost:3000", interval: 3s}
+        ports: ["28417:3000"]
+        healthcheck: {test: "curl -f localhost:3000", interval: 3s, timeout: 2s}
         deploy:
           replicas: 3
     volumes: {data: {}}
@@ -17,7 +17,10 @@ import Testing
 
   private struct Report: Decodable {
     struct Spread: Decodable { let min, median, p95, max: Double }
-    struct Probe: Decodable { let outageSeconds: Spread }
+    struct Probe: Decodable {
+      let name: String
+      let outageSeconds: Spread
+    }
     struct Scenario: Decodable {
       let name: String
       let probes: [Probe]
@@ -27,7 +30,7 @@ import Testing
     let verdict: String
     let scenarios: [Scenario]
     let findings: [Finding]
-    let assumed: [String]
+    let assumed, notCovered: [String]
   }
 
   private let command: Command
@@ -84,6 +87,55 @@ import Testing
     }
     #expect(try kinds(parts[3]) == [parts[0]])
     #expect(try kinds(parts[4]) == [])
+  }
+
+  @Test("behind Traefik, the application's death is an outage of its route, and a TLS route is not covered")
+  func traefik() throws {
+    let stack = """
+      services:
+        proxy:
+          image: traefik:v3.1
+          command: --providers.swarm.exposedbydefault=false --entrypoints.web.address=:80 --entrypoints.tls.address=:443
+          ports: ["80:80", "443:443"]
+          volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
+          deploy: {placement: {constraints: [node.role == manager]}}
+        app:
+          image: example/shop
+          deploy:
+            labels:
+              - traefik.enable=true
+              - traefik.http.routers.shop.rule=Host(`shop.test`)
+              - traefik.http.routers.shop.entrypoints=web
+              - traefik.http.routers.admin.rule=Host(`admin.test`)
+              - traefik.http.routers.admin.tls=true
+              - traefik.http.services.app.loadbalancer.server.port=3000
+
+      """
+    let found = try report(stack, "--seeds 2 --fault 'kill-task s_app.1'")
+    #expect(found.scenarios[0].probes.map(\.name) == ["s_proxy:443", "shop.test:80"])
+    #expect(found.scenarios[0].probes.map { (7...25).contains($0.outageSeconds.median) } == [false, true])
+    #expect(found.notCovered.contains("admin.test:443 is not probed: it needs what the lab does not model"))
+  }
+
+  @Test(
+    "a proxy whose configuration is not at hand runs, and is only connected to",
+    arguments: [
+      ("nginx", "configs: [{source: site, target: /etc/nginx/conf.d/default.conf}]"),
+      ("nginx", "volumes: ['/opt/sites:/etc/nginx/conf.d']"),
+      ("caddy", "volumes: ['/opt/Caddyfile:/etc/caddy/Caddyfile']"),
+      ("nginx", "configs: [{source: site, target: /etc/nginx/templates/site.conf.template}]"),
+      ("haproxy", "volumes: ['/opt/lb:/usr/local/etc/haproxy']"),
+    ])
+  func placeholder(image: String, mount: String) throws {
+    let stack = """
+      services:
+        web: {image: \(image), ports: ["80:81"], healthcheck: {test: "curl -f localhost:81", interval: 3s}, \(mount)}
+      configs: {site: {external: true}}
+
+      """
+    let found = try report(stack, "--seeds 1 --fault 'kill-task s_web.1'")
+    #expect(found.scenarios[0].probes.map { $0.outageSeconds.min > 5 } == [true])
+    #expect(found.notCovered.contains { $0.hasPrefix("s_web:80 is only connected to") })
   }
 
   @Test("two managers lose their quorum with one, and three do not") func quorum() throws {
@@ -197,7 +249,7 @@ import Testing
     func text(_ name: String) throws -> String {
       try String(contentsOfFile: command.home + "/" + name, encoding: .utf8)
     }
-    #expect(try text("r.csv").contains(#""'=1+<b>""x""",1,port,"s_web:8080""#))
+    #expect(try text("r.csv").contains(#""'=1+<b>""x""",1,port,"s_web:28417""#))
     #expect(try text("r.xml").contains(#"name="=1+&lt;b&gt;&quot;x&quot;"><failure"#))
     #expect(try !text("r.html").contains("<b>"))
   }

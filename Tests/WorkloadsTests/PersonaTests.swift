@@ -212,14 +212,14 @@ import Workloads
     ])
   func inquiries(image: String, command: String, text: String) throws {
     let launch = try persona(image).launch(command.split(separator: " ").map(String.init))
-    guard case .program(let program) = launch, let step = program.value.prologue.first else {
+    guard case .program(let program) = launch, let step = program.value.prologue.last else {
       throw LaunchRefusal.notOnPath("")
     }
     #expect(program.value.ending == .exit(0))
     let said =
       switch step {
       case .print(let text), .complain(let text): text;
-      case .pause: ""
+      case .checkProxy, .pause: ""
       }
     #expect(said.hasPrefix(text))
   }

@@ -37,10 +37,11 @@ extension InProcessBackend: Testbed {
   package func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe {
     let url =
       "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entry.index].ip):\(probe.port)\(probe.path)"
-    let words = [
-      "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
-      "--for=\(LoadPlan.mostRequests / Int64(probe.rate))s",
-    ]
+    let words =
+      [
+        "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
+        "--for=\(LoadPlan.mostRequests / Int64(probe.rate))s",
+      ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedProbe(
       simulation.start(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
   }

@@ -37,7 +37,8 @@ final class SocketProbe: RunningProbe {
     let bootstrap = ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
         try channel.pipeline.syncOperations.addHTTPClientHandlers()
-        try channel.pipeline.syncOperations.addHandler(StatusReader(outcome: outcome))
+        try channel.pipeline.syncOperations.addHandler(
+          StatusReader(outcome: outcome, leastLost: probe.needsSuccess ? 300 : 500))
       }
     }
     bootstrap.connect(host: address, port: Int(probe.port)).whenComplete { result in
@@ -57,12 +58,13 @@ private final class StatusReader: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 
   private let outcome: EventLoopPromise<String?>
+  private let leastLost: UInt
 
-  init(outcome: EventLoopPromise<String?>) { self.outcome = outcome }
+  init(outcome: EventLoopPromise<String?>, leastLost: UInt) { (self.outcome, self.leastLost) = (outcome, leastLost) }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard case .head(let head) = unwrapInboundIn(data) else { return }
-    outcome.succeed(head.status.code >= 500 ? "\(head.status.code) \(head.status.reasonPhrase)" : nil)
+    outcome.succeed(head.status.code >= leastLost ? "\(head.status.code) \(head.status.reasonPhrase)" : nil)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { outcome.succeed("no HTTP") }

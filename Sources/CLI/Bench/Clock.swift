@@ -43,6 +43,6 @@ enum Clock {
   }
 }
 
-/// callgrind counts the instructions inside the function of this name.
+/// callgrind counts the instructions inside the functions that have this name in theirs: the optimiser makes copies.
 @_silgen_name("swarmlab_timed") @inline(never) @_optimize(none)
 func timed(_ body: () throws -> Void) throws { try body() }

@@ -53,7 +53,7 @@ enum Rows {
       timed("create", "POST /services/create, 1 + 3 nodes") { try creation },
       timed("mesh4", "a request to nginx through the routing mesh, 4 nodes", per: 2_000) { try requests(workers: 3) },
       timed("mesh100", "the same, 100 nodes with a task each", per: 2_000) { try requests(workers: 99) },
-      timed("storm", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
+      timed("storm6", "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
       timed("checkpoint", "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
       .init(key: "snapshots", what: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
         try snapshots

@@ -75,7 +75,7 @@ enum Table {
       switch row.counting {
       case .none: nil
       case .timedSections(let per):
-        try instructions("--toggle-collect=swarmlab_timed \(own)") / per / (Double(words[0]) ?? 1)
+        try instructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
       case .command(let words, let per): try instructions("\(Rows.swarmlab) \(words)") / per
       }
     let cell = count.map {

@@ -133,16 +133,22 @@ extension Engine {
     return (ownFiles(of: number) ?? memory.freshFiles[container.image])?.bytes(path)
   }
 
-  /// The names in a folder of a container, mounts included; nil where there is none.
+  /// The names in a folder of a container, mounts and files from outside included; nil where there is none.
   func names(in path: String, of number: ContainerNumber) -> [String]? {
     let path = FileTree.normal(path)
     let container = disk.containers[existing: number]
     let above = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }
+    var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
     if let mount = above.max(by: { $0.target.count < $1.target.count }) {
-      let below = "/" + path.dropFirst(mount.target.count).drop { $0 == "/" }
-      return try? sourceTree(of: mount).list(below)
+      let source = sourceTree(of: mount)
+      if source != FileTree() || mount.kind != .volume {
+        names = try? source.list("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
+      }
     }
-    return try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
+    let prefix = path == "/" ? path : path + "/"
+    let added = (container.mounts.map(\.target) + (memory.handedFiles[number] ?? []).map { FileTree.normal($0.path) })
+      .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
+    return added.isEmpty ? names : Table(((names ?? []) + added).map { ($0, true) }).keys
   }
 
   mutating func freshFiles(of number: ContainerNumber) -> FileTree {

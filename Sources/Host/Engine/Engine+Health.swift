@@ -1,4 +1,5 @@
 import SimBase
+import SimServers
 import Workloads
 
 /// A probe of a container's health that is under way.
@@ -95,7 +96,10 @@ extension Engine {
     _ number: ContainerNumber, code: Int32, note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let probe = memory.running[existing: number].probe else { return }
-    let code = memory.running[existing: number].failsProbes && code == 0 ? 1 : code
+    // The check may have met a 501 of the lab's, where the real proxy would have answered.
+    let isExcused = code > 0 && runningProxy(of: number)?.gaps.isEmpty == false
+    let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
+    let code = code == 0 || isExcused ? (memory.running[existing: number].failsProbes ? 1 : 0) : code
     endTools(of: .probe(number))
     memory.running[existing: number].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))

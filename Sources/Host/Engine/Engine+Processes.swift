@@ -1,5 +1,6 @@
 import Shell
 import SimBase
+import SimServers
 import SimSockets
 import Workloads
 
@@ -21,7 +22,17 @@ extension Engine {
     while !inputs.isEmpty {
       var orders = Outbox<ProcessOrder>()
       stepOnce(owner, inputs.removeFirst(), at: now, into: &orders)
-      for order in orders.orders { inputs += obey(order, of: owner, at: now, into: &out) }
+      for order in orders.orders {
+        if case .checkProxy = order, let (number, _) = process(of: owner),
+          let error = proxyConfiguration(of: number)?.error
+        {
+          write(
+            Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
+          _ = obey(.exit(1), of: owner, at: now, into: &out)
+          return
+        }
+        inputs += obey(order, of: owner, at: now, into: &out)
+      }
     }
     relieve(owner, at: now, into: &out)
   }
@@ -104,6 +115,8 @@ extension Engine {
   ) -> [ProcessInput] {
     switch order {
     case .write(let stream, let bytes): write(bytes, to: stream, of: owner, at: now, into: &out)
+    case .checkProxy(let reloads):
+      if reloads, let (number, _) = process(of: owner) { reloadProxy(of: number, at: now, into: &out) }
     case .ranOutOfMemory: if let (number, _) = process(of: owner) { noteOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {

@@ -79,13 +79,22 @@ extension Engine {
   ) -> ProgramID? {
     guard let number = disk.numbers[id] else { return nil }
     guard let index = service(behind: port, of: number) else { return command(on: port, of: number) }
-    return server(index, of: number, at: now, into: &out)
+    // A proxy is one program, whichever of its ports is asked.
+    return server(runningProxy(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// The place, among what the image serves, of the service that a port leads to.
   func service(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
     guard memory.running.read(number, { $0.process?.isServing }) ?? false else { return nil }
-    return services(of: number).firstIndex { $0.port == port }
+    let services = services(of: number)
+    if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
+    guard port.transport == .tcp, let any = services.firstIndex(where: { $0.port == Self.anyPort }) else { return nil }
+    // Where it shares its ports with others, it would take theirs.
+    let container = disk.containers[existing: number]
+    let isShared =
+      container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
+      || containers.contains { $0.sharedNamespace != nil && namespace(of: $0.id)?.id == container.id }
+    return isShared || command(on: port, of: number) != nil ? nil : any
   }
 
   /// Servers are made when they are first asked: most containers never are.
@@ -177,7 +186,7 @@ extension Engine {
     endPrograms { $0.container == number }
   }
 
-  private mutating func endPrograms(where isMeant: (RunningProgram) -> Bool) {
+  mutating func endPrograms(where isMeant: (RunningProgram) -> Bool) {
     for (id, program) in memory.programs where isMeant(program) { end(id) }
   }
 

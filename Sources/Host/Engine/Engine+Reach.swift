@@ -114,7 +114,7 @@ extension Engine {
 
 extension Container {
   /// The container whose network this one shares, as it was named; nil if it has one of its own.
-  fileprivate var sharedNamespace: String? {
+  var sharedNamespace: String? {
     let mode = host.value.effectiveNetworkMode
     return mode.hasPrefix("container:") ? String(mode.dropFirst("container:".count)) : nil
   }

@@ -7,15 +7,22 @@ import Workloads
 ///
 /// What an image serves is known when its container's process begins: its words, variables and files may say other ports than
 /// the usual ones. A program of which nothing is known answers plainly on every port that is declared for it: by its image, by
-/// `--expose` and `-p`, by its health check, or by its service. And a command may open a port of its own, for as long as it runs.
+/// `--expose` and `-p`, by its health check, or by its service. Where none is declared, it answers on any. And a command may open a
+/// port of its own, for as long as it runs.
 extension Engine {
+  /// Stands for every TCP port that no command has opened.
+  static let anyPort: ContainerPort = ContainerPort(0)
+
   /// What a running container answers by itself, as long as its main program is up.
   func services(of number: ContainerNumber) -> [PersonaService] { memory.running.read(number) { $0.services } ?? [] }
 
   /// Finds out what a container will answer, as its process begins.
-  mutating func findServices(of number: ContainerNumber, at now: Instant) {
+  mutating func findServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: number).value
     if persona.services.isEmpty, !persona.answersPlainly { return }
+    if let config = proxyConfiguration(of: number) {
+      return memory.running[existing: number].services = persona.services(for: config, isReloaded: isReloading)
+    }
     let container = disk.containers[existing: number]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
       // A configuration is read from there, by whoever may not look it up.
@@ -26,14 +33,46 @@ extension Engine {
       let known = PlainServer.ports(of: persona.name).map { ContainerPort($0) }
       services.add(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.add(container.config.value.portsOfHealthCheck)
+      if services.isEmpty { services.add([Self.anyPort]) }
     }
     memory.running[existing: number].services = services
+  }
+
+  /// What a container's files and words tell its reverse proxy; nil where it is none, or an nginx as it came.
+  mutating func proxyConfiguration(of number: ContainerNumber) -> ProxyConfig? {
+    guard let kind = persona(of: number).value.proxyKind else { return nil }
+    let container = disk.containers[existing: number]
+    let isUntouched =
+      container.mounts.isEmpty && memory.handedFiles[number]?.isEmpty != false && container.files == nil
+      && disk.images[container.image]?.isOwn != true
+    if kind == .nginx, isUntouched { return nil }
+    _ = freshFiles(of: number)
+    return kind.configuration(in: place(of: number))
+  }
+
+  /// The configuration with which a container's reverse proxy was started.
+  func runningProxy(of number: ContainerNumber) -> ProxyConfig? {
+    if case .site(let site)? = services(of: number).first?.server { site.proxy } else { nil }
+  }
+
+  /// Lets a container's reverse proxy read its configuration again, and look its names up again. Its connections end.
+  mutating func reloadProxy(of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    guard memory.running.contains(number), persona(of: number).value.proxyKind != nil,
+      proxyConfiguration(of: number)?.error == nil
+    else { return }
+    endPrograms { if case .server = $0.role { $0.container == number } else { false } }
+    memory.running.update(number) { ($0.servers, $0.hasStartedWorkers) = ([:], false) }
+    findServices(of: number, isReloading: true, at: now)
+    startWorkers(of: number, at: now, into: &out)
   }
 
   /// A service has published ports of its tasks: a program of which nothing is known answers there.
   mutating func declare(_ ports: [MeshPort], of number: ContainerNumber) {
     if ports.isEmpty || !knownPersona(of: number).answersPlainly { return }
-    memory.running.update(number) { $0.services.add(ports.map { ContainerPort($0.target, $0.transport) }) }
+    memory.running.update(number) { run in
+      run.services.removeAll { $0.port == Self.anyPort }
+      run.services.add(ports.map { ContainerPort($0.target, $0.transport) })
+    }
   }
 
   /// The command that has opened a port of a container; nil if none has.
@@ -46,7 +85,7 @@ extension Engine {
   /// The ports on which a container's programs listen, in order.
   func openPorts(of number: ContainerNumber) -> [ContainerPort] {
     let isServing = memory.running[number]?.process?.isServing ?? false
-    let own = isServing ? services(of: number).compactMap(\.port) : []
+    let own = isServing ? services(of: number).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
       program.container == number ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil
     }

@@ -34,6 +34,7 @@ public enum KnownServers {
   private static let all: Table<String, [Known]> = {
     var all: Table<String, [Known]> = [
       "nginx": [Known(80, .site(nginx))], "httpd": [Known(80, .site(httpd))],
+      "traefik": [Known(80, proxy(.traefik(major: 3)))],
       "whoami": [Known(80, .requestBack)], "lab/whoami": [Known(80, .site(labWhoami))],
       "http-echo": [Known(5678, .echoedText)], "redis": [Known(6379, .redis)], "registry": [Known(5000, .registry)],
       "postgres": [Known(5432, .rows())],
@@ -45,6 +46,23 @@ public enum KnownServers {
     return all
   }()
 
+  /// What serves in an image of a reverse proxy that the lab knows by its name alone; nil for other images.
+  public static func proxy(of image: String) -> ServerDescription? {
+    if image == "caddy" { return proxy(.caddy) }
+    if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return proxy(.haproxy) }
+    let others = [
+      "haproxy", "nginx-proxy", "nginx-proxy-manager", "caddy-docker-proxy", "docker-flow-proxy", "envoy", "openresty",
+      "varnish",
+    ]
+    return others.contains(String(image.split(separator: "/").last ?? "")) ? proxy(.other(name: image)) : nil
+  }
+
+  private static func proxy(_ kind: ProxyKind) -> ServerDescription {
+    var site = WebSite(.go, log: .combined)
+    site.proxyKind = kind
+    return .site(site)
+  }
+
   private static let opaque: [(UInt16, [String])] = [
     (3306, ["mysql", "mariadb"]), (27017, ["mongo"]), (5672, ["rabbitmq"]), (11211, ["memcached"]),
   ]
@@ -52,7 +70,7 @@ public enum KnownServers {
   /// nginx with the configuration of its image: files, and bodies of 1 MiB at most.
   public static let nginx: WebSite = {
     var site = WebSite(.nginx, folder: WebFolder("/usr/share/nginx/html"), log: .nginx)
-    site.bodyLimit = 1 << 20
+    (site.bodyLimit, site.proxyKind) = (1 << 20, .nginx)
     return site
   }()
 

@@ -14,8 +14,8 @@ public enum PlainServer {
 
   private static let known: Table<String, [UInt16]> = {
     let groups: [([UInt16], String)] = [
-      ([80], "drupal httpbin joomla matomo nextcloud phpmyadmin wordpress"), ([80, 443], "haproxy pgadmin4"),
-      ([80, 443, 2_019], "caddy"), ([1_025, 8_025], "mailhog mailpit"), ([1_883], "eclipse-mosquitto"),
+      ([80], "drupal httpbin joomla matomo nextcloud phpmyadmin wordpress"), ([80, 443], "pgadmin4"),
+      ([1_025, 8_025], "mailhog mailpit"), ([1_883], "eclipse-mosquitto"),
       ([2_181], "zookeeper"), ([2_368], "ghost"), ([2_379, 2_380], "etcd"), ([3_000], "gitea grafana"),
       ([3_001], "uptime-kuma"), ([3_100], "loki"), ([4_222, 6_222, 8_222], "nats"), ([5_601], "kibana"),
       ([5_678], "n8n"), ([5_984], "couchdb"), ([7_474, 7_687], "neo4j"),

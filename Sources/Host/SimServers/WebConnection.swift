@@ -13,6 +13,8 @@ extension WebServer {
     }
 
     let remote: SocketAddress
+    /// The server's own port.
+    var port: UInt16 = 0
     var reader = WebMessageReader(isAnswer: false)
     private var waiting: [WebMessage] = []
     private var trouble: WebTrouble?

@@ -34,17 +34,20 @@ struct WebServer: Sendable {
   /// How many requests there have been.
   var served = 0
   var clock = WebClock()
+  var proxy: ProxyState?
   /// The file that was asked for last: on most sites it is asked for again.
   var lastFile: WebFile?
 
-  init(_ site: WebSite) { self.site = site }
+  init(_ site: WebSite) { (self.site, proxy) = (site, site.proxy.map { ProxyState(config: $0) }) }
 
-  var nextDeadline: Instant? { earliest(deadlines.first?.instant, caller.nextDeadline) }
+  var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    if proxy != nil, stepProxy(event, in: place, at: now, into: &out) { return }
     switch event {
-    case .accepted(let socket, _, let remote):
+    case .accepted(let socket, let port, let remote):
       connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
+      connections[existing: socket].port = port
       if let limit = site.style.idleLimit { arm(socket, now + limit) }
     case .received(.accepted(let number), let bytes):
       let socket = SocketNumber.accepted(number)
@@ -136,6 +139,7 @@ struct WebServer: Sendable {
   ) {
     var filling = Filling(
       place: place, now: now, request: request, remote: connections[existing: socket].remote, number: served)
+    if proxy != nil { return route(filling, socket, into: &out) }
     let path = WebServer.path(of: request)
     let method = request.method
     var allowed: [String] = []

@@ -23,6 +23,11 @@ public struct WebSite: Hashable, Sendable {
   public var portOption: String?
   /// How large a body may be, in bytes; a larger one is answered with 413.
   public var bodyLimit = 64 << 20
+  /// Which reverse proxy it is, and what its container's configuration says. With that, routes and folder do not count.
+  public var proxyKind: ProxyKind?
+  public var proxy: ProxyConfig?
+  /// Whether it replaces a server that ran, so that a wrong configuration does not end the container.
+  public var isReloaded: Bool = false
 
   /// A site.
   public init(

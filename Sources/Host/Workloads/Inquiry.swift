@@ -20,7 +20,10 @@ struct Inquiry {
     let isOwn = MadeImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
     let text = asked.answer.replacing("{version}", with: version)
-    return Program(prologue: [asked.isComplaint ? .complain(text) : .print(text)], ending: .exit(0), onStop: .none)
+    let check =
+      name == "nginx" && ["-t", "-s"].contains(words[1]) ? [Step.checkProxy(reloads: words.last == "reload")] : []
+    return Program(
+      prologue: check + [asked.isComplaint ? .complain(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
 
   /// What is known of one program.

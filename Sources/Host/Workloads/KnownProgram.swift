@@ -92,7 +92,7 @@ enum KnownProgram {
         switch step {
         case .print(let line): .print(line.replacing(String(old), with: String(port)))
         case .complain(let line): .complain(line.replacing(String(old), with: String(port)))
-        case .pause: step
+        case .pause, .checkProxy: step
         }
       }
       var binary = binary

@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SimServers
 
 /// The images that can be pulled, and what they do.
 ///
@@ -122,7 +123,8 @@ public struct PersonaLibrary: Sendable {
       Persona.Binary("app", program: Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
     ]
     persona.runsAnything = true
-    persona.answersPlainly = true
+    persona.services = KnownServers.proxy(of: name).map { [PersonaService(80, $0)] } ?? []
+    persona.answersPlainly = persona.services.isEmpty
     persona.extraTools = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
     return persona
   }

@@ -37,6 +37,8 @@ public enum ProcessOrder: Sendable, Equatable {
   case write(OutputStream, [UInt8])
   /// A part of it, or all of it, is killed for want of memory.
   case ranOutOfMemory
+  /// The configuration of the container's reverse proxy is to be checked, and perhaps reloaded. A wrong one ends the process.
+  case checkProxy(reloads: Bool)
   /// It has ended with this code.
   case exit(Int32)
   /// A command to run that needs more than the process and its files: `ping`, `ps`.
@@ -293,7 +295,7 @@ public struct Process: Sendable {
       case .exit(let code):
         commands[0].programs[id] = nil
         return .ended(id, status: Int(code))
-      case .run, .feed, .endFeed, .signal, .ranOutOfMemory: return nil
+      case .run, .feed, .endFeed, .signal, .ranOutOfMemory, .checkProxy: return nil
       }
     }
   }

@@ -8,6 +8,8 @@ public enum Step: Hashable, Sendable {
   case complain(String)
   /// Does nothing for a while.
   case pause(Duration)
+  /// Has the configuration of its container's reverse proxy checked, and perhaps reloaded.
+  case checkProxy(reloads: Bool)
 }
 
 /// What a simulated program does from its start to its end: first its prologue, then its rounds for ever if it has any,
@@ -168,6 +170,7 @@ public struct ProgramRun: Sendable {
     case .print(let text): out.post(.write(.output, Array((filled(text, hostname) + "\n").utf8)))
     case .complain(let text): out.post(.write(.error, Array((filled(text, hostname) + "\n").utf8)))
     case .pause(let span): nextDeadline = now + span
+    case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }
   }
 

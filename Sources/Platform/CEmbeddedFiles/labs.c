@@ -59,6 +59,9 @@ static const EmbeddedFile labs[] = {
 {"109-will-my-stack-survive.lab.md", (Text){
 #embed "../../../labs/109-will-my-stack-survive.lab.md"
 , 0}},
+{"110-behind-a-reverse-proxy.lab.md", (Text){
+#embed "../../../labs/110-behind-a-reverse-proxy.lab.md"
+, 0}},
 {"bad-day.experiment.yml", (Text){
 #embed "../../../labs/bad-day.experiment.yml"
 , 0}},

@@ -74,10 +74,14 @@ package struct Probe: Sendable {
   package var hostHeader: String?
   /// Whether a connection is enough; nil until the steady state has shown whether the port speaks HTTP.
   package var onlyConnects: Bool?
+  /// Whether a redirect or a 4xx counts as lost: for a route of a proxy, such an answer is not the application's.
+  package var needsSuccess: Bool = false
   package var rate: Int
   package var timeout: Duration
   /// The service that publishes the port.
   var service: String = ""
+  /// The service to which that one routes the requests.
+  var routedTo: String?
   /// Whether only the nodes of its tasks have the port.
   var isHostMode: Bool = false
   var origin: String = ""

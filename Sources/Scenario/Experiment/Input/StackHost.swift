@@ -1,13 +1,12 @@
 import DockerCLI
 import EngineTypes
 import SimBase
+import SimServers
 
 /// What the built-in docker runs in during an experiment: the experiment's files and variables, and one engine.
 ///
 /// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
 final class StackHost: CLIHost {
-  static let placeholder: [UInt8] = Array("# supplied by swarmlab experiment\n".utf8)
-
   private let input: InputReader
   private let variables: Table<String, String>
   private let engine: (any EngineClient)?
@@ -38,8 +37,8 @@ final class StackHost: CLIHost {
     do { return try input.read(path) } catch {
       if engine != nil || input.list(path) != nil { throw error }
       missingFiles.append(path)
-      substitutes[input.absolute(path)] = Self.placeholder
-      return Self.placeholder
+      substitutes[input.absolute(path)] = Placeholder.contents
+      return Placeholder.contents
     }
   }
 

@@ -40,7 +40,7 @@ package struct ExperimentPlan: Sendable {
     let first = Table(stacks.prefix(design.stacks.count).flatMap(\.description.services))
     cluster = try ClusterPlan(design, services: all, supplies: !isReal)
     images = try ImagePlan(design, images: isReal ? [] : all.compactMap { $0["image"].string }, input)
-    supplies = Supplies(for: stacks, input)
+    supplies = Supplies(for: stacks, input, reachesNodes: !isReal)
     services = first.filter {
       $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
     }.map(\.key)
@@ -108,7 +108,10 @@ package struct ExperimentPlan: Sendable {
         )
       }
     }
-    if design.probes.isEmpty { probes = published }
+    if design.probes.isEmpty {
+      let all = Probe.ofTraefikRoutes(in: services, through: published) + published
+      probes = all.indices.filter { index in !all[..<index].contains { $0.name == all[index].name } }.map { all[$0] }
+    }
     for var probe in design.probes {
       guard let known = published.first(where: { $0.port == probe.port }) else {
         let ports = published.map { String($0.port) }.joined(separator: ", ")

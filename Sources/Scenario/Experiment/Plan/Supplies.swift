@@ -3,6 +3,7 @@ import Engine
 import EngineTypes
 import Shell
 import SimBase
+import SimServers
 
 /// What stack files expect to exist before they are deployed, other than nodes.
 struct Supplies: Sendable {
@@ -17,7 +18,8 @@ struct Supplies: Sendable {
   /// How much of the user's files a bind source may bring to the nodes.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
-  init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader) {
+  /// Real nodes get no files: what they have is up to their owner.
+  init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader, reachesNodes: Bool) {
     let descriptions = stacks.map(\.description)
     func external(_ section: KeyPath<StackDescription, Table<String, JSON>>, besides known: [String] = []) -> [String] {
       let entries = descriptions.flatMap { $0[keyPath: section] }
@@ -31,7 +33,8 @@ struct Supplies: Sendable {
       networks.map { "external network \($0) is an overlay" }
       + secrets.map { "external secret \($0) holds a placeholder" }
       + configs.map { "external config \($0) holds a placeholder" }
-      + external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
+    guard reachesNodes else { return }
+    assumptions += external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
     supplyBindSources(of: stacks, input)
   }
 
@@ -53,9 +56,10 @@ struct Supplies: Sendable {
           continue
         }
         let name = path.split(separator: "/").last ?? ""
-        let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d")
-        try? isFile ? tree.write(path, [], at: .zero) : tree.makeDirectory(path, parents: true, at: .zero)
-        assumptions.append("bind source \(path) is on every node, an empty \(isFile ? "file" : "folder")")
+        let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d") || name == "Caddyfile"
+        if !isFile { try? tree.makeDirectory(path, parents: true, at: .zero) }
+        try? tree.write(isFile ? path : path + "/" + Placeholder.fileName, Placeholder.contents, at: .zero)
+        assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }
     files = FileChanges(from: EngineDisk.freshMachine, to: tree)

@@ -29,7 +29,7 @@ extension ExperimentReport {
       "verdict": .string(verdict.rawValue), "reasons": .strings(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
       "assumed": .strings(merged(\.assumptions)),
-      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .strings(merged(\.gaps)),
+      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .strings(gaps),
     ]
   }
 

@@ -28,7 +28,7 @@ extension ExperimentReport {
       <h2>Findings</h2>\(findings.isEmpty ? "<p>None.</p>" : "<ol>\(findings.joined())</ol>")
       <h2>Results</h2><table><thead>\(cells(table[0], "th"))</thead><tbody>\(table.dropFirst().map { cells($0, "td") }.joined())</tbody></table>
       <p>\(Self.tableNote.markupEscaped)</p>\(list("Reasons for the verdict", conclusion.reasons))
-      \(list("Assumed", merged(\.assumptions)))\(list("Images", imageLines + [imageAdvice]))\(list("Not covered", merged(\.gaps)))
+      \(list("Assumed", merged(\.assumptions)))\(list("Images", imageLines + [imageAdvice]))\(list("Not covered", gaps))
       </main></body></html>
 
       """

@@ -46,7 +46,7 @@ extension ExperimentReport {
     }
     parts +=
       list("Assumed", merged(\.assumptions)) + list("Images", imageLines + [imageAdvice])
-      + list("Not covered", merged(\.gaps))
+      + list("Not covered", gaps)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable
   }

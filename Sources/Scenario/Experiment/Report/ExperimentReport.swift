@@ -114,6 +114,14 @@ package struct ExperimentReport {
     }.filter { seen.insert($0).inserted }
   }
 
+  /// What was not looked at.
+  var gaps: [String] {
+    merged { plan in
+      plan.gaps
+        + sections.filter { $0.plan.design.variant == plan.design.variant }.flatMap { $0.runs.first?.gaps ?? [] }
+    }
+  }
+
   var imageLines: [String] {
     merged {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }

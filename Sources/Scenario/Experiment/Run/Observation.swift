@@ -95,7 +95,7 @@ final class Observation {
   /// Waits for the requests under way, and returns what was measured.
   func finish() throws(ExperimentError) -> RunResult {
     var result = RunResult()
-    (result.window, result.services) = (lastSample, services)
+    (result.window, result.services, result.gaps) = (lastSample, services, steady.gaps)
     try testbed.pass(until: testbed.now + (steady.probes.map(\.timeout).max() ?? .zero))
     collectLosses()
     for (probe, all) in zip(steady.probes, losses) {
@@ -103,7 +103,7 @@ final class Observation {
       let outages = Outage.episodes(of: times, interval: probe.interval)
       result.ports.append(
         RunResult.Measure(
-          name: probe.name, service: probe.service, outages: outages,
+          name: probe.name, service: probe.routedTo ?? probe.service, outages: outages,
           endsInOutage: outages.last.map { lastSample - $0.end < .seconds(1) } ?? false,
           requests: Int((lastSample + probe.interval - .nanoseconds(1)).nanoseconds / probe.interval.nanoseconds),
           lost: times.count))

@@ -52,6 +52,7 @@ package struct RunResult: Sendable, Archivable {
   var ports: [Measure] = []
   var services: [Measure] = []
   var findings: [Finding] = []
+  var gaps: [String] = []
 
   package init() {}
 
@@ -68,6 +69,7 @@ package struct RunResult: Sendable, Archivable {
     a.field(&ports)
     a.field(&services)
     a.field(&findings)
+    a.field(&gaps)
   }
 }
 

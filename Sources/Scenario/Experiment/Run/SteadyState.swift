@@ -3,6 +3,7 @@ import EngineTypes
 import Shell
 import SimBase
 import SimKernel
+import SimServers
 
 /// The stacks of an experiment, deployed and at rest: where every scenario begins.
 struct SteadyState {
@@ -10,11 +11,14 @@ struct SteadyState {
   private(set) var replicas: Table<String, Int> = [:]
   /// Each knows whether its port speaks HTTP.
   private(set) var probes: [Probe] = []
+  /// The ports and routes that turned out not to be measurable, a line each.
+  private(set) var gaps: [String] = []
   private(set) var nodeNames: Table<String, String> = [:]
   let view: SwarmView
 
   private static let patience: Duration = .minutes(10)
   private static let calm: Duration = .seconds(10)
+  private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
 
   init(of plan: ExperimentPlan, on testbed: any Testbed, seed: UInt64) throws(ExperimentError) {
@@ -23,9 +27,10 @@ struct SteadyState {
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
     // So that faults meet every phase of the swarm's timers.
     var dice = Dice(seed: seed, label: "experiment/phase")
-    try testbed.pass(until: testbed.now + dice.duration(in: .zero ..< .seconds(5)))
+    let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
+    try testbed.pass(until: testbed.now + discovery + dice.duration(in: .zero ..< .seconds(5)))
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
-    for probe in plan.probes { probes.append(try check(probe, on: testbed)) }
+    (probes, gaps) = try usable(plan.probes, on: testbed)
   }
 
   /// The node at which a probe comes in: the first that is spared, and in host mode has a task.
@@ -54,7 +59,7 @@ struct SteadyState {
     for node in testbed.firstNodeNames where !plan.supplies.files.isEmpty {
       do { try testbed.apply(plan.supplies.files, to: node) } catch { throw .cannotTell("\(error)") }
     }
-    let data = JSON.string(Base64.text(StackHost.placeholder))
+    let data = JSON.string(Base64.text(Placeholder.contents))
     let objects: [(kind: String, names: [String], field: JSON.Field)] = [
       ("networks", plan.supplies.networks, .init("Driver", "overlay")),
       ("secrets", plan.supplies.secrets, .init("Data", data)),
@@ -116,25 +121,9 @@ struct SteadyState {
       ("missing plugin", "A lab has no plugins: override that driver in a second file, -c override.yml"),
       ("constraints not satisfied", "Give the nodes what it needs with --label, --managers and --workers"),
       ("unhealthy", "If the real image passes its health check, describe it with --personas, or lower --startup"),
+      ("non-zero exit", "If it is a reverse proxy, it needs its included files, and a service for each upstream"),
     ]
     return error + (remedies.first { error.includes($0.0) }.map { ". " + $0.1 } ?? "")
-  }
-
-  /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
-  private func check(_ probe: Probe, on testbed: any Testbed) throws(ExperimentError) -> Probe {
-    var (probe, reason) = (probe, "")
-    for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] where !reason.hasPrefix("5") {
-      probe.onlyConnects = onlyConnects
-      let running = testbed.startProbe(probe, at: entry(of: probe, sparing: [], on: testbed))
-      defer { running.stop() }
-      try testbed.pass(
-        until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
-      guard let loss = running.takeLosses().first else { return probe }
-      reason = loss.reason
-    }
-    throw .cannotTell(
-      "no steady state: requests to \(probe.name) fail before any fault: \(reason). Check that the service listens on the "
-        + "port's target, or name other probes in an experiment file")
   }
 }
 

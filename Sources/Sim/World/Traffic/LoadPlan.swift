@@ -22,6 +22,8 @@ public struct LoadPlan: Sendable, Equatable {
   public var onlyConnects: Bool = false
   /// Whether it writes a line for each lost request, its number and the reason, instead of a report.
   public var listsLosses: Bool = false
+  /// Whether that list also has answers from 300 to 499, which a proxy gives without asking the application.
+  public var needsSuccess: Bool = false
   public var thresholds: Thresholds = Thresholds()
 
   /// Why words are no load.
@@ -62,6 +64,7 @@ public struct LoadPlan: Sendable, Equatable {
       case "--json": isJSON = true
       case "--host": hostHeader = try value()
       case "--list-losses": listsLosses = true
+      case "--needs-success": needsSuccess = true
       case "--max-outage": try thresholds.setMaxOutage(value())
       case "--max-lost": try thresholds.setMaxLost(value())
       case let flag where flag.hasPrefix("-"): throw Trouble(reason: "load has no \(flag): \(LoadPlan.usage)")

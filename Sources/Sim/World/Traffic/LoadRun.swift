@@ -109,7 +109,7 @@ struct LoadRun: NetProgram {
     let words = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
       report.count(words, of: number, by: shot.answerer, after: now - shot.began)
-    } else if LoadReport.isLoss(words) {
+    } else if LoadReport.isLoss(words) || plan.needsSuccess && (words.hasPrefix("3") || words.hasPrefix("4")) {
       out.post(.write(.output, Array("\(number - 1) \(words)\n".utf8)))
     }
     if sent == plan.requests && shots.isEmpty { finish(0, &out) }

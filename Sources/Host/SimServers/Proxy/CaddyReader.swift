@@ -1,0 +1,178 @@
+import SimBase
+import SimSockets
+
+/// Reads a Caddyfile, or the flags of `caddy reverse-proxy`.
+///
+/// Source: caddyserver.com/docs/caddyfile/concepts.
+struct CaddyReader {
+  private struct Line {
+    let words: [String]
+    var block: [Line] = []
+  }
+
+  /// In the order in which Caddy tries them.
+  private static let handlers: [String] = [
+    "redir", "handle", "handle_path", "route", "respond", "reverse_proxy", "file_server",
+  ]
+  private static let harmless: [String] = [
+    "root", "try_files", "encode", "log", "tls", "header", "request_body", "bind", "skip_log",
+  ]
+
+  private var config: ProxyConfig = ProxyConfig(.caddy)
+
+  static func configuration(in place: NetPlace) -> ProxyConfig {
+    // `CommandServer` has that one.
+    if place.arguments.contains("file-server") { return ProxyConfig(.caddy) }
+    var text = place.text(place.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
+    if place.arguments.contains("reverse-proxy") {
+      text = "\(place.option("from") ?? "localhost")\nreverse_proxy \(place.option("to") ?? "")"
+    }
+    if place.option("config")?.hasSuffix(".json") == true {
+      return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
+    }
+    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { place.variable(String($0.1)) ?? String($0.2 ?? "") }
+    var rest = text.split(separator: "\n").map(configurationWords).filter { !$0.isEmpty }[...]
+    var sites = parse(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
+    // A single site needs no braces.
+    if let first = sites.first, first.block.isEmpty {
+      sites = [Line(words: first.words, block: Array(sites.dropFirst()))]
+    }
+    var reader = CaddyReader()
+    let addresses = sites.flatMap { site in site.words.flatMap { $0.split(separator: ",") }.map { (String($0), site) } }
+    let hasHost = { (address: String) in address.replacing("http://", with: "").first.map { $0 != ":" } ?? false }
+    for (address, site) in addresses.filter({ hasHost($0.0) }) + addresses.filter({ !hasHost($0.0) }) {
+      reader.read(site, at: address, hasHost: hasHost(address))
+    }
+    return reader.config
+  }
+
+  private static func parse(_ rest: inout ArraySlice<[String]>, depth: Int) -> [Line] {
+    var lines: [Line] = []
+    while let words = rest.popFirst(), words != ["}"] {
+      let opens = words.last == "{" && depth < InputLimits.nesting
+      lines.append(opens ? Line(words: words.dropLast(), block: parse(&rest, depth: depth + 1)) : Line(words: words))
+    }
+    return lines
+  }
+
+  private mutating func read(_ site: Line, at address: String, hasHost: Bool) {
+    let isPlain = address.hasPrefix("http://")
+    let server = Upstream.Server(address.replacing("https://", with: ""), defaultPort: isPlain ? 80 : 443)
+    let host: ProxyRoute.Match = hasHost ? Self.match(host: server.host) : .all([])
+    config.logsRequests = config.logsRequests || site.block.contains { $0.words.first == "log" }
+    if server.port == 443 || hasHost && !isPlain && server.port != 80 {
+      config.add(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
+      return config.add(ProxyRoute(port: 80, match: host, action: .redirect(308, to: "https://$host$request_uri")))
+    }
+    for route in routes(site.block, outer: [], port: server.port) { config.add(ProxyRoute(route, onlyIf: host)) }
+  }
+
+  private mutating func routes(_ lines: [Line], outer: [Line], port: UInt16) -> [ProxyRoute] {
+    let scope = outer + lines
+    func name(_ line: Line) -> String { line.words.first ?? "" }
+    if let unknown = lines.map(name).first(where: {
+      !(Self.handlers + Self.harmless).contains($0) && !$0.hasPrefix("@")
+    }) {
+      return [ProxyRoute(port: port, action: .notModelled("\(unknown) in Caddy"))]
+    }
+    func matcher(_ line: Line) -> String? {
+      line.words.dropFirst().first.flatMap {
+        "*/@".contains($0.prefix(1)) && !$0.isEmpty
+          && (name(line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
+      }
+    }
+    func rank(_ line: Line) -> [Int] {
+      [
+        Self.handlers.firstIndex(of: name(line).replacing("_path", with: "")) ?? 0,
+        matcher(line).map { $0.hasPrefix("@") ? -2 : -$0.count } ?? 0,
+      ]
+    }
+    var routes: [ProxyRoute] = []
+    for line in lines.filter({ Self.handlers.contains(name($0)) }).sorted(by: {
+      rank($0).lexicographicallyPrecedes(rank($1))
+    }) {
+      let words = line.words.dropFirst(matcher(line) == nil ? 1 : 2).map(Self.withVariables)
+      guard let match = Self.match(matcher(line), in: scope) else {
+        return routes + [ProxyRoute(port: port, action: .notModelled("the matcher \(matcher(line) ?? "") in Caddy"))]
+      }
+      var route = ProxyRoute(port: port, match: match, action: .respond(200))
+      switch name(line) {
+      case "redir":
+        route.action = .redirect(
+          words.count < 2 ? 302 : words[1] == "permanent" ? 301 : Int(words[1]) ?? 302, to: words.first ?? "")
+      case "respond":
+        route.action = .respond(
+          words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
+      case "reverse_proxy":
+        forward(&route, to: words + line.block.filter { name($0) == "to" }.flatMap { $0.words.dropFirst() }, line.block)
+      case "file_server":
+        let tries = scope.last { name($0) == "try_files" }?.words.dropFirst().map(Self.withVariables) ?? []
+        route.action = .files(
+          root: scope.last { name($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
+          tries: tries)
+      default:
+        let prefix =
+          name(line) == "handle_path" ? (matcher(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
+        for var inner in self.routes(line.block, outer: scope, port: port) {
+          if !prefix.isEmpty, inner.match != .all([]) {
+            inner.action = .notModelled("a matcher inside handle_path in Caddy")
+          }
+          inner.strippedPrefix = prefix + inner.strippedPrefix
+          routes.append(ProxyRoute(inner, onlyIf: match))
+        }
+        continue
+      }
+      routes.append(route)
+    }
+    // Where nothing handles a request, Caddy really answers 200.
+    return routes + [ProxyRoute(port: port, action: .respond(200))]
+  }
+
+  private mutating func forward(_ route: inout ProxyRoute, to addresses: [String], _ options: [Line]) {
+    let servers = addresses.map { address in
+      var server = Upstream.Server(address)
+      (server.followsName, server.takesAllAddresses) = (true, false)
+      return server
+    }
+    let triesNext = options.contains { ["lb_retries", "lb_try_duration", "health_uri"].contains($0.words.first) }
+    let upstream = Upstream(
+      name: addresses.joined(separator: " "), servers: servers, triesNext: triesNext, connectTimeout: .seconds(3))
+    let isKnown =
+      !addresses.isEmpty && !addresses.contains { $0.hasPrefix("https:") || $0.hasPrefix("unix/") || $0.contains("{") }
+    route.action = isKnown ? config.forwarding(to: upstream) : .notModelled("this kind of upstream in Caddy")
+    route.requestHeaders =
+      ProxyRoute.forwardedHeaders
+      + options.filter { $0.words.first == "header_up" && $0.words.count == 3 }.map {
+        .init($0.words[1], Self.withVariables($0.words[2]))
+      }
+  }
+
+  private static func match(_ token: String?, in scope: [Line]) -> ProxyRoute.Match? {
+    guard let token, token != "*" else { return .all([]) }
+    if !token.hasPrefix("@") { return .path(token) }
+    guard let named = scope.last(where: { $0.words.first == token }) else { return nil }
+    let tests = named.block.isEmpty ? [Array(named.words.dropFirst())] : named.block.map(\.words)
+    let kinds: Table<String, @Sendable (String) -> ProxyRoute.Match> = [
+      "host": { match(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
+    ]
+    let known = tests.compactMap { words in
+      kinds[words.first ?? ""].map { ProxyRoute.Match.any(words.dropFirst().map($0)) }
+    }
+    return known.count == tests.count ? .all(known) : nil
+  }
+
+  /// A star stands for one label.
+  private static func match(host: String) -> ProxyRoute.Match {
+    host.contains("*")
+      ? .hostRegex("^" + host.lowercased().replacing(".", with: "\\.").replacing("*", with: "[^.]+") + "$")
+      : .host(host)
+  }
+
+  private static func withVariables(_ text: String) -> String {
+    let names = [
+      ("uri", "request_uri"), ("path", "uri"), ("host", "host"), ("scheme", "scheme"), ("remote_host", "remote_addr"),
+      ("system.hostname", "hostname"),
+    ]
+    return names.reduce(text) { $0.replacing("{\($1.0)}", with: "$" + $1.1) }
+  }
+}

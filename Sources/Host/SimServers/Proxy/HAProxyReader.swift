@@ -1,0 +1,181 @@
+import SimBase
+import SimSockets
+
+/// Reads HAProxy's configuration.
+///
+/// Source: HAProxy's `doc/configuration.txt`.
+struct HAProxyReader {
+  private struct Section {
+    let kind: String
+    let name: String
+    /// Those of `defaults` first.
+    var lines: [[String]]
+
+    /// What follows these words, on each line that begins with them.
+    func all(_ words: String...) -> [[String]] {
+      lines.filter { $0.starts(with: words) }.map { Array($0.dropFirst(words.count)) }
+    }
+
+    func timeout(_ kind: String) -> Duration? {
+      all("timeout", kind).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "ms") }
+    }
+  }
+
+  private var config: ProxyConfig = ProxyConfig(.haproxy)
+  private var sections: [Section] = []
+
+  static func configuration(in place: NetPlace) -> ProxyConfig {
+    let path =
+      place.arguments.firstIndex(of: "-f").flatMap { place.arguments.dropFirst($0 + 1).first }
+      ?? "/usr/local/etc/haproxy/haproxy.cfg"
+    guard let text = place.text(path) ?? place.text("/etc/haproxy/haproxy.cfg") else {
+      return ProxyConfig(
+        .haproxy, error: "[ALERT]    (1) : Cannot open configuration file/directory \(path) : No such file or directory"
+      )
+    }
+    var reader = HAProxyReader()
+    for words in place.substitutingVariables(in: text).split(separator: "\n").map(configurationWords)
+    where !words.isEmpty {
+      if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
+        words[0])
+      {
+        let defaults = words[0] == "defaults" ? [] : reader.sections.last { $0.kind == "defaults" }?.lines ?? []
+        reader.sections.append(Section(kind: words[0], name: words.dropFirst().first ?? "", lines: defaults))
+      } else if !reader.sections.isEmpty {
+        reader.sections[reader.sections.count - 1].lines.append(words)
+      }
+    }
+    reader.config.logsRequests = reader.sections.contains {
+      $0.all("log").contains { ["stdout", "stderr"].contains($0.first) }
+    }
+    for section in reader.sections where ["frontend", "listen"].contains(section.kind) { reader.read(section) }
+    return reader.config
+  }
+
+  private mutating func read(_ frontend: Section) {
+    for bind in frontend.all("bind") {
+      guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
+      config.listen(on: port)
+      if bind.contains("ssl") || frontend.all("mode").last != ["http"] {
+        config.add(
+          ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
+        )
+        continue
+      }
+      var routes = rules(of: frontend, port: port)
+      let choices =
+        frontend.all("use_backend") + (frontend.all("default_backend").suffix(1))
+        + (frontend.kind == "listen" ? [[frontend.name]] : [])
+      for words in choices where !words.isEmpty {
+        guard let match = condition(in: words, of: frontend),
+          let backend = sections.first(where: { $0.name == words[0] && ["backend", "listen"].contains($0.kind) })
+        else {
+          routes.append(
+            ProxyRoute(port: port, action: .notModelled("use_backend \(words.joined(separator: " ")) in HAProxy")))
+          break
+        }
+        var route = ProxyRoute(port: port, action: config.forwarding(to: upstream(backend)))
+        if !(frontend.all("option", "forwardfor") + backend.all("option", "forwardfor")).isEmpty {
+          route.requestHeaders = [.init("X-Forwarded-For", "$proxy_add_x_forwarded_for")]
+        }
+        let set = frontend.all("http-request", "set-header") + backend.all("http-request", "set-header")
+        route.requestHeaders += set.filter { $0.count == 2 && !$0[1].contains("%") }.map { .init($0[0], $0[1]) }
+        routes += (rules(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
+      }
+      for route in routes { config.add(route) }
+    }
+  }
+
+  /// What answers before any server is asked.
+  private func rules(of section: Section, port: UInt16) -> [ProxyRoute] {
+    var routes = section.all("monitor-uri").map {
+      ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
+    }
+    routes += section.all("stats", "uri").map {
+      ProxyRoute(
+        port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
+        action: .notModelled("HAProxy's statistics page"))
+    }
+    for words in section.all("http-request") + section.all("redirect").map({ ["redirect"] + $0 }) where !words.isEmpty {
+      if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
+        where: words[0].hasPrefix)
+      {
+        continue
+      }
+      func value(_ key: String) -> String? { words.firstIndex(of: key).flatMap { words.dropFirst($0 + 1).first } }
+      let match = condition(in: words, of: section)
+      let location =
+        value("scheme").map { $0 + "://$http_host$request_uri" } ?? value("location")
+        ?? value("prefix").map { $0 + "$request_uri" }
+      var action = ProxyRoute.Action.notModelled("http-request \(words[0]) in HAProxy")
+      if match != nil, words[0] == "redirect", let location {
+        action = .redirect(value("code").flatMap { Int($0) } ?? 302, to: location)
+      }
+      if match != nil, words[0] == "deny" { action = .respond(value("deny_status").flatMap { Int($0) } ?? 403) }
+      if match != nil, words[0] == "return" {
+        action = .respond(value("status").flatMap { Int($0) } ?? 200, text: value("string") ?? "")
+      }
+      routes.append(ProxyRoute(port: port, match: match ?? .all([]), action: action))
+    }
+    return routes
+  }
+
+  private func upstream(_ backend: Section) -> Upstream {
+    let common = backend.all("default-server").flatMap { $0 }
+    let lines =
+      backend.all("server").map { ($0, false) } + backend.all("server-template").map { (Array($0.dropFirst()), true) }
+    let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { words, isTemplate in
+      var server = Upstream.Server(words[1])
+      let options = words + common
+      (server.followsName, server.isBackup, server.takesAllAddresses) = (
+        options.contains("resolvers"), options.contains("backup"), isTemplate
+      )
+      if !options.contains(where: { $0.hasSuffix("none") }) {
+        server.unknownNameError =
+          "[ALERT]    (1) : 'server \(backend.name)/\(words[0])' : could not resolve address '\(server.host)'."
+      }
+      return server
+    }
+    let avoidsDead = (lines.flatMap(\.0) + common).contains("check") || !backend.all("option", "redispatch").isEmpty
+    return Upstream(
+      name: backend.name, servers: servers, triesNext: avoidsDead,
+      connectTimeout: backend.timeout("connect") ?? .seconds(127),
+      answerTimeout: backend.timeout("server"))
+  }
+
+  /// What follows `if` or `unless` in a line; nil where it asks something that is not modelled.
+  private func condition(in words: [String], of section: Section) -> ProxyRoute.Match? {
+    guard let start = words.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
+    var (rest, alternatives, isNegated) = (words[(start + 1)...], [[ProxyRoute.Match]()], false)
+    while let word = rest.popFirst() {
+      if word == "or" || word == "||" { alternatives.append([]) }
+      if word.hasPrefix("!") { isNegated = true }
+      if ["or", "||", "!"].contains(word) { continue }
+      let name = String(word.drop { $0 == "!" })
+      let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.all("acl", name)
+      if name == "{" { rest = rest.dropFirst(tests[0].count + 1) }
+      let known = tests.compactMap(Self.test)
+      if tests.isEmpty || known.count < tests.count { return nil }
+      alternatives[alternatives.count - 1].append(exchange(&isNegated, with: false) ? .not(.any(known)) : .any(known))
+    }
+    let match = ProxyRoute.Match.any(alternatives.map { .all($0) })
+    return words[start] == "if" ? match : .not(match)
+  }
+
+  private static func test(_ words: [String]) -> ProxyRoute.Match? {
+    let values = words.dropFirst().filter { $0 != "-i" }
+    if values.contains(where: { $0.hasPrefix("-") }) { return nil }
+    return switch words.first?.lowercased().replacing("req.", with: "") {
+    case "hdr(host)": .any(values.map { .hostHeader($0) })
+    case "hdr_beg(host)": .any(values.map { .hostHeader($0 + "*") })
+    case "hdr_end(host)": .any(values.map { .hostHeader("*" + $0) })
+    case "hdr_dom(host)": .any(values.flatMap { [.host($0), .host("*." + $0), .host($0 + ".*")] })
+    case "path": .any(values.map { .path($0) })
+    case "path_beg", "url_beg": .any(values.map { .path($0 + "*") })
+    case "path_end": .any(values.map { .path("*" + $0) })
+    case "method": .any(values.map { .method($0) })
+    case "ssl_fc": .any([])
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,271 @@
+import SimBase
+import SimSockets
+
+/// Reads nginx's configuration, with the templates that its image fills in.
+///
+/// Source: nginx.org/en/docs/http/request_processing.html.
+struct NginxReader {
+  private struct Directive {
+    let name: String
+    let arguments: [String]
+    let block: [Directive]
+    /// `file:line`.
+    let origin: String
+  }
+
+  private struct SyntaxError: Error { let text: String }
+
+  /// Directives that change answers, and are not modelled. All others that are not read below are taken to be tuning.
+  private static let unmodelled: [String] = [
+    "rewrite", "if", "auth_basic", "auth_request", "deny", "limit_except", "limit_req", "internal", "autoindex",
+    "stub_status",
+    "sub_filter", "proxy_cache", "proxy_intercept_errors", "fastcgi_pass", "uwsgi_pass", "scgi_pass", "grpc_pass",
+    "memcached_pass",
+  ]
+
+  private let place: NetPlace
+  private var config: ProxyConfig = ProxyConfig(.nginx)
+  private var http: [Directive] = []
+
+  static func configuration(in place: NetPlace) -> ProxyConfig? {
+    let path =
+      place.arguments.firstIndex(of: "-c").flatMap { place.arguments.dropFirst($0 + 1).first }
+      ?? "/etc/nginx/nginx.conf"
+    var reader = NginxReader(place: place)
+    guard reader.text(path) != nil else { return nil }
+    do {
+      try reader.read(reader.parse(path, depth: 0))
+    } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
+    let usual = ProxyRoute.Action.files(root: "/usr/share/nginx/html", index: [], tries: [])
+    let isUsual = reader.config.routes.allSatisfy { route in
+      guard case .files(let root, let index, let tries) = route.action, index.first == "index.html" else {
+        return false
+      }
+      return route.port == 80 && route.responseHeaders.isEmpty && .files(root: root, index: [], tries: tries) == usual
+    }
+    return isUsual && !reader.config.routes.isEmpty ? nil : reader.config
+  }
+
+  // MARK: Syntax
+
+  /// The image's entry point fills in each template, and puts it into conf.d.
+  private func text(_ path: String) -> String? {
+    let template = place.text(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
+    return template.map(place.substitutingVariables) ?? place.text(path)
+  }
+
+  private func included(_ pattern: String) -> [String] {
+    let path = pattern.hasPrefix("/") ? pattern : "/etc/nginx/" + pattern
+    guard path.contains("*"), let slash = path.lastIndex(of: "/") else { return [path] }
+    let folder = String(path[..<slash])
+    let templates = folder == "/etc/nginx/conf.d" ? place.list("/etc/nginx/templates") ?? [] : []
+    let names =
+      (place.list(folder) ?? []) + templates.filter { $0.hasSuffix(".template") }.map { String($0.dropLast(9)) }
+    return Table(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
+  }
+
+  private func parse(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
+    guard let text = text(path), depth < 10 else {
+      // The lab's image lacks the files of constants that the real one has.
+      if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
+      throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
+    }
+    var (open, words, line, start) = ([(words: [String], origin: String, body: [Directive])](), [String](), 1, 1)
+    var body: [Directive] = []
+    for token in text.matches(of: /#.*|\n|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[;{}]|(?:\$\{\w+\}|[^\s;{}])+/) {
+      switch token.0 {
+      case "\n": line += 1
+      case let comment where comment.hasPrefix("#"): break
+      case "{" where !words.isEmpty && open.count < InputLimits.nesting:
+        open.append((words, "\(path):\(start)", body))
+        (words, body) = ([], [])
+      case "}" where words.isEmpty && !open.isEmpty:
+        let outer = open.removeLast()
+        body =
+          outer.body + [
+            Directive(
+              name: outer.words[0], arguments: Array(outer.words.dropFirst()), block: body, origin: outer.origin)
+          ]
+      case ";" where words.first == "include":
+        for file in included(words.last ?? "") { body += try parse(file, depth: depth + 1) }
+        words = []
+      case ";" where !words.isEmpty:
+        body.append(
+          Directive(name: words[0], arguments: Array(words.dropFirst()), block: [], origin: "\(path):\(start)"))
+        words = []
+      case ";", "{", "}": throw SyntaxError(text: "unexpected \"\(token.0)\" in \(path):\(line)")
+      default:
+        if words.isEmpty { start = line }
+        words.append(
+          (token.1 ?? token.2).map { $0.replacing("\\n", with: "\n").replacing("\\\"", with: "\"").description }
+            ?? String(token.0))
+        line += token.0.count { $0 == "\n" }
+      }
+    }
+    if !open.isEmpty || !words.isEmpty {
+      throw SyntaxError(
+        text: "unexpected end of file, expecting \(words.isEmpty ? "" : "\";\" or ")\"}\" in \(path):\(line)")
+    }
+    return body
+  }
+
+  // MARK: Meaning
+
+  private mutating func read(_ top: [Directive]) throws(SyntaxError) {
+    http = top.filter { $0.name == "http" }.flatMap(\.block)
+    let misplaced =
+      top.first { ["server", "upstream", "location"].contains($0.name) }
+      ?? http.first { ["http", "events", "location"].contains($0.name) }
+    if let misplaced {
+      throw SyntaxError(text: "\"\(misplaced.name)\" directive is not allowed here in \(misplaced.origin)")
+    }
+    config.logsRequests = http.last { $0.name == "access_log" }?.arguments != ["off"]
+    for listen in top.filter({ $0.name == "stream" }).flatMap(\.block).flatMap(\.block) where listen.name == "listen" {
+      config.add(ProxyRoute(port: Self.port(of: listen), action: .notModelled("nginx's stream module")))
+    }
+    var sites: [(rank: Int, routes: [ProxyRoute])] = []
+    for server in http where server.name == "server" {
+      let listens = server.block.filter { $0.name == "listen" }
+      for listen in listens.isEmpty ? [Directive(name: "listen", arguments: ["80"], block: [], origin: "")] : listens {
+        let port = Self.port(of: listen)
+        let own =
+          listen.arguments.contains("ssl")
+          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))] : routes(of: server, port: port)
+        for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
+          let host: ProxyRoute.Match =
+            name.hasPrefix("~")
+            ? .hostRegex(String(name.dropFirst()))
+            : name.hasPrefix(".") ? .any([.host("*" + name), .host(String(name.dropFirst()))]) : .host(name)
+          let rank =
+            name.hasPrefix("~") ? 3 : name.hasSuffix("*") ? 2 : name.hasPrefix("*") || name.hasPrefix(".") ? 1 : 0
+          sites.append((rank, own.map { ProxyRoute($0, onlyIf: host) }))
+        }
+        sites.append((listen.arguments.contains { $0.hasPrefix("default") } ? 4 : 5, own))
+      }
+    }
+    for rank in 0...5 { for route in sites.filter({ $0.rank == rank }).flatMap(\.routes) { config.add(route) } }
+  }
+
+  private static func port(of listen: Directive) -> UInt16 {
+    UInt16(listen.arguments.first?.split(separator: ":").last ?? "") ?? 80
+  }
+
+  /// Exact locations, then prefixes from the longest. A prefix gives way to regular expressions, unless it has `^~`.
+  private mutating func routes(of server: Directive, port: UInt16) -> [ProxyRoute] {
+    let outer = [http, server.block]
+    if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
+      return [route(outer, prefix: nil, port: port)]
+    }
+    let locations = server.block.filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
+    func path(_ location: Directive) -> String { location.arguments.last ?? "" }
+    var (exact, regexes, prefixes) = (
+      [ProxyRoute](), [ProxyRoute](), [(path: String, isFinal: Bool, route: ProxyRoute)]()
+    )
+    for location in locations {
+      let mark = location.arguments.count > 1 ? location.arguments[0] : ""
+      let own = route(outer + [location.block], prefix: mark.hasPrefix("~") ? nil : path(location), port: port)
+      switch mark {
+      case "=": exact.append(ProxyRoute(own, onlyIf: .path(path(location))))
+      case "~", "~*": regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + path(location))))
+      default: prefixes.append((path(location), mark == "^~", ProxyRoute(own, onlyIf: .path(path(location) + "*"))))
+      }
+      let bare = String(path(location).dropLast())
+      if case .forward = own.action, path(location).hasSuffix("/"), !locations.contains(where: { path($0) == bare }) {
+        exact.append(
+          ProxyRoute(port: port, match: .path(bare), action: .redirect(301, to: path(location) + "$is_args$args")))
+      }
+    }
+    let noRegex = ProxyRoute.Match.not(.any(regexes.map(\.match)))
+    let longestFirst = prefixes.sorted { $0.path.count > $1.path.count }
+    let ordered = longestFirst.flatMap { prefix in
+      prefix.isFinal
+        ? [prefix.route]
+        : [ProxyRoute(prefix.route, onlyIf: noRegex)] + regexes.map { ProxyRoute($0, onlyIf: prefix.route.match) }
+    }
+    return exact + ordered + regexes + [route(outer, prefix: nil, port: port)]
+  }
+
+  /// What the innermost of some nested blocks does.
+  private mutating func route(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
+    let own = levels.last ?? []
+    func inherited(_ name: String) -> [[String]] {
+      levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
+    }
+    func headers(_ name: String) -> [WebMessage.Header] {
+      inherited(name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
+    }
+    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: headers("add_header"))
+    let nested = levels.count > 2 && own.contains { $0.name == "location" } ? "a nested location" : nil
+    let tries = own.last { $0.name == "try_files" }?.arguments ?? []
+    let unknown =
+      Self.unmodelled.first { inherited($0).contains { $0 != ["off"] } } ?? own.first { $0.name.includes("_lua") }?.name
+    if let what = unknown ?? nested
+      ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
+    {
+      route.action = .notModelled("\(what) in nginx")
+    } else if let words = own.first(where: { $0.name == "return" })?.arguments, let first = words.first {
+      let (status, text) = (Int(first) ?? 302, Int(first) == nil ? first : words.dropFirst().first)
+      route.action = (301...308).contains(status) ? .redirect(status, to: text ?? "") : .respond(status, text: text)
+    } else if let pass = own.first(where: { $0.name == "proxy_pass" }), var url = pass.arguments.first {
+      let followsName = url.contains("$")
+      for words in levels.joined().filter({ $0.name == "set" && $0.arguments.count == 2 }).map(\.arguments).reversed() {
+        url = url.replacing(words[0], with: words[1]).replacing("${\(words[0].dropFirst())}", with: words[1])
+      }
+      url = url.replacing("$request_uri", with: "")
+      guard url.hasPrefix("http://"), !url.contains("$"), !url.includes("unix:") else {
+        return ProxyRoute(port: port, action: .notModelled("proxy_pass \(url) in nginx"))
+      }
+      let authority = url.dropFirst(7).prefix { $0 != "/" }
+      let path = String(url.dropFirst(7 + authority.count))
+      if followsName, !path.isEmpty {
+        return ProxyRoute(port: port, action: .notModelled("proxy_pass with a variable and a path in nginx"))
+      }
+      if !path.isEmpty { (route.strippedPrefix, route.addedPrefix) = (prefix ?? "", path) }
+      func timeout(_ name: String) -> Duration {
+        inherited(name).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
+      }
+      let servers = servers(of: String(authority), at: pass.origin, followsName: followsName)
+      let upstream = Upstream(
+        name: String(authority), servers: servers, triesNext: inherited("proxy_next_upstream") != [["off"]],
+        connectTimeout: timeout("proxy_connect_timeout"), answerTimeout: timeout("proxy_read_timeout"))
+      route.action =
+        servers.contains(where: \.followsName) && followsName && inherited("resolver").isEmpty
+        ? .respond(502) : config.forwarding(to: upstream)
+      route.requestHeaders = [.init("Host", String(authority))] + headers("proxy_set_header")
+    } else {
+      let alias = own.last { $0.name == "alias" }?.arguments.first
+      let root = alias ?? inherited("root").last?.first ?? "/etc/nginx/html"
+      if alias != nil { route.strippedPrefix = prefix ?? "" }
+      let index = inherited("index").last ?? ["index.html"]
+      route.action =
+        index.contains { $0.hasSuffix(".php") }
+        ? .notModelled("PHP behind nginx")
+        : .files(root: root.hasSuffix("/") ? String(root.dropLast()) : root, index: index, tries: tries)
+    }
+    return route
+  }
+
+  private func servers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
+    func server(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
+      var server = Upstream.Server(words[0])
+      (server.followsName, server.isBackup) = (followsName, words.contains("backup"))
+      if !followsName { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
+      return server
+    }
+    guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
+      return [
+        server([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, followsName: followsName)
+      ]
+    }
+    return group.block.filter { $0.name == "server" && !$0.arguments.isEmpty && !$0.arguments.contains("down") }.map {
+      server($0.arguments, shownAs: $0.arguments[0], at: $0.origin, followsName: $0.arguments.contains("resolve"))
+    }
+  }
+}
+
+extension ProxyRoute {
+  init(_ route: ProxyRoute, onlyIf condition: Match) {
+    self = route
+    match = .all([condition, route.match])
+  }
+}

@@ -1,0 +1,128 @@
+import EngineTypes
+import SimBase
+import SimSockets
+
+/// Traefik's swarm provider: asks its node's Docker for services and tasks every 15 seconds, and makes routes of their labels.
+struct TraefikDiscovery: Hashable, Sendable {
+  let kind: ProxyKind
+  let settings: TraefikSettings
+  let fromFiles: TraefikSettings
+  var nextPoll: Instant?
+  /// The answer about services, while that about tasks is awaited.
+  private var services: [UInt8]?
+
+  init(kind: ProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
+    (self.kind, self.settings, self.fromFiles) = (kind, settings, fromFiles)
+  }
+
+  private var provider: TraefikSettings {
+    settings.section(settings.has("providers.swarm") ? "providers.swarm" : "providers.docker")
+  }
+  private var readsSwarm: Bool { settings.has("providers.swarm") || settings.has("providers.docker.swarmmode") }
+
+  func configuration(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
+    var config = TraefikReader.configuration(kind, settings, dynamic: fromFiles + labels, upstreams: upstreams)
+    let others = settings.section("providers").names.filter {
+      !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
+    }
+    let gap =
+      provider["endpoint"]?.hasPrefix("tcp") == true
+      ? "Docker over TCP as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
+    if let gap { for port in config.ports { config.add(ProxyRoute(port: port, action: .notModelled(gap))) } }
+    if readsSwarm, provider["endpoint"]?.hasPrefix("tcp") != true { config.discovery = self }
+    return config
+  }
+
+  mutating func poll(at now: Instant, into out: inout Outbox<NetOrder>) {
+    guard let due = nextPoll, due <= now else { return }
+    nextPoll = nil
+    out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
+  }
+
+  /// Takes an answer of Docker's. Returns the new configuration once both are there.
+  fileprivate mutating func take(
+    _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) -> ProxyConfig? {
+    if let response, response.status == 200, services == nil {
+      services = response.body
+      out.post(
+        .ask(
+          .own(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"), streams: false)
+      )
+      return nil
+    }
+    let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"
+    nextPoll = now + max(.seconds(1), Duration(span: Int(period) == nil ? period : period + "s") ?? .seconds(15))
+    guard let listed = services.take(), let response, response.status == 200 else {
+      let cause =
+        response.flatMap { try? JSON.parse($0.body) }?["message"].string
+        ?? "Cannot connect to the Docker daemon at unix:///var/run/docker.sock"
+      out.post(.write(.output, Array("ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n".utf8)))
+      return nil
+    }
+    let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
+    var (labels, upstreams) = (TraefikSettings(), [Upstream]())
+    for service in (try? JSON.parse(listed))?.array ?? [] {
+      read(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: place, &labels, &upstreams, into: &out)
+    }
+    return configuration(labels: labels, upstreams: upstreams)
+  }
+
+  private func read(
+    _ service: JSON, _ tasks: [JSON], in place: NetPlace, _ labels: inout TraefikSettings,
+    _ upstreams: inout [Upstream],
+    into out: inout Outbox<NetOrder>
+  ) {
+    let all = TraefikSettings((service["Spec"]["Labels"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
+    let (own, name) = (
+      all.section("traefik"), String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
+    )
+    let constraint = provider["constraints"]?.firstMatch(of: /Label\(`([^`]*)`,\s*`([^`]*)`\)/)
+    guard (own["enable"] ?? provider["exposedbydefault"] ?? "true").lowercased() == "true", !tasks.isEmpty,
+      constraint.map({ all[$0.1.lowercased()] == String($0.2) }) ?? true
+    else { return }
+    var http = own.section("http")
+    let declared = http.section("services").names
+    let ports = declared.compactMap { http["services.\($0).loadbalancer.server.port"].flatMap { UInt16($0) } }
+    if declared.isEmpty || ports.count < declared.count {
+      return out.post(
+        .write(.output, Array("ERR error=\"service \\\"\(name)\\\" error: port is missing\" providerName=swarm\n".utf8))
+      )
+    }
+    let wanted = own["swarm.network"] ?? own["docker.network"] ?? provider["network"]
+    for (serviceName, port) in zip(declared, ports) {
+      let servers = tasks.compactMap { task -> Upstream.Server? in
+        let attachments = (task["NetworksAttachments"].array ?? []).filter { $0["Network"]["Spec"]["Ingress"] != true }
+        let chosen = attachments.first { $0["Network"]["Spec"]["Name"].string == wanted } ?? attachments.first
+        guard let (address, subnet) = chosen?["Addresses"][0].string.flatMap({ IPv4Subnet.parse($0) }) else {
+          return nil
+        }
+        let virtual = service["Endpoint"]["VirtualIPs"].array?.first { $0["NetworkID"] == chosen?["Network"]["ID"] }?[
+          "Addr"
+        ].string
+        let usesVirtual = own.has("docker.lbswarm") || own.has("swarm.lbswarm")
+        var server = Upstream.Server((usesVirtual ? virtual : nil) ?? address.description, defaultPort: port)
+        server.isUnreachable = !place.addresses.contains(where: subnet.contains)
+        return server
+      }
+      upstreams.append(Upstream(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
+    }
+    for router in http.section("routers").names.isEmpty ? [name] : http.section("routers").names {
+      let defaults =
+        [("routers.\(router).rule", "Host(`\(name)`)")]
+        + (declared.count == 1 ? [("routers.\(router).service", declared[0])] : [])
+      http = TraefikSettings(defaults) + http
+    }
+    labels = labels + http
+  }
+}
+
+extension ProxyConfig {
+  /// Itself after an answer of Docker's. Without a usable one it keeps its routes.
+  func discovering(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+    -> ProxyConfig
+  {
+    var config = self
+    return config.discovery?.take(response, in: place, at: now, into: &out) ?? config
+  }
+}

@@ -1,0 +1,269 @@
+import SimBase
+import SimSockets
+import YAML
+
+/// Settings by dotted keys in lower case: the one form of Traefik's flags, variables, labels and files.
+struct TraefikSettings: Hashable, Sendable {
+  struct Entry: Hashable, Sendable {
+    let key: String
+    let value: String
+  }
+
+  private(set) var entries: [Entry] = []
+
+  init(_ pairs: [(String, String)] = []) { entries = pairs.map { Entry(key: $0.lowercased(), value: $1) } }
+
+  /// A file in YAML, or in TOML with one setting on each line.
+  init(file text: String, named path: String) {
+    func add(_ field: YAMLField) {
+      if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { add($0.value) } }
+      let texts = try? field.texts()
+      if texts == nil { for element in (try? field.elements()) ?? [] { add(element) } }
+      entries.append(Entry(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
+    }
+    if !path.hasSuffix(".toml") {
+      for document in (try? YAMLField.documents(of: text, file: path)) ?? [] { add(document) }
+      return
+    }
+    var table = ""
+    for line in text.split(separator: "\n").map({ String($0).trimmed() }) where !line.hasPrefix("#") {
+      if line.hasPrefix("[") { table = line.filter { !"[] ".contains($0) }.lowercased() + "." }
+      let parts =
+        line.hasPrefix("[") ? ["", ""] : line.split(separator: "=", maxSplits: 1).map { String($0).trimmed() }
+      if parts.count == 2 {
+        entries.append(Entry(key: table + parts[0].lowercased(), value: parts[1].filter { !"\"'[]".contains($0) }))
+      }
+    }
+  }
+
+  subscript(key: String) -> String? { entries.last { $0.key == key }?.value }
+
+  func has(_ key: String) -> Bool {
+    entries.contains { $0.key == key && $0.value != "false" || $0.key.hasPrefix(key + ".") }
+  }
+
+  func list(_ key: String) -> [String] { self[key]?.split(separator: ",").map { String($0).trimmed() } ?? [] }
+
+  /// The settings below a key.
+  func section(_ key: String) -> TraefikSettings {
+    TraefikSettings(
+      entries.filter { $0.key.hasPrefix(key + ".") }.map { (String($0.key.dropFirst(key.count + 1)), $0.value) })
+  }
+
+  /// The first parts of its keys, in order.
+  var names: [String] { Table(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty } }
+
+  static func + (a: Self, b: Self) -> Self { Self((a.entries + b.entries).map { ($0.key, $0.value) }) }
+}
+
+/// Reads Traefik 2 and 3: entry points from its static configuration, routes from labels and the file provider.
+///
+/// Source: doc.traefik.io/traefik/routing.
+struct TraefikReader {
+  private let settings: TraefikSettings
+  private let dynamic: TraefikSettings
+  private let upstreams: [Upstream]
+  private var config: ProxyConfig
+
+  static func configuration(in place: NetPlace, major: Int) -> ProxyConfig {
+    let kind = ProxyKind.traefik(major: major)
+    if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
+    let settings = staticSettings(in: place)
+    if major > 2 && settings.has("providers.docker.swarmmode") || major == 2 && settings.has("providers.swarm") {
+      return ProxyConfig(
+        kind,
+        error:
+          "command traefik error: failed to decode configuration: field not found, node: \(major == 2 ? "swarm" : "swarmMode")"
+      )
+    }
+    let folder = settings["providers.file.directory"]
+    let files =
+      folder.map { folder in (place.list(folder) ?? []).map { folder + "/" + $0 } }
+      ?? settings.list("providers.file.filename")
+    let fromFiles = files.reduce(TraefikSettings()) {
+      $0 + TraefikSettings(file: place.text($1) ?? "", named: $1).section("http")
+    }
+    return TraefikDiscovery(kind: kind, settings: settings, fromFiles: fromFiles).configuration(
+      labels: TraefikSettings(), upstreams: [])
+  }
+
+  /// A file comes before flags, and flags before variables; they are never mixed.
+  private static func staticSettings(in place: NetPlace) -> TraefikSettings {
+    let words = place.arguments.flatMap(configurationWords)
+    let flags = TraefikSettings(
+      words.indices.filter { words[$0].hasPrefix("--") }.map { index in
+        let parts = words[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)
+        return (
+          parts.first ?? "",
+          parts.count > 1
+            ? parts[1] : words.dropFirst(index + 1).first.flatMap { $0.hasPrefix("-") ? nil : $0 } ?? "true"
+        )
+      })
+    let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
+    for path in flags.list("configfile") + usual {
+      if let text = place.text(path) { return TraefikSettings(file: text, named: path) }
+    }
+    if !flags.entries.isEmpty { return flags }
+    return TraefikSettings(
+      place.environment.filter { $0.hasPrefix("TRAEFIK_") }.map { variable in
+        let name = variable.prefix { $0 != "=" }
+        return (name.dropFirst(8).replacing("_", with: ".").description, String(variable.dropFirst(name.count + 1)))
+      })
+  }
+
+  /// The routes of entry points and routers. `dynamic` is what stands below `http`.
+  static func configuration(
+    _ kind: ProxyKind, _ settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
+  ) -> ProxyConfig {
+    var reader = TraefikReader(settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
+    reader.config.logsRequests = settings.has("accesslog")
+    let points = settings.section("entrypoints")
+    for name in points.names.isEmpty ? ["http"] : points.names
+    where points["\(name).address"]?.hasSuffix("/udp") != true {
+      reader.read(name, points.section(name))
+    }
+    if settings.has("api.insecure") || settings.has("ping") && settings["ping.entrypoint"] == nil,
+      !points.names.contains("traefik")
+    {
+      reader.read("traefik", TraefikSettings([("address", ":8080")]))
+    }
+    return reader.config
+  }
+
+  private static func port(of point: TraefikSettings) -> UInt16 {
+    UInt16(point["address"]?.split(separator: ":").last?.prefix { $0 != "/" } ?? "") ?? 80
+  }
+
+  private mutating func read(_ name: String, _ point: TraefikSettings) {
+    let port = Self.port(of: point)
+    config.listen(on: port)
+    if settings.has("ping"), settings["ping.entrypoint"]?.lowercased() ?? "traefik" == name {
+      config.add(ProxyRoute(port: port, match: .path("/ping"), action: .respond(200, text: "OK")))
+    }
+    if name == "traefik" {
+      return config.add(ProxyRoute(port: port, action: .notModelled("Traefik's API and dashboard")))
+    }
+    if let target = point["http.redirections.entrypoint.to"]?.lowercased() {
+      let other =
+        target.hasPrefix(":")
+        ? UInt16(target.dropFirst()) ?? 443 : Self.port(of: settings.section("entrypoints.\(target)"))
+      let location =
+        "\(point["http.redirections.entrypoint.scheme"] ?? "https")://$host\(other == 443 ? "" : ":\(other)")$request_uri"
+      return config.add(
+        ProxyRoute(
+          port: port,
+          action: .redirect(point["http.redirections.entrypoint.permanent"] == "false" ? 302 : 301, to: location)))
+    }
+    let routers = dynamic.section("routers").names.map { dynamic.section("routers.\($0)") }.filter {
+      $0.list("entrypoints").isEmpty || $0.list("entrypoints").contains { $0.lowercased() == name }
+    }
+    func priority(_ router: TraefikSettings) -> Int {
+      router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
+    }
+    func needsTLS(_ router: TraefikSettings) -> Bool { router.has("tls") || point.has("http.tls") }
+    for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
+      for route in routes(
+        of: router, middlewares: point.list("http.middlewares") + router.list("middlewares"), port: port)
+      { config.add(route) }
+    }
+    if port != 80, routers.contains(where: needsTLS) {
+      config.add(ProxyRoute(port: port, action: .notModelled("TLS termination")))
+    }
+  }
+
+  /// None where Traefik would disable the router, for want of its service or a middleware.
+  private mutating func routes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
+    func bare(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
+    guard let match = TraefikRule.match(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
+      return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
+    }
+    let service = router["service"] ?? ""
+    var route = ProxyRoute(port: port, match: match, action: .notModelled("the service \(service) in Traefik"))
+    route.requestHeaders =
+      ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
+    var (upstream, prefixes) = (upstreams.first { $0.name == bare(service) } ?? declared(bare(service)), [String]())
+    if upstream == nil, !service.hasSuffix("@internal"), !dynamic.has("services.\(bare(service)).weighted") {
+      return []
+    }
+    for middleware in middlewares.map({ dynamic.section("middlewares.\(bare($0))") }) {
+      switch middleware.names.first {
+      case nil: return []
+      case "compress", "headers", "buffering": break
+      case "retry": upstream?.triesNext = true
+      case "stripprefix": prefixes = middleware.list("stripprefix.prefixes")
+      case "addprefix": route.addedPrefix = middleware["addprefix.prefix"] ?? ""
+      case "redirectscheme":
+        let location = "\(middleware["redirectscheme.scheme"] ?? "https")://$host$request_uri"
+        return [
+          ProxyRoute(
+            port: port, match: match,
+            action: .redirect(middleware.has("redirectscheme.permanent") ? 301 : 302, to: location))
+        ]
+      case let other?:
+        return [ProxyRoute(port: port, match: match, action: .notModelled("the middleware \(other) in Traefik"))]
+      }
+    }
+    if let upstream, dynamic["services.\(upstream.name).loadbalancer.server.scheme"] ?? "http" == "http" {
+      route.action = config.forwarding(to: upstream)
+    }
+    return prefixes.map { prefix in
+      var stripping = ProxyRoute(route, onlyIf: .path(prefix + "*"))
+      stripping.strippedPrefix = prefix
+      return stripping
+    } + [route]
+  }
+
+  /// A service of the file provider.
+  private func declared(_ name: String) -> Upstream? {
+    let servers = dynamic.section("services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
+      entry in
+      var server = Upstream.Server(entry.value)
+      (server.followsName, server.takesAllAddresses) = (true, false)
+      return server
+    }
+    return servers.isEmpty ? nil : Upstream(name: name, servers: servers, connectTimeout: .seconds(30))
+  }
+}
+
+/// A router's rule: ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
+enum TraefikRule {
+  /// Nil where it uses what is not modelled.
+  static func match(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
+    var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
+    if tokens.count > 1_000 { return nil }
+    func joined(by mark: String, _ part: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
+      var parts: [ProxyRoute.Match] = []
+      repeat {
+        guard let next = part() else { return nil }
+        parts.append(next)
+      } while tokens.first == mark && tokens.popFirst() != nil
+      return parts
+    }
+    func expression() -> ProxyRoute.Match? {
+      joined(by: "||") { joined(by: "&&", term).map { .all($0) } }.map { .any($0) }
+    }
+    func term() -> ProxyRoute.Match? {
+      guard let name = tokens.popFirst()?.lowercased() else { return nil }
+      if name == "!" { return term().map { .not($0) } }
+      if name == "(" { return expression().flatMap { tokens.popFirst() == ")" ? $0 : nil } }
+      let values = tokens.dropFirst().prefix { $0 != ")" }.map { String($0.dropFirst().dropLast()) }
+      tokens = tokens.dropFirst(values.count + 2)
+      // Version 3 refuses a list of values, and disables the router.
+      if values.count > 1, !isVersion2 { return .any([]) }
+      switch name {
+      case "host": return .any(values.map { .host($0) })
+      case "path": return .any(values.map { .path($0) })
+      case "pathprefix": return .any(values.map { .path($0 + "*") })
+      case "method": return .any(values.map { .method($0.uppercased()) })
+      case "pathregexp": return .any(values.map { .pathRegex($0) })
+      case "hostregexp":
+        return .any(
+          values.map {
+            .hostRegex(isVersion2 ? "^" + $0.replacing(/\{\w+(?::([^}]*))?\}/) { $0.1 ?? "[^.]+" } + "$" : $0)
+          })
+      default: return nil
+      }
+    }
+    return expression().flatMap { tokens.isEmpty ? $0 : nil }
+  }
+}

@@ -1,0 +1,331 @@
+import SimBase
+import SimSockets
+
+/// A running reverse proxy: its routes, the addresses that it has looked up, and the requests that it has passed on.
+///
+/// **Differs from Docker:** each request gets a connection of its own, and an answer is passed on once it is whole. No health
+/// checks run; where a real proxy would avoid a dead server, this one tries the next.
+struct ProxyState: Sendable {
+  struct Forward: Sendable {
+    let client: SocketNumber
+    let request: WebMessage
+    let route: ProxyRoute
+    let upstream: Upstream
+    var awaitedNames: [String]
+    var untried: [(address: SocketAddress, isUnreachable: Bool)] = []
+    var reader: WebMessageReader
+    var isConnected: Bool = false
+  }
+
+  var config: ProxyConfig
+  var addresses: Table<String, [IPv4Address]> = [:]
+  /// The names that it looks up as it starts.
+  var awaitedNames: [String] = []
+  var turns: Table<String, Int> = [:]
+  /// By the number of their present socket.
+  var forwards: Table<Int, Forward> = [:]
+  var deadlines: DeadlineHeap<Int> = DeadlineHeap()
+  var lastSocket: Int = 0
+  var reportedGaps: [String] = []
+
+  var nextDeadline: Instant? { earliest(deadlines.first?.instant, config.discovery?.nextPoll) }
+}
+
+extension WebServer {
+  /// Takes the events that are the proxy's own; false for those of its clients.
+  mutating func stepProxy(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+    -> Bool
+  {
+    switch event {
+    case .started: startProxy(at: now, into: &out)
+    case .resolved(let question, let answer): resolved(question.name, answer, in: place, at: now, into: &out)
+    case .answered(_, let response):
+      if let config = proxy?.config { proxy?.config = config.discovering(response, in: place, at: now, into: &out) }
+      reportGaps(into: &out)
+    case .connected(.own(let number)):
+      guard let forward = proxy?.forwards[number] else { break }
+      proxy?.forwards[existing: number].isConnected = true
+      proxy?.deadlines.set(number, to: forward.upstream.answerTimeout.map { now + $0 } ?? now + .hours(24))
+      out.post(.send(.own(number), forward.request.bytes))
+    case .received(.own(let number), let bytes):
+      guard proxy?.forwards.contains(number) == true else { break }
+      guard let answers = try? proxy?.forwards[existing: number].reader.take(bytes) else {
+        return relay(nil, of: number, in: place, at: now, into: &out)
+      }
+      if let answer = answers.last(where: { $0.status ?? 0 >= 200 }) {
+        return relay(answer, of: number, in: place, at: now, into: &out)
+      }
+    case .finished(.own(let number)), .reset(.own(let number)):
+      let answer = proxy?.forwards.update(number) { $0.reader.end() } ?? nil
+      return relay(answer, of: number, in: place, at: now, into: &out)
+    case .failed(.own(let number), let failure): connectionFailed(number, failure, in: place, at: now, into: &out)
+    case .due:
+      proxy?.config.discovery?.poll(at: now, into: &out)
+      while let due = proxy?.deadlines.popFirst(upTo: now) {
+        connectionFailed(due.key, .timedOut, in: place, at: now, into: &out)
+      }
+      return false
+    default: return false
+    }
+    return true
+  }
+
+  private mutating func startProxy(at now: Instant, into out: inout Outbox<NetOrder>) {
+    guard let config = proxy?.config else { return }
+    if let error = config.error { return exit(saying: error, into: &out) }
+    let early = config.upstreams.flatMap(\.servers).filter { !$0.followsName || $0.unknownNameError != nil }
+    let names = early.map(\.host).filter { IPv4Address($0) == nil }
+    proxy?.awaitedNames = names
+    for name in Table(names.map { ($0, true) }).keys { out.post(.resolve(NameQuestion(name))) }
+    proxy?.config.discovery?.nextPoll = now
+    reportGaps(into: &out)
+  }
+
+  private func exit(saying error: String, into out: inout Outbox<NetOrder>) {
+    out.post(.write(.error, Array((error + "\n").utf8)))
+    if !site.isReloaded { out.post(.exit(1)) }
+  }
+
+  private mutating func reportGaps(into out: inout Outbox<NetOrder>) {
+    for gap in proxy?.config.gaps ?? [] where proxy?.reportedGaps.contains(gap) == false {
+      proxy?.reportedGaps.append(gap)
+      out.post(.write(.error, Array("swarmlab: not modelled: \(gap). Requests that need it get 501.\n".utf8)))
+    }
+  }
+
+  private mutating func resolved(
+    _ name: String, _ answer: NameAnswer, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
+    proxy?.addresses[name] = found
+    if proxy?.awaitedNames.contains(name) == true {
+      proxy?.awaitedNames.removeAll { $0 == name }
+      let errors = proxy?.config.upstreams.flatMap(\.servers).filter { $0.host == name }.compactMap(\.unknownNameError)
+      if found.isEmpty, let error = errors?.first { exit(saying: error, into: &out) }
+    }
+    for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
+      proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
+      if forward.awaitedNames.allSatisfy({ $0 == name }) { chooseServers(for: number, in: place, at: now, into: &out) }
+    }
+  }
+
+  // MARK: Requests
+
+  mutating func route(_ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
+    guard let request = filling.request, let kind = proxy?.config.kind else { return }
+    let port = connections[existing: socket].port
+    let normal = kind == .nginx ? request.withNormalPath : request
+    guard
+      let route = proxy?.config.routes.first(where: {
+        [0, port].contains($0.port) && $0.match.holds(for: normal, ignoresCase: kind == .caddy)
+      })
+    else {
+      return respond(kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
+    }
+    let headers = route.responseHeaders.map { WebMessage.Header($0.name, filling.expanded($0.value, port: port)) }
+    let asked = route.strippedPrefix.isEmpty ? request.target : normal.target
+    let rest =
+      route.addedPrefix + asked.dropFirst(asked.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
+    let target = rest.hasPrefix("/") ? rest : "/" + rest
+    switch route.action {
+    case .respond(444, _) where kind == .nginx: if forget(socket, into: &out) { out.post(.close(socket)) }
+    case .respond(let status, let text):
+      respond(status, text.map { filling.expanded($0, port: port) }, headers, filling, socket, into: &out)
+    case .redirect(let status, let location):
+      let absolute =
+        kind == .nginx && location.hasPrefix("/")
+        ? "http://$host" + (port == 80 ? "" : ":\(port)") + location : location
+      respond(
+        status, nil, headers + [.init("Location", filling.expanded(absolute, port: port))], filling, socket, into: &out)
+    case .notModelled(let what): respond(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
+    case .files(let root, let index, let tries):
+      answerFile(String(target.prefix { $0 != "?" }), root, index: index, tries: tries, filling, socket, into: &out)
+    case .forward(let upstream):
+      var passed = WebMessage(
+        start: "\(request.method) \(target) HTTP/1.1", headers: request.headers, body: request.body)
+      let own =
+        route.requestHeaders + [.init("Connection", "close"), .init("Transfer-Encoding", ""), .init("Expect", "")]
+      for header in own + (request.body.isEmpty ? [] : [.init("Content-Length", String(request.body.count))]) {
+        passed.headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
+        let value = filling.expanded(header.value, port: port)
+        if !value.isEmpty { passed.headers.append(.init(header.name, value)) }
+      }
+      let names = upstream.servers.filter { $0.followsName && IPv4Address($0.host) == nil }.map(\.host)
+      let number = (proxy?.lastSocket ?? 0) + 1
+      proxy?.lastSocket = number
+      proxy?.forwards[number] = ProxyState.Forward(
+        client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
+        reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
+      exchanges[socket] = Exchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
+      for name in names { out.post(.resolve(NameQuestion(name))) }
+      if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
+    }
+  }
+
+  private mutating func answerFile(
+    _ path: String, _ root: String, index: [String], tries: [String], _ filling: Filling, _ socket: SocketNumber,
+    into out: inout Outbox<NetOrder>
+  ) {
+    func exists(_ name: String) -> Bool {
+      name.hasSuffix("/") ? filling.place.list(root + name) != nil : filling.place.read(root + name) != nil
+    }
+    let names = tries.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
+    let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
+    if chosen.hasPrefix("=") { return respond(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out) }
+    let name = chosen == path + "/" ? path : chosen
+    let found = index.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
+    if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {
+      let location = WebMessage.Header("Location", "http://\(filling.request?.hostName ?? "")\(name)/")
+      return respond(
+        name.hasSuffix("/") ? 403 : 301, nil, name.hasSuffix("/") ? [] : [location], filling, socket, into: &out)
+    }
+    var folder = WebFolder(root)
+    folder.index = found ?? index.first ?? "index.html"
+    lastFile = nil
+    answerFile(FormText.decoded(name.utf8), folder, filling, socket, into: &out)
+  }
+
+  private mutating func respond(
+    _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: Filling, _ socket: SocketNumber,
+    into out: inout Outbox<NetOrder>
+  ) {
+    let reason = WebStyle.reasons[status] ?? ""
+    var page = (type: "text/plain; charset=utf-8", body: Array((text ?? "").utf8))
+    switch proxy?.config.kind {
+    case _ where text != nil || status < 300: break
+    case .nginx?:
+      page = ("text/html", filling.bytes(site.style.errorPage(status, server: site.server ?? site.style.server).body))
+    case .haproxy? where status >= 400:
+      let sentence = status == 503 ? "No server is available to handle this request.\n" : ""
+      page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(sentence)</body></html>\n".utf8))
+    case .traefik?:
+      page.body = Array(
+        (status == 404 ? "404 page not found\n" : status == 503 ? "no available server\n" : reason).utf8)
+    default: break
+    }
+    var head = WebHead(
+      status: status, type: headers.last { $0.name.lowercased() == "content-type" }?.value ?? page.type)
+    head.own = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
+    send(head, page.body, filling, socket, into: &out)
+  }
+
+  // MARK: Upstreams
+
+  private mutating func chooseServers(
+    for number: Int, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
+    func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
+      upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
+        (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.takesAllAddresses ? .max : 1)
+          .map { (SocketAddress($0, server.port), server.isUnreachable) }
+      }
+    }
+    let (main, turn) = (addresses(backup: false), proxy?.turns[upstream.name] ?? 0)
+    proxy?.turns[upstream.name] = turn + 1
+    let ordered = main.indices.map { main[(turn + $0) % main.count] } + addresses(backup: true)
+    proxy?.forwards[existing: number].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
+    connectionFailed(number, nil, in: place, at: now, into: &out)
+  }
+
+  /// Tries a request's next server, or gives up. Without a failure it has tried none yet.
+  private mutating func connectionFailed(
+    _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+  ) {
+    guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
+    if kind == .nginx, let failure {
+      let cause =
+        failure == .refused
+        ? "connect() failed (111: Connection refused)"
+        : failure == .noRoute
+          ? "connect() failed (113: No route to host)" : "upstream timed out (110: Connection timed out)"
+      let line =
+        "[error] 30#30: *\(number) \(cause) while \(forward.isConnected ? "reading response header from" : "connecting to") upstream\n"
+      out.post(.write(.error, Array(line.utf8)))
+    }
+    if forward.untried.isEmpty || forward.isConnected {
+      let isLate = failure == .timedOut && (forward.isConnected || kind != .caddy)
+      let status =
+        kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty ? 503 : isLate ? 504 : 502
+      _ = relay(nil, failingWith: status, of: number, in: place, at: now, into: &out)
+      return
+    }
+    drop(number, into: &out)
+    let (next, socket) = (forward.untried.removeFirst(), (proxy?.lastSocket ?? 0) + 1)
+    proxy?.lastSocket = socket
+    proxy?.forwards[socket] = forward
+    proxy?.deadlines.set(socket, to: now + forward.upstream.connectTimeout)
+    if !next.isUnreachable { out.post(.dial(.own(socket), to: next.address)) }
+  }
+
+  private mutating func drop(_ number: Int, into out: inout Outbox<NetOrder>) {
+    proxy?.forwards[number] = nil
+    proxy?.deadlines.cancel(number)
+    out.post(.close(.own(number)))
+  }
+
+  /// Gives the client an upstream's answer, or the proxy's error where there is none.
+  private mutating func relay(
+    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: NetPlace, at now: Instant,
+    into out: inout Outbox<NetOrder>
+  ) -> Bool {
+    guard let forward = proxy?.forwards[number] else { return true }
+    drop(number, into: &out)
+    guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
+      return true
+    }
+    let filling = Filling(
+      place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
+    if let answer, let status = answer.status {
+      let own =
+        ["connection", "content-length", "transfer-encoding", "keep-alive", "date"]
+        + (site.style == .nginx ? ["server"] : [])
+      let added = forward.route.responseHeaders.map {
+        WebMessage.Header($0.name, filling.expanded($0.value, port: connection.port))
+      }
+      var head = WebHead(status: status, type: answer.header("Content-Type") ?? "")
+      head.own = (answer.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
+        ($0.name, Array($0.value.utf8))
+      }
+      send(head, answer.body, filling, forward.client, into: &out)
+    } else {
+      respond(status, nil, [], filling, forward.client, into: &out)
+    }
+    connections.update(forward.client) { $0.isIdleSince = now }
+    serve(forward.client, in: place, at: now, into: &out)
+    return true
+  }
+}
+
+extension Filling {
+  /// A text with nginx's variables filled in.
+  fileprivate func expanded(_ text: String, port: UInt16) -> String {
+    guard text.utf8.contains(UInt8(ascii: "$")), let request else { return text }
+    let client = remote?.ip.description ?? ""
+    func value(_ name: Substring) -> String {
+      switch name {
+      case "host", "server_name": request.hostName
+      case "hostname": place.hostname
+      case "scheme": "http"
+      case "remote_addr": client
+      case "server_addr": place.addresses.first?.description ?? ""
+      case "server_port": String(port)
+      case "request_uri": request.target
+      case "uri": request.path
+      case "is_args": String(request.query.prefix(1))
+      case "args", "query_string": String(request.query.dropFirst())
+      case "request_method": request.method
+      case "proxy_add_x_forwarded_for": (request.header("X-Forwarded-For").map { $0 + ", " } ?? "") + client
+      default:
+        name.hasPrefix("http_") ? request.header(name.dropFirst(5).replacing("_", with: "-").description) ?? "" : ""
+      }
+    }
+    let parts = text.split(separator: "$", omittingEmptySubsequences: false)
+    return parts[0]
+      + parts.dropFirst().map { part in
+        let isBraced = part.hasPrefix("{")
+        let name = part.dropFirst(isBraced ? 1 : 0).prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+        return name.isEmpty ? "$" + part : value(name) + part.dropFirst(name.count + (isBraced ? 2 : 0))
+      }.joined()
+  }
+}

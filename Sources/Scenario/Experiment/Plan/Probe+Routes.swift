@@ -1,0 +1,25 @@
+import EngineTypes
+import SimBase
+
+extension Probe {
+  /// A probe for each router in the services' Traefik labels, on each port that a Traefik publishes. The steady state shows
+  /// which of them lead to the service.
+  static func ofTraefikRoutes(in services: [(key: String, value: JSON)], through published: [Probe]) -> [Probe] {
+    let proxies = services.filter { (try? ImageReference($0.value["image"].string ?? ""))?.lastComponent == "traefik" }
+    let ports = published.filter { probe in proxies.contains { $0.key == probe.service } }
+    let rules = services.filter { service in !proxies.contains { $0.key == service.key } }
+      .flatMap { name, service in
+        (service["deploy"]["labels"].fields ?? []).map { (name, $0.key, $0.value.string ?? "") }
+      }
+      .filter { $0.1.lowercased().wholeMatch(of: /traefik\.http\.routers\.[^.]+\.rule/) != nil }
+    return rules.flatMap { service, _, rule in
+      ports.map { port in
+        var probe = port
+        probe.hostHeader = rule.firstMatch(of: /Host\([`"]([\w.-]+)[`"]/).map { String($0.1) }
+        probe.path = rule.firstMatch(of: /(?:^|[^!])Path(?:Prefix)?\([`"](\/[\w.\/-]*)[`"]/).map { String($0.1) } ?? "/"
+        (probe.onlyConnects, probe.needsSuccess, probe.routedTo) = (false, true, service)
+        return probe
+      }
+    }
+  }
+}
