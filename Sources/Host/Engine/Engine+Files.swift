@@ -127,6 +127,7 @@ extension Engine {
     let above = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }
     if let mount = above.max(by: { $0.target.count < $1.target.count }) {
       let source = sourceTree(of: mount)
+      if path == mount.target, let file = source.bytes(FileTree.lone) { return file }
       // A new volume shows what the image has there.
       if source != FileTree() || mount.kind != .volume { return source.bytes("/" + path.dropFirst(mount.target.count)) }
     }
@@ -141,6 +142,7 @@ extension Engine {
     var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
     if let mount = above.max(by: { $0.target.count < $1.target.count }) {
       let source = sourceTree(of: mount)
+      if source.exists(FileTree.lone) { return nil }
       if source != FileTree() || mount.kind != .volume {
         names = try? source.list("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
       }

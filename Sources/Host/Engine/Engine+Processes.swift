@@ -28,6 +28,8 @@ extension Engine {
         {
           write(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
+          // The loop that reloads beside a running nginx must not end their container.
+          if case .main = owner, order == .checkProxy(reloads: true) { continue }
           _ = obey(.exit(1), of: owner, at: now, into: &out)
           return
         }

@@ -3,7 +3,7 @@ import SimBase
 
 extension FileTree {
   /// The name under which a subtree that is a single file keeps it.
-  private static var lone: String { "/\u{1}" }
+  static var lone: String { "/\u{1}" }
 
   /// What is at a path as a tree of its own; an empty one if nothing is.
   func subtree(at path: String) -> FileTree {

@@ -228,7 +228,7 @@ public struct Process: Sendable {
     var orders = Outbox<ShellOrder>()
     while !commands.isEmpty {
       // Programs speak only when the shell has nothing left to do, and then the lowest number first.
-      if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname) }
+      if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
       commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, dice: &dice, into: &orders)
       if commands[0].shell.takeOutOfMemory() { out.post(.ranOutOfMemory) }
@@ -277,11 +277,14 @@ public struct Process: Sendable {
     return inputs(from: out, of: id)
   }
 
-  private mutating func advancePrograms(at now: Instant, hostname: String) -> [ShellInput] {
+  private mutating func advancePrograms(at now: Instant, hostname: String, into outer: inout Outbox<ProcessOrder>)
+    -> [ShellInput]
+  {
     for id in commands[0].programs.keys {
       guard let due = commands[0].programs[id]?.nextDeadline, due <= now else { continue }
       var out = Outbox<ProcessOrder>()
       commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
+      for case .checkProxy(let reloads) in out.orders { outer.post(.checkProxy(reloads: reloads)) }
       let told = inputs(from: out, of: id)
       if !told.isEmpty { return told }
     }
