@@ -250,7 +250,7 @@ import Testing
       try String(contentsOfFile: command.home + "/" + name, encoding: .utf8)
     }
     #expect(try text("r.csv").contains(#""'=1+<b>""x""",1,port,"s_web:28417""#))
-    #expect(try text("r.xml").contains(#"name="=1+&lt;b&gt;&quot;x&quot;"><failure"#))
+    #expect(try text("r.xml").contains(#"name="=1+&lt;b&gt;&#34;x&#34;"><failure"#))
     #expect(try !text("r.html").contains("<b>"))
   }
 

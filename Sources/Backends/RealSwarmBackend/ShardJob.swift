@@ -1,4 +1,5 @@
 import Control
+import DockerCLI
 import EngineTypes
 import OSSupport
 import SimBase
@@ -86,7 +87,9 @@ package final class ShardJob {
         }
         guard state == "complete", read.insert(id).inserted else { continue }
         let logs = try? engine.send(EngineRequest("GET", "/tasks/\(id)/logs?stdout=1"), limit: .seconds(60))
-        output(Self.text(ofFrames: logs?.status == 200 ? logs?.body ?? [] : []))
+        var frames = LogFrames(isFramed: true)
+        let pieces = frames.take(logs?.status == 200 ? logs?.body ?? [] : [])
+        output(String(decoding: pieces.flatMap(\.0), as: UTF8.self))
       }
     }
     return lastError
@@ -96,16 +99,5 @@ package final class ShardJob {
     do { try engine.call("DELETE", path) } catch {
       ProcessFacts.log("\(path) could not be removed from \(context): \(error.reason)")
     }
-  }
-
-  /// Docker's multiplexed stream: each piece has a head of eight bytes, the last four of which are its length.
-  private static func text(ofFrames bytes: [UInt8]) -> String {
-    var (rest, text) = (bytes[...], [UInt8]())
-    while rest.count >= 8 {
-      let length = rest.dropFirst(4).prefix(4).reduce(0) { $0 << 8 | Int($1) }
-      text += rest.dropFirst(8).prefix(length)
-      rest = rest.dropFirst(8 + length)
-    }
-    return String(decoding: text, as: UTF8.self)
   }
 }

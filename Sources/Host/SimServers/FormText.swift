@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// Reads what forms, queries and cookies say: `vote=a&next=%2Fhome`.
-enum FormText {
+package enum FormText {
   /// What stands after the question mark.
   static func query(of target: String) -> ArraySlice<UInt8> {
     let bytes = Array(target.utf8)
@@ -32,7 +32,7 @@ enum FormText {
   }
 
   /// The bytes as text on a page.
-  static func html(_ bytes: [UInt8]) -> [UInt8] {
+  package static func html(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { byte -> [UInt8] in
       switch byte {
       case UInt8(ascii: "<"): Array("&lt;".utf8)

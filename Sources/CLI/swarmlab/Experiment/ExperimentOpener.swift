@@ -32,11 +32,11 @@ struct ExperimentOpener {
     Terminal.say(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
         .printable)
-    for deed in result.deeds {
-      let words = deed.command.split(separator: " ", maxSplits: 2)
+    for step in result.performedSteps {
+      let words = step.command.split(separator: " ", maxSplits: 2)
       let line =
-        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.typed) \(words[2])" : deed.command
-      Terminal.say("  \(line)\(deed.time >= .seconds(1) ? "   # at \(deed.time.tenths) s" : "")".printable)
+        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.typed) \(words[2])" : step.command
+      Terminal.say("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
     }
     Terminal.say(
       "`\(program) clock resume\(lab.typed)` lets time pass, as docker commands need; `\(program) dashboard\(lab.typed)` shows the swarm."

@@ -31,6 +31,7 @@ struct ShardVerb: ParsableCommand {
 
   func run() throws {
     Terminal.say("build \(Self.build)")
+    // Only another build cannot read the order. The task must complete, so that the caller reads the line above and refuses.
     guard let order = Order(archived: try Files.read(ShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0

@@ -180,7 +180,7 @@ extension WebMessage {
   /// The request as nginx matches it: the path's escapes decoded, and its slashes merged.
   var withNormalPath: WebMessage {
     if !path.contains("%"), !path.includes("//") { return self }
-    let decoded = String(decoding: FormText.decoded(path.replacing("+", with: "%2B").utf8), as: UTF8.self)
+    let decoded = String(decoding: FormText.decoded(path.utf8), as: UTF8.self)
     let merged = decoded.replacing(/\/+/, with: "/").replacing(" ", with: "%20").replacing("?", with: "%3F")
     if merged.utf8.contains(where: { $0 < 32 }) { return self }
     return WebMessage(start: "\(method) \(merged)\(query) HTTP/1.1", headers: headers, body: body)

@@ -25,11 +25,12 @@ struct TraefikDiscovery: Hashable, Sendable {
     let others = settings.section("providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }
+    let isRemote = provider["endpoint"]?.hasPrefix("unix:") == false
     let gap =
-      provider["endpoint"]?.hasPrefix("tcp") == true
-      ? "Docker over TCP as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
+      isRemote
+      ? "a remote Docker endpoint as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
     if let gap { for port in config.ports { config.add(ProxyRoute(port: port, action: .notModelled(gap))) } }
-    if readsSwarm, provider["endpoint"]?.hasPrefix("tcp") != true { config.discovery = self }
+    if readsSwarm, !isRemote { config.discovery = self }
     return config
   }
 

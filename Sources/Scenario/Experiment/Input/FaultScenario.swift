@@ -39,13 +39,13 @@ package struct FaultScenario: Sendable {
     var kinds: [String] = allKinds
 
     func steps(seed: UInt64, services: [String]) -> [Step] {
-      var dice = Dice(seed: seed, label: "experiment/storm")
-      return (0..<count).map { _ in dice.duration(in: .zero..<span) }.sorted().map { time in
-        let kind = dice.pick(kinds) ?? "kill"
-        if kind == "kill-task" { return Step(action: .fault([kind, "one(\(dice.pick(services) ?? ""))"]), time: time) }
+      var rng = Dice(seed: seed, label: "experiment/storm")
+      return (0..<count).map { _ in rng.duration(in: .zero..<span) }.sorted().map { time in
+        let kind = rng.pick(kinds) ?? "kill"
+        if kind == "kill-task" { return Step(action: .fault([kind, "one(\(rng.pick(services) ?? ""))"]), time: time) }
         let amount =
-          kind == "slow" ? ["\(dice.int(in: 50..<400))ms"] : kind == "lossy" ? ["\(dice.int(in: 10..<60))%"] : []
-        return Step(action: .fault([kind, "one(all)"] + amount + ["--for", "\(dice.int(in: 5..<60))s"]), time: time)
+          kind == "slow" ? ["\(rng.int(in: 50..<400))ms"] : kind == "lossy" ? ["\(rng.int(in: 10..<60))%"] : []
+        return Step(action: .fault([kind, "one(all)"] + amount + ["--for", "\(rng.int(in: 5..<60))s"]), time: time)
       }
     }
   }

@@ -2,6 +2,7 @@ import Control
 import EngineTypes
 import Scenario
 import SimBase
+import SimServers
 import World
 
 /// The report for programs. docs/EXPERIMENTS.md lists the keys.
@@ -110,17 +111,7 @@ extension Spread {
 
 extension String {
   /// As text in XML or HTML, also inside an attribute.
-  var markupEscaped: String {
-    printable.unicodeScalars.map { scalar in
-      switch scalar {
-      case "&": "&amp;"
-      case "<": "&lt;"
-      case ">": "&gt;"
-      case "\"": "&quot;"
-      default: String(scalar)
-      }
-    }.joined()
-  }
+  var markupEscaped: String { String(decoding: FormText.html(Array(printable.utf8)), as: UTF8.self) }
 
   /// As a cell that a spreadsheet takes for text, never for a formula.
   fileprivate var csvCell: String {

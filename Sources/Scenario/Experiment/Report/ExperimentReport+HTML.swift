@@ -77,7 +77,7 @@ extension ExperimentReport.Section {
           "<circle cx=\"\(x(length.inSeconds, of: longestOutage, in: dots))\" cy=\"\(y + 7)\" r=\"5\"><title>seed \(seed): \(length.tenths) s</title></circle>"
       }
     }
-    shapes += run.deeds.map {
+    shapes += run.performedSteps.map {
       "<line class=\"step\" x1=\"\(x($0.time))\" x2=\"\(x($0.time))\" y1=\"1\" y2=\"\(bottom)\"><title>\($0.command.markupEscaped)</title></line>"
     }
     for (range, whole) in [(timeline, run.window.inSeconds), (dots, longestOutage)] {
@@ -86,7 +86,7 @@ extension ExperimentReport.Section {
       }
     }
     return
-      "<h3>\(title.markupEscaped) <small>seed \(run.seed): \((run.deeds.first?.command ?? "").markupEscaped)\(run.deeds.count > 1 ? ", …" : "")</small></h3>"
+      "<h3>\(title.markupEscaped) <small>seed \(run.seed): \((run.performedSteps.first?.command ?? "").markupEscaped)\(run.performedSteps.count > 1 ? ", …" : "")</small></h3>"
       + "<svg viewBox=\"0 0 1070 \(bottom + 16)\" role=\"img\" aria-label=\"\(title.markupEscaped): the longest outage is \(run.longestOutage.tenths) s\">\(shapes.joined())</svg>"
   }
 }

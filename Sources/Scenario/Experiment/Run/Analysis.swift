@@ -194,7 +194,7 @@ struct Analysis {
   }
 
   private func lostEarly(at service: RunResult.Measure) -> Int {
-    let times = result.services.firstIndex { $0.name == service.name }.map { observation.deafTimes[$0] } ?? []
+    let times = result.services.firstIndex { $0.name == service.name }.map { observation.notListeningTimes[$0] } ?? []
     return zip(steady.probes, observation.losses).reduce(0) { count, pair in
       count
         + pair.1.count { loss in

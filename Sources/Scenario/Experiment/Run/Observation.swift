@@ -22,7 +22,7 @@ final class Observation {
   /// For each probe.
   private(set) var losses: [[Loss]]
   /// For each service, the times in which a task got traffic before it listened.
-  private(set) var deafTimes: [[Outage]]
+  private(set) var notListeningTimes: [[Outage]]
   /// When something was last amiss.
   private(set) var lastTrouble: Duration = .zero
   private(set) var lastLoss: Duration?
@@ -41,7 +41,7 @@ final class Observation {
     (names, desired) = (steady.replicas.keys, steady.replicas.values)
     services = names.map { RunResult.Measure(name: $0, service: $0) }
     (senders, losses) = (steady.probes.map { _ in nil }, steady.probes.map { _ in [] })
-    deafTimes = names.map { _ in [] }
+    notListeningTimes = names.map { _ in [] }
     census = testbed.census(of: names, from: observer)
   }
 
@@ -74,7 +74,7 @@ final class Observation {
       services[index].endsInOutage = count.serving == 0 && desired[index] > 0
       if services[index].endsShort { services[index].shortages.cover(previous, now) }
       if services[index].endsInOutage { services[index].outages.cover(previous, now) }
-      if count.notListening > 0 { deafTimes[index].cover(previous, now) }
+      if count.notListening > 0 { notListeningTimes[index].cover(previous, now) }
     }
     collectLosses()
     if !isAtFullStrength || isProgressing || census.leader == nil { lastTrouble = now }

@@ -4,7 +4,7 @@ import World
 /// What one scenario came to on one seed. Times count from its beginning.
 package struct RunResult: Sendable, Archivable {
   /// A step as it was carried out, as a command that a person can type.
-  package struct Deed: Sendable, Archivable {
+  package struct PerformedStep: Sendable, Archivable {
     package var time: Duration = .zero
     package var command: String = ""
 
@@ -44,7 +44,7 @@ package struct RunResult: Sendable, Archivable {
   }
 
   package var seed: UInt64 = 0
-  package var deeds: [Deed] = []
+  package var performedSteps: [PerformedStep] = []
   /// Why there is no result.
   package var undecided: String?
   var window: Duration = .zero
@@ -62,7 +62,7 @@ package struct RunResult: Sendable, Archivable {
 
   package mutating func archive(_ a: inout Archive) {
     a.field(&seed)
-    a.field(&deeds)
+    a.field(&performedSteps)
     a.field(&undecided)
     a.field(&window)
     a.field(&hadEffect)

@@ -17,7 +17,7 @@ final class ScenarioRun {
   private let seed: UInt64
   private let observation: Observation
   private lazy var prompts: Prompts = Prompts(on: testbed)
-  private var deeds: [RunResult.Deed] = []
+  private var performedSteps: [RunResult.PerformedStep] = []
   private var causes: Causes = Causes()
   private var drained: Set<HostID> = []
   /// The nodes that the probes keep away from.
@@ -26,7 +26,7 @@ final class ScenarioRun {
   /// When the last step ended, or will with its fault's `--for`.
   private var busyUntil: Duration = .zero
   /// Whether all steps so far show their whole effect promptly, so that a calm swarm stays calm.
-  private var isPrompt: Bool = true
+  private var hasOnlyImmediateEffects: Bool = true
   /// Whether a step has had an effect that leaves no lasting fault to ask.
   private var hadEffect: Bool = false
 
@@ -56,7 +56,9 @@ final class ScenarioRun {
     }
     try watch { isOver }
     var result = try observation.finish()
-    (result.seed, result.deeds, result.hadEffect) = (seed, deeds, hadEffect || testbed.haveFaultsHadEffect)
+    (result.seed, result.performedSteps, result.hadEffect) = (
+      seed, performedSteps, hadEffect || testbed.haveFaultsHadEffect
+    )
     let after = observation.census.leader.flatMap { try? SwarmView(on: testbed, at: $0, nodeNames: steady.nodeNames) }
     result.findings =
       Analysis(plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes)
@@ -71,7 +73,9 @@ final class ScenarioRun {
   private var isOver: Bool {
     if let window { return observation.elapsed >= window }
     let since = observation.elapsed - busyUntil
-    if isPrompt, since >= Self.calm, observation.elapsed - observation.lastTrouble >= Self.calm { return true }
+    if hasOnlyImmediateEffects, since >= Self.calm, observation.elapsed - observation.lastTrouble >= Self.calm {
+      return true
+    }
     return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
   }
 
@@ -130,7 +134,9 @@ final class ScenarioRun {
     }
   }
 
-  private func note(_ command: String) { deeds.append(RunResult.Deed(time: observation.elapsed, command: command)) }
+  private func note(_ command: String) {
+    performedSteps.append(RunResult.PerformedStep(time: observation.elapsed, command: command))
+  }
 
   private func orders(_ words: [String]) throws(ExperimentError) -> [FaultParser.Order] {
     do { return try FaultParser.orders(words, in: testbed.faultContext) } catch {
@@ -154,7 +160,7 @@ final class ScenarioRun {
       switch order.fault {
       case .task(let fault, _, _, _) where !fault.lasts: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
-      default: isPrompt = false
+      default: hasOnlyImmediateEffects = false
       }
     }
   }
@@ -177,10 +183,10 @@ final class ScenarioRun {
   }
 
   private var partition: [String] {
-    var dice = Dice(seed: seed, label: "experiment/partition")
+    var rng = Dice(seed: seed, label: "experiment/partition")
     let (names, managers) = (testbed.firstNodeNames, plan.cluster.managers)
     var workers = Array(names.dropFirst(managers))
-    dice.shuffle(&workers)
+    rng.shuffle(&workers)
     let leader = names[firstLeader?.index ?? 0]
     let minority =
       ([leader] + names.prefix(managers).filter { $0 != leader }).prefix((managers - 1) / 2)
@@ -213,7 +219,7 @@ final class ScenarioRun {
     (hadEffect, causes.isUpdate) = (true, true)
     if let stack {
       // A new version may begin to fail well after its update has completed.
-      isPrompt = false
+      hasOnlyImmediateEffects = false
       note(
         "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
       return try host.deploy(stack)
@@ -232,7 +238,7 @@ final class ScenarioRun {
     var outcome: (output: [UInt8], status: Int?)?
     testbed.scheduler.start { outcome = session.run(line, limit: Self.longestRecovery) }
     try watch { outcome != nil }
-    (hadEffect, isPrompt) = (true, false)
+    (hadEffect, hasOnlyImmediateEffects) = (true, false)
     spare(from: [])
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""

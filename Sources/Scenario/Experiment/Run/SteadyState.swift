@@ -26,9 +26,9 @@ struct SteadyState {
     try Self.deploy(plan, on: testbed)
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
     // So that faults meet every phase of the swarm's timers.
-    var dice = Dice(seed: seed, label: "experiment/phase")
+    var rng = Dice(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
-    try testbed.pass(until: testbed.now + discovery + dice.duration(in: .zero ..< .seconds(5)))
+    try testbed.pass(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
     (probes, gaps) = try usable(plan.probes, on: testbed)
   }
