@@ -17,7 +17,9 @@ struct RealDockerTests {
   }()
 
   private static let content = [
-    ["service", "create", "-d", "--name", "web", "--replicas", "2", "-p", "8080:80", "--label", "tier=front", "nginx"],
+    [
+      "service", "create", "-d", "--name", "web", "--replicas", "2", "-p", "28418:80", "--label", "tier=front", "nginx",
+    ],
     ["service", "create", "-d", "--name", "all", "--mode", "global", "--limit-memory", "64m", "alpine", "sleep", "1d"],
     ["service", "create", "-d", "--name", "stuck", "--constraint", "node.labels.x==1", "nginx"],
     ["network", "create", "-d", "overlay", "--attachable", "front"], ["volume", "create", "--label", "v=1", "vol"],
