@@ -68,12 +68,12 @@ let package = Package(
     module("Core", "EngineTypes", ["Crypto"], settings: alwaysOptimised),
 
     module("Host", "Addresses", ["SimBase"]),
-    module("Host", "Shell", ["Crypto"]),
+    module("Host", "Shell", ["Archives", "Crypto"]),
     module("Host", "SimSockets", ["EngineTypes"]),
     module("Host", "NetTools", ["SimSockets"]),
     module("Host", "SimServers", ["SimSockets", "YAML"]),
     module("Host", "Workloads", ["Shell", "SimServers"]),
-    module("Host", "Engine", ["Addresses", "Archives", "NetTools", "Workloads"]),
+    module("Host", "Engine", ["Addresses", "NetTools", "Workloads"]),
     module("Host", "Dataplane", ["Engine", "SimKernel"]),
 
     module("Swarm", "Raft", ["SimBase"]),

@@ -148,6 +148,15 @@ class Reports(Stage):
         self.click("Play")
         self.shows("#why", "marks worker1 Down")
 
+    def test_what_is_not_modelled_is_listed_while_it_is_in_use(self):
+        self.up()
+        page = self.open(self.address)
+        self.docker(*"service create -d --name slow --limit-cpu 0.5 nginx".split())
+        self.advance("10s")
+        self.shows("#unmodelled", "slow: CPU and I/O limits slow nothing down")
+        self.docker("service", "rm", "slow")
+        expect(page.locator("#unmodelled")).to_be_hidden(timeout=15_000)
+
     def test_what_users_write_stays_text_and_secrets_stay_out(self):
         self.up("--bare", "--node", "constructor")
         for words in (

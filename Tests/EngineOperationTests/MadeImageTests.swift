@@ -155,8 +155,11 @@ import Testing
     "a build says by what its image will behave, before its last lines",
     arguments: [
       ("FROM nginx\nCOPY app.py /\n", "Behaves as its command says: nginx"),
-      ("FROM python\nCOPY app.py /\nCMD python app.py\n", "Behaves like stackdemo: its program app.py is known"),
-      ("FROM python\nCMD python main.py\n", "Behaves like get-started: its name is known"),
+      (
+        "FROM python\nCOPY app.py /\nCMD python app.py\n",
+        "Behaves like stackdemo: its program app.py is modelled, not run"
+      ),
+      ("FROM python\nCMD python main.py\n", "Behaves like get-started: its name is known. It is modelled, not run"),
     ]) func behaviour(file: String, sentence: String) throws
   {
     var bench = Bench.plain()

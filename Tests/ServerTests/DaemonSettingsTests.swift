@@ -1,3 +1,4 @@
+import Engine
 import SimBase
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 
 @Suite struct DaemonSettingsTests {
   private func settings(_ line: String) throws(LabError) -> DaemonSettings {
-    try DaemonSettings(line.split(separator: " ").map(String.init))
+    try DaemonSettings(commandLine: line.split(separator: " ").map(String.init))
       .completed(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
   }
 

@@ -12,7 +12,8 @@ import Testing
       .flatMap { $0.components(separatedBy: "```")[0].split(separator: "\n") }
     let commands = lines.filter { $0.hasPrefix("$ ") && !$0.hasPrefix("$ make") }.map { $0.dropFirst(2) }
     try #require(commands.count > 10)
-    let result = try Command().script(commands.joined(separator: "\n"))
+    // Tests run side by side, and lessons publish 8080 too.
+    let result = try Command().script(commands.joined(separator: "\n").replacing("8080", with: "28419"))
     for line in lines where !line.hasPrefix("$ ") { #expect(result.out.contains(line)) }
   }
 

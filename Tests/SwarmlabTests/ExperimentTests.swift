@@ -168,6 +168,13 @@ import Testing
     #expect(lines == ["1", "1", "1"])
   }
 
+  @Test("outside servers are assumed, and what has no effect is listed") func outsideServers() throws {
+    let logging = "    logging: {driver: fluentd, options: {fluentd-address: 'logs.test:24225'}}\n    deploy:"
+    let found = try report(Self.sound.replacing("    deploy:", with: logging), "--seeds 1 --fault 'kill-task s_web.1'")
+    #expect(found.assumed.contains("the server logs.test:24225 is outside the lab, and always answers"))
+    #expect(found.notCovered.contains("s_web: its log is kept for `docker logs`, and not sent by fluentd"))
+  }
+
   @Test("what a production stack expects is supplied, and listed") func assumptions() throws {
     let stack = """
       services:

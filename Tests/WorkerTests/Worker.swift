@@ -120,7 +120,7 @@ struct Worker {
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
       case .record(let bytes): disk.append(bytes)
       case .rewriteRecords(let records): disk = records
-      case .disconnect, .registered, .message, .noticed: break
+      case .disconnect, .registered, .message, .noticed, .log: break
       }
     }
   }

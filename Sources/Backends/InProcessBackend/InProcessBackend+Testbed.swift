@@ -19,6 +19,8 @@ extension InProcessBackend: Testbed {
   package var faultContext: any FaultContext { simulation.world }
   package var samplingInterval: Duration { .milliseconds(200) }
 
+  package var unmodelled: [String] { simulation.world.unmodelled }
+
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
       || simulation.world.faults.active.contains { simulation.world.effect(of: $0).isAny }

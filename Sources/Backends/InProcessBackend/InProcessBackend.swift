@@ -86,7 +86,8 @@ package final class InProcessBackend: ClusterBackend {
   }
 
   package func files(of node: String) -> FileTree? {
-    simulation.world.host(named: node).map { simulation.world.files(of: $0) }
+    guard let host = simulation.world.host(named: node) else { return nil }
+    return simulation.world.files(of: host)
   }
 
   package func apply(_ changes: FileChanges, to node: String) {

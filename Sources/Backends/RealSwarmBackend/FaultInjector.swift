@@ -101,6 +101,7 @@ final class FaultInjector {
     case .powerCut(let host): all = try of("power-cut", host)
     case .wipe(let host): all = try of("wipe", host)
     case .stop(let host): all = try of("stop", host)
+    case .firewall: throw .malformed("a real node's firewall is switched on at that node")
     case .fullDisk(let host): all = try of("fill-disk", host)
     case .narrowMTU(let host, let size): all = try of("mtu", host, ["bytes": String(size)])
     case .skew(let host, let span): all = try of("skew", host, ["seconds": String(span.seconds)])

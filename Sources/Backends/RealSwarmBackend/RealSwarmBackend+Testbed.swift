@@ -9,6 +9,7 @@ extension RealSwarmBackend: Testbed {
   package var faultContext: any FaultContext { faults.context }
   package var samplingInterval: Duration { .milliseconds(500) }
   package var haveFaultsHadEffect: Bool { true }
+  package var unmodelled: [String] { [] }
 
   package func inject(_ order: FaultParser.Order) throws(LabError) { try faults.carryOut([order]) }
 

@@ -3,7 +3,7 @@ import OSSupport
 import Personas
 import YAML
 
-/// Which images there are beside the built-in ones.
+/// Which images there are beside the built-in ones, and which servers beside the lab's.
 struct ImageOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
@@ -11,9 +11,23 @@ struct ImageOptions: ParsableArguments {
       valueName: "path"))
   var personas: String?
   @Flag(help: "Refuse images that nobody described, as Docker Hub would.") var strictImages = false
+  @Option(
+    help: ArgumentHelp(
+      "An NFS or SMB server or a log collector outside the lab, which is taken to be there. May be given many times.",
+      valueName: "host[:port]"))
+  var outsideServer: [String] = []
+
+  func validate() throws {
+    for address in outsideServer {
+      let parts = address.split(separator: ":", omittingEmptySubsequences: false)
+      let isHost = !parts[0].isEmpty && parts[0].allSatisfy { $0.isLetter || $0.isNumber || ".-_".contains($0) }
+      if isHost, parts.count == 1 || parts.count == 2 && UInt16(parts[1]) != nil { continue }
+      throw ValidationError("--outside-server \(address): write it as 10.0.0.9 or logs.example.com:24224.")
+    }
+  }
 
   /// Whether the command line says anything about images.
-  var areGiven: Bool { personas != nil || strictImages }
+  var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// The images that a new lab has.
   func shelf() throws -> PersonaShelf { try shelf(strict: strictImages, besides: nil) }
@@ -23,9 +37,12 @@ struct ImageOptions: ParsableArguments {
     let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []
     for path in paths { files += try ImageOptions.files(at: path) }
-    do throws(YAMLFileError) { return try PersonaShelf(files, isStrict: strict || strictImages) } catch {
+    var shelf: PersonaShelf
+    do throws(YAMLFileError) { shelf = try PersonaShelf(files, isStrict: strict || strictImages) } catch {
       throw LabError.refused(error.description)
     }
+    shelf.outsideServers = outsideServer
+    return shelf
   }
 
   private static func files(at path: String) throws -> [PersonaFile] {

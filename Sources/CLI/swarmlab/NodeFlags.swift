@@ -13,7 +13,9 @@ enum NodeFlags {
       let (pattern, flags) = try split(option)
       if FaultParser.matches(pattern, node) { words += DaemonFlags.words(flags) }
     }
-    do { return try DaemonFlags(words) } catch { throw LabError.malformed("--dockerd for \(node): \(error.text)") }
+    do { return try DaemonFlags(words) } catch {
+      throw LabError.malformed("--dockerd for \(node): \(error.text). `swarmlab dockerd --help` lists the flags.")
+    }
   }
 
   /// Refuses an option that means no node at all.

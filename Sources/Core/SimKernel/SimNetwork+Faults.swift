@@ -13,6 +13,9 @@ extension SimNetwork {
     var rejectingPorts: Table<UInt64, Bool> = [:]
     /// Ports that get no datagrams. The swarm's own messages are none.
     var blockedDatagrams = Table<UInt64, Bool>()
+    var firewalls: Table<HostID, [Firewall]> = [:]
+    /// Where firewalls see a host come from.
+    var addresses: Table<HostID, IPv4Address> = [:]
     /// Messages and dials that could not pass, by pair of hosts.
     var stopped = Table<UInt64, UInt64>()
 
@@ -31,7 +34,7 @@ extension SimNetwork {
 
     func pass(_ connection: Connection) -> Bool {
       let (from, to, port) = (connection.dialler.host, connection.acceptor.host, connection.address.port)
-      if !opens(from, to) { return false }
+      if !opens(from, to) || action(on: port, from: from, to: to, datagrams: false) != .allow { return false }
       return blockedPorts.isEmpty
         || !(blockedPorts.contains(place(to, port)) || blockedPorts.contains(place(from, port)))
     }

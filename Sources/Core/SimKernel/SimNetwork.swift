@@ -66,15 +66,19 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   /// Gives a host its address. The first host of an address is who answers where nothing listens.
   public mutating func attach(_ host: HostID, ip: String) {
-    if !hosts.contains(ip) { hosts[ip] = host }
+    cables.addresses[host] = IPv4Address(ip)
+    if hosts.contains(ip) { return }
+    hosts[ip] = host
+    for address in listeners.keys where sharedAddresses == nil && address.ip == ip { listeners[address] = nil }
   }
 
   /// Takes an address from a host that is gone for good.
   public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
-  /// Opens a port of an address; a host that had it loses it, unless they share a machine.
+  /// Opens a port of an address, unless that is another host's. On a shared machine the first to ask has it.
   public mutating func listen(_ host: HostID, at address: NetAddress) {
-    if sharedAddresses == nil || !listeners.contains(address) { listeners[address] = host }
+    let isFree = sharedAddresses == nil ? hosts[address.ip] ?? host == host : !listeners.contains(address)
+    if isFree { listeners[address] = host }
   }
 
   /// Closes a port; its connections stay.
@@ -102,8 +106,10 @@ public struct SimNetwork<Message: Sendable>: Sendable {
       wires.schedule.append((.arrive(id), arrival))
     } else {
       cables.noteStopped(from, to)
-      if rejects(address.port, from: from, at: to) {
-        connection.isRoutable = false
+      let action =
+        cables.opens(from, to) ? cables.action(on: address.port, from: from, to: to, datagrams: false) : .drop
+      if rejects(address.port, from: from, at: to) || action == .refuse || action == .prohibit {
+        connection.isRoutable = action == .refuse
         wires.schedule.append((.refused(id), now + wires.delay(on: connection)))
       }
     }

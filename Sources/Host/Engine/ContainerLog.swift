@@ -165,7 +165,7 @@ struct LogRotation: Sendable, Equatable {
 
   /// Nil where a log grows for ever, as json-file lets it unless it is told otherwise.
   init?(_ host: HostConfig) {
-    let isFile = ["", "json-file"].contains(host.logDriver)
+    let isFile = host.logDriver == "json-file"
     if isFile && host.logOptions.isEmpty { return nil }
     // What no driver here sends anywhere is read from a copy that is kept as the local driver keeps its own.
     let size = host.logOptions["max-size"].flatMap { LogRotation.size(of: $0, unit: isFile ? 1_000 : 1_024) }

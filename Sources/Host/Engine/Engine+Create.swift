@@ -51,6 +51,8 @@ extension Engine {
   public mutating func create(
     _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
+    var spec = spec
+    spec.host = Shared(spec.host.value.withLogDefaults(of: config.daemon))
     try validate(spec)
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try image(spec.config.value.image)

@@ -219,6 +219,7 @@ extension Engine {
     try checkInterfaceName(of: endpoint, in: number)
     endpoint.isNamed = true
     disk.containers[existing: number].endpoints.append(endpoint)
+    noteMachine(number) { .rewired($0, isConnected: true) }
     if !memory.running.contains(number) { return }
     memory.running[existing: number].hasStaleFiles = true
     do { try bringUp(container.endpoints.count, of: number) } catch {
@@ -259,6 +260,7 @@ extension Engine {
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
     if endpoint.isUp && record.hasSwarmAddresses { tell(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
+    noteMachine(number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
     if endpoint.isUp { post(networkEvent("disconnect", record, container: container.id, at: now), into: &out) }
   }

@@ -124,8 +124,7 @@ extension Engine {
     let path = FileTree.normal(path)
     if let file = memory.handedFiles[number]?.first(where: { FileTree.normal($0.path) == path }) { return file.bytes }
     let container = disk.containers[existing: number]
-    let above = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }
-    if let mount = above.max(by: { $0.target.count < $1.target.count }) {
+    if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
       if path == mount.target, let file = source.bytes(FileTree.lone) { return file }
       // A new volume shows what the image has there.
@@ -138,9 +137,8 @@ extension Engine {
   func names(in path: String, of number: ContainerNumber) -> [String]? {
     let path = FileTree.normal(path)
     let container = disk.containers[existing: number]
-    let above = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }
     var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
-    if let mount = above.max(by: { $0.target.count < $1.target.count }) {
+    if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
       if source.exists(FileTree.lone) { return nil }
       if source != FileTree() || mount.kind != .volume {
@@ -189,7 +187,7 @@ extension Engine {
     let mounts = disk.containers[existing: number].mounts
     var seen = memory.seenMounts[number] ?? []
     for (index, mount) in mounts.enumerated() {
-      fillNewVolume(mount, from: files)
+      fillNewVolume(mount, from: files, at: now)
       let source = sourceTree(of: mount)
       // Nobody else writes into its memory.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
@@ -230,8 +228,11 @@ extension Engine {
       if tree == memory.seenMounts[number]?[index] { continue }
       memory.seenMounts.update(number) { $0[index] = tree }
       switch mount.kind {
-      case .volume where mount.part == "/": disk.volumes.update(mount.source) { $0.files = tree }
-      case .volume: disk.volumes.update(mount.source) { $0.files.graft(tree, at: mount.part, at: now) }
+      case .volume where mount.part == "/": setFiles(tree, ofVolume: mount.source, at: now)
+      case .volume:
+        var whole = wholeTree(of: mount)
+        whole.graft(tree, at: mount.part, at: now)
+        setFiles(whole, ofVolume: mount.source, at: now)
       case .bind: disk.machineFiles.graft(tree, at: mount.source, at: now)
       case .tmpfs, .npipe, .image: break
       }
@@ -272,18 +273,17 @@ extension Engine {
 
   /// All files of the volume or the image that a mount shows a part of.
   func wholeTree(of mount: Mount) -> FileTree {
-    let tree =
-      mount.kind == .image ? (try? image(mount.source)).map { freshFiles(of: $0) } : disk.volumes[mount.source]?.files
-    return tree ?? FileTree()
+    mount.kind == .image
+      ? (try? image(mount.source)).map { freshFiles(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
 
   /// A new volume takes over what the image has where it is mounted.
-  private mutating func fillNewVolume(_ mount: Mount, from files: FileTree) {
+  private mutating func fillNewVolume(_ mount: Mount, from files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNotFilled, mount.details.subpath.isEmpty,
-      disk.volumes[mount.source]?.files == FileTree()
+      wholeTree(of: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)
-    disk.volumes.update(mount.source) { $0.files = tree }
+    if tree != FileTree() { setFiles(tree, ofVolume: mount.source, at: now) }
   }
 }
 
@@ -328,6 +328,15 @@ extension FileEntry {
 }
 
 extension Container {
+  /// The innermost mount that holds a path, with its target in normal form.
+  fileprivate func mount(above path: String) -> Mount? {
+    mounts.compactMap { given in
+      var mount = given
+      mount.target = FileTree.normal(given.target)
+      return path == mount.target || path.hasPrefix(mount.target + "/") ? mount : nil
+    }.max { $0.target.count < $1.target.count }
+  }
+
   /// Whether a path is on the container's own disk: not mounted, and not written by the engine.
   func owns(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]

@@ -81,6 +81,10 @@ extension Engine {
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     switch name {
     case "hostname":
+      if words.dropFirst().contains(where: { !$0.hasPrefix("-") }) {
+        let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
+        return Finished(code: 1, error: "hostname: sethostname: \(reason)\n")
+      }
       let addresses = container.endpoints.compactMap { $0.address?.description }
       return Finished(
         output: words.contains("-i") || words.contains("-I")
@@ -101,6 +105,10 @@ extension Engine {
       return Finished(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
     case "df": return Finished(output: MountTable(kernel(of: number, at: now)).usage(command))
     case "free": return Finished(output: memoryTable())
+    case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
+      let reason =
+        container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
+      return Finished(code: 1, error: "mount: \(reason)\n")
     case "mount": return Finished(output: MountTable(kernel(of: number, at: now)).text)
     case "ping":
       // Busybox's makes its own packets.
@@ -109,13 +117,18 @@ extension Engine {
       }
       return Finished(code: 1, error: "ping: permission denied (are you root?)\n")
     case "apk", "apt", "apt-get":
+      if words.contains(where: ["del", "purge", "remove"].contains) {
+        return Finished(error: "swarmlab: removing packages is not modelled; they stay\n")
+      }
       var files = takeFiles(number, at: now)
       defer { putFiles(files, number, at: now) }
       do throws(FileError) { return Finished(output: try PackageManager.run(words, on: &files, at: now)) } catch {
         return Finished(code: 1, error: "\(name): \(PackageManager.listPath): \(error.sentence)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = missingDevice(words, of: number) { return Finished(code: 1, error: refusal) }
+      if let refusal = refusalToChange(words, of: number) ?? missingDevice(words, of: number) {
+        return Finished(code: 1, error: refusal)
+      }
       return Finished(output: networkListing(words, of: number) ?? "")
     default: return checkServer(words, of: number)
     }

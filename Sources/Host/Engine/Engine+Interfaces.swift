@@ -1,4 +1,5 @@
 import Crypto
+import Shell
 import SimBase
 import SimSockets
 import Workloads
@@ -42,9 +43,36 @@ extension Engine {
     case "ifconfig": return configuration(shown, hasLoopback: hasLoopback)
     case "route": return routingTable(interfaces)
     case "arp": return ""
-    case "netstat", "ss": return sockets(words, of: number)
+    case "netstat", "ss":
+      return OpenSocket.listing(openPorts(of: number).map { OpenSocket($0.number, $0.transport) }, words)
     default: return nil
     }
+  }
+
+  /// What such a command says that would change something; nil for one that only shows.
+  func refusalToChange(_ words: [String], of number: ContainerNumber) -> String? {
+    let (name, plain) = (words[0].split(separator: "/").last ?? "", words.dropFirst().filter { !$0.hasPrefix("-") })
+    let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
+    let changes =
+      switch name {
+      case "ifconfig": plain.count > 1
+      case "arp": words.contains("-s") || words.contains("-d")
+      default: plain.dropFirst(name == "ip" ? 1 : 0).first.map(verbs.contains) ?? false
+      }
+    let objects = ["address", "link", "route", "neighbour", "neighbor"]
+    if !changes {
+      guard name == "ip", let object = plain.first, !objects.contains(where: { $0.hasPrefix(object) }) else {
+        return nil
+      }
+      return "ip: '\(object)' is not modelled; there are address, link and route\n"
+    }
+    if !disk.containers[existing: number].host.value.capabilities.contains(Capabilities(named: "NET_ADMIN") ?? []) {
+      let call = words.contains("mtu") ? "SIOCSIFMTU" : plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
+      return "\(name): \(call): Operation not permitted\n"
+    }
+    return
+      "\(name): changing interfaces and routes is not modelled; use `swarmlab chaos mtu`, `chaos cut`, or for a node's "
+      + "address `docker network connect --ip` on the laptop\n"
   }
 
   /// What `ip link show` and `ip address show` say of a device that is not there; nil for any other command.
@@ -182,25 +210,6 @@ extension Engine {
 
 
       """
-  }
-
-  /// The ports on which the container's programs listen. Connections come and go too quickly to be seen.
-  private func sockets(_ words: [String], of number: ContainerNumber) -> String {
-    let ports = openPorts(of: number)
-    let isShort = words.first?.hasSuffix("ss") ?? false
-    if isShort {
-      let rows = ports.map { port in
-        "LISTEN".padded(to: 9) + "0".padded(to: 9) + "511".padded(to: 9) + "0.0.0.0:\(port.number)".padded(to: 23)
-          + "0.0.0.0:*\n"
-      }
-      return "State    Recv-Q   Send-Q   Local Address:Port     Peer Address:Port\n" + rows.joined()
-    }
-    let rows = ports.map { port in
-      port.transport.name.padded(to: 6) + "     0      0 " + "0.0.0.0:\(port.number)".padded(to: 24)
-        + "0.0.0.0:*".padded(to: 24) + (port.transport == .tcp ? "LISTEN      " : "") + "\n"
-    }
-    return "Active Internet connections (only servers)\n"
-      + "Proto Recv-Q Send-Q Local Address           Foreign Address         State       \n" + rows.joined()
   }
 }
 

@@ -16,6 +16,12 @@ public enum MachineNews: Sendable, Equatable {
   case resumed(ContainerID)
   /// It is gone, and its disk with it.
   case gone(ContainerID)
+  /// It was connected to a network, or disconnected from one.
+  case rewired(ContainerID, isConnected: Bool)
+  /// Its daemon is to read its configuration again.
+  case reload(ContainerID)
+  /// Somebody administers it; `answerNodeCommand` is due.
+  case command(ContainerID, id: Int, [String])
 }
 
 /// Containers that are machines: those of the image `docker:dind`, where the engine is the laptop's own. The engine runs their
@@ -110,11 +116,9 @@ extension Engine {
     putFiles(takeFiles(number, at: now), number, at: now)
   }
 
-  /// The machine's own files as its shell sees them.
-  public var filesForShell: FileTree {
-    var files = disk.machineFiles
-    if files.text("/etc/hostname") == "" { try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero) }
-    return files
+  /// The containers in which commands run.
+  public var containersWithExecs: [ContainerID] {
+    memory.execs.compactMap { $0.value.isRunning ? disk.containers[$0.value.host]?.id : nil }
   }
 
   /// The files of a machine that nobody has changed.
@@ -123,6 +127,7 @@ extension Engine {
   /// The paths of the machine that its containers have mounted.
   public var mountedPaths: [String] {
     containers.flatMap { $0.mounts.filter { $0.kind == .bind }.map(\.source) }
+      + volumes.compactMap { if case .folder(let path) = storage(ofVolume: $0.name) { path } else { nil } }
   }
 
   /// What a container runs: an engine in one needs more rights than most have.

@@ -130,6 +130,7 @@ extension Engine {
     case .feed(let external, let bytes): return tellTool(external, of: owner, .input(bytes), at: now, into: &out)
     case .endFeed(let external): return tellTool(external, of: owner, .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
+      if endNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
       return tellTool(external, of: owner, .signal(Int(signal.number)), at: now, into: &out)
     }
     return []
@@ -142,6 +143,7 @@ extension Engine {
     guard let (number, _) = process(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
+    if startNodeCommand(command, external, for: owner, in: number) { return [] }
     if !persona.canStart(command.arguments) { return [.notFound(external)] }
     if let done = runInside(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
@@ -208,6 +210,7 @@ extension Engine {
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate
+    setting.isMachine = machineFlags(of: number) != nil
     setting.clockSkew = condition(in: container.id).clockSkew
     setting.signalsSuccessor = !self.config.behavesAsInFormat1
     return setting

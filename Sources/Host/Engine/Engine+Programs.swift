@@ -112,9 +112,15 @@ extension Engine {
   }
 
   /// What works by itself, without being asked, begins when the container's main program has come up.
-  mutating func startWorkers(of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func startWorkers(
+    of number: ContainerNumber, isReloading: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     guard let run = memory.running[number], !run.hasStartedWorkers, run.process?.isServing ?? false else { return }
     memory.running[existing: number].hasStartedWorkers = true
+    // A start script may have written a proxy's configuration.
+    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading, persona(of: number).value.proxyKind != nil {
+      findServices(of: number, at: now)
+    }
     for (index, service) in services(of: number).enumerated() where service.port == nil {
       _ = server(index, of: number, at: now, into: &out)
     }
@@ -174,6 +180,7 @@ extension Engine {
   /// A process is gone, and with it the commands that ran for it.
   mutating func endTools(of owner: ProcessOwner) {
     endRealProcess(of: owner)
+    for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
     if memory.programs.isEmpty { return }
     endPrograms { program in
       if case .command(let starter, _) = program.role { starter == owner } else { false }

@@ -196,8 +196,9 @@ extension Engine {
 
   /// Whether the engine asks a registry in the clear, should it not speak TLS.
   public func trusts(registry address: String) -> Bool {
-    let words = config.daemon.words
-    if words.contains("--insecure-registry=\(address)") { return true }
-    return zip(words, words.dropFirst()).contains { $0 == "--insecure-registry" && $1 == address }
+    let ip = IPv4Address(String(address.prefix { $0 != ":" }))
+    return config.daemon.settings.list("insecure-registry").contains { entry in
+      [address, "http://" + address].contains(entry) || ip.flatMap { IPv4Subnet(entry)?.contains($0) } == true
+    }
   }
 }

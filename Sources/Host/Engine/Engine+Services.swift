@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 import SimServers
 import SimSockets
@@ -45,9 +46,32 @@ extension Engine {
     let isUntouched =
       container.mounts.isEmpty && memory.handedFiles[number]?.isEmpty != false && container.files == nil
       && disk.images[container.image]?.isOwn != true
+    if kind == .nginx, let error = nginxStartError(in: number) {
+      return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
+    }
     if kind == .nginx, isUntouched { return nil }
     _ = freshFiles(of: number)
     return kind.configuration(in: place(of: number))
+  }
+
+  /// Why the official nginx does not start in a hardened container, unless it was told of other folders.
+  private func nginxStartError(in number: ContainerNumber) -> String? {
+    let container = disk.containers[existing: number]
+    let (host, user) = (container.host.value, container.config.value.user)
+    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), knownPersona(of: number).name == "nginx",
+      ["", "0", "root"].contains(user),
+      contents(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
+    else { return nil }
+    func isWritable(_ path: String) -> Bool {
+      !host.isReadOnly || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normal($0.target)) }
+    }
+    let cache = "/var/cache/nginx/client_temp"
+    if !isWritable(cache) { return "mkdir() \"\(cache)\" failed (30: Read-only file system)" }
+    if !host.capabilities.contains(.changeOwner) {
+      return "chown(\"\(cache)\", 101) failed (1: Operation not permitted)"
+    }
+    return ["/run", "/var/run"].contains(where: isWritable)
+      ? nil : "open() \"/run/nginx.pid\" failed (30: Read-only file system)"
   }
 
   /// The configuration with which a container's reverse proxy was started.
@@ -63,7 +87,7 @@ extension Engine {
     endPrograms { if case .server = $0.role { $0.container == number } else { false } }
     memory.running.update(number) { ($0.servers, $0.hasStartedWorkers) = ([:], false) }
     findServices(of: number, isReloading: true, at: now)
-    startWorkers(of: number, at: now, into: &out)
+    startWorkers(of: number, isReloading: true, at: now, into: &out)
   }
 
   /// A service has published ports of its tasks: a program of which nothing is known answers there.
@@ -73,6 +97,14 @@ extension Engine {
       run.services.removeAll { $0.port == Self.anyPort }
       run.services.add(ports.map { ContainerPort($0.target, $0.transport) })
     }
+  }
+
+  /// After how long a silence a container probes its connections: redis by its own default, others by the kernel's.
+  public func keepaliveTime(of id: ContainerID) -> Duration {
+    guard let number = disk.numbers[id] else { return .seconds(7_200) }
+    if services(of: number).contains(where: { $0.server == .redis }) { return .seconds(300) }
+    let setting = disk.containers[existing: number].host.value.sysctls["net.ipv4.tcp_keepalive_time"]
+    return .seconds(setting.flatMap { Int32($0) }.map(Int64.init) ?? 7_200)
   }
 
   /// The command that has opened a port of a container; nil if none has.

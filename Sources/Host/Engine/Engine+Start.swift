@@ -64,6 +64,10 @@ extension Engine {
     let launch: Launch
     do throws(EngineError) {
       try checkLinks(of: number)
+      if !isReal(number) {
+        try mountVolumes(of: number)
+        if let fault = disk.containers[existing: number].host.value.logStartFault { throw .logDriver(fault) }
+      }
       try checkRuntimeSettings(of: number, at: now)
       launch = try isReal(number) ? Engine.standIn : permitted(resolveCommand(of: number, at: now), in: number)
     } catch {
@@ -73,7 +77,9 @@ extension Engine {
       throw refuseStart(number, error, code: code, at: now, into: &out)
     }
     noteMounts("mount", number, at: now, into: &out)
-    let ready = now + drawCost(config.costs.start) + gossipDelay(of: number)
+    let needs = serverNeeds(of: number)
+    if let needs { memory.serverNeeds.append(needs) }
+    let ready = needs == nil ? now + drawCost(config.costs.start) + gossipDelay(of: number) : .distantFuture
     memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
     if isReal(number) { orderStart(of: number) }
     reschedule(number)
@@ -82,7 +88,7 @@ extension Engine {
   /// The first container on an overlay waits for that network's table, until the connection for it has timed out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
-  private func gossipDelay(of number: ContainerNumber) -> Duration {
+  func gossipDelay(of number: ContainerNumber) -> Duration {
     guard waitsForGossipInVain, !config.behavesAsInFormat1 else { return .zero }
     let isFirst = disk.containers[existing: number].endpoints.contains { endpoint in
       guard let record = disk.networks[endpoint.network] else { return false }
@@ -101,6 +107,20 @@ extension Engine {
       erase(number, withVolumes: true, at: now, into: &out)
     }
     return error
+  }
+
+  /// A container that is starting will not run after all.
+  mutating func failStart(
+    _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
+    disk.containers[existing: number].state.error = error.message
+    out.post(.startFailed(disk.containers[existing: number].id, error))
+    // Who has asked it to stop meanwhile waits for its end.
+    if !memory.running[existing: number].asked.isEmpty { return finish(number, code: code, at: now, into: &out) }
+    memory.running[number] = nil
+    cancelRestart(number, at: now)
+    leaveNetworks(number, at: now, into: &out)
+    _ = refuseStart(number, error, code: code, at: now, into: &out)
   }
 
   /// Whether a container has been asked to start, and its process has yet to begin.
@@ -162,7 +182,12 @@ extension Engine {
     }
     guard let phase = memory.running[number]?.phase else { return }
     switch phase {
-    case .starting(let instant): if instant <= now { becomeRunning(number, at: now, into: &out) }
+    case .starting(let instant):
+      if instant > now { return }
+      guard let failure = memory.running[existing: number].startFailure else {
+        return becomeRunning(number, at: now, into: &out)
+      }
+      failStart(number, .system(failure), code: 128, at: now, into: &out)
     case .ending(let code, let instant): if instant <= now { finish(number, code: code, at: now, into: &out) }
     case .running:
       if let killAt = memory.running[existing: number].killAt, killAt <= now {

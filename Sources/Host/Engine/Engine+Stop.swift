@@ -174,6 +174,7 @@ extension Engine {
     case .running:
       if memory.running[existing: number].hungAt != nil, signal != .kill { return }
       if memory.running[existing: number].pausedAt != nil { thaw(number, at: now) }
+      if signal.number == 1 { noteMachine(number) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadProxy(of: number, at: now, into: &out) }
       for server in memory.running[existing: number].servers.values {
         _ = tell(server, .signal(Int(signal.number)), at: now, into: &out)

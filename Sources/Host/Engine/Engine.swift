@@ -158,6 +158,8 @@ struct EngineMemory: Sendable {
   var endpointNews: [EndpointNews] = []
   /// What has become of containers that are machines.
   var machineNews: [MachineNews] = []
+  /// Who waits for the commands that the world carries out on those.
+  var nodeCommands: Table<Int, NodeCommandCaller> = [:]
   /// The files of containers that are machines. Their nodes store them.
   var nodeFiles: Table<ContainerID, FileTree> = [:]
   var nodeConditions: Table<ContainerID, MachineCondition> = [:]
@@ -173,6 +175,9 @@ struct EngineMemory: Sendable {
   var buildSteps: Table<ContainerNumber, Bool> = [:]
   /// What BuildKit's builds have made.
   var buildCache = BuildCache()
+  /// The files of mounted volumes that are in memory or on a server, by name.
+  var mountedFiles: Table<String, FileTree> = [:]
+  var serverNeeds: [ServerNeeds] = []
   /// The files of fresh containers, by image.
   var freshFiles: Table<ImageID, FileTree> = [:]
   /// How much containers have written to the disk, or a little more; nil where that has to be counted.

@@ -22,6 +22,8 @@ public struct EngineConfig: Sendable {
   public var reachesLab = false
   /// Blocks of addresses that are around the machine itself: its networks get others.
   public var surroundings: [IPv4Subnet] = []
+  /// File servers and log collectors that are taken to be there, as `HOST` or `HOST:PORT`.
+  public var outsideServers: [String] = []
   /// Whether containers of the image `docker:dind` are machines of the lab: so it is on the laptop's own Docker.
   public var hostsMachines = false
   /// The source of the certificates that such machines have made for their clients; nil if they have none.

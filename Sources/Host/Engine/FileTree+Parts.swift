@@ -6,7 +6,7 @@ extension FileTree {
   static var lone: String { "/\u{1}" }
 
   /// What is at a path as a tree of its own; an empty one if nothing is.
-  func subtree(at path: String) -> FileTree {
+  package func subtree(at path: String) -> FileTree {
     var tree = FileTree()
     if let entry = entry(path), case .file(let bytes) = entry.content {
       try? tree.write(FileTree.lone, bytes, mode: entry.mode, at: entry.modified)
@@ -19,7 +19,7 @@ extension FileTree {
   }
 
   /// Puts a tree at a path, in place of what is there.
-  mutating func graft(_ tree: FileTree, at path: String, at now: Instant) {
+  package mutating func graft(_ tree: FileTree, at path: String, at now: Instant) {
     if let entry = tree.entry(FileTree.lone), case .file(let bytes) = entry.content {
       makeParent(of: path, at: now)
       try? write(path, bytes, mode: entry.mode, at: entry.modified)

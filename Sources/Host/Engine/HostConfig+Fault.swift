@@ -62,18 +62,6 @@ extension HostConfig {
     return nil
   }
 
-  /// A log driver that is not there, or an option that it does not know. Options that say how any driver is fed are not its own.
-  ///
-  /// Source: moby/moby `daemon/logger/factory.go` (`ValidateLogOpts`), `daemon/logger/jsonfilelog/jsonfilelog.go`.
-  var logFault: EngineError.ConfigFault? {
-    if !["", "none"].contains(logDriver) && !Engine.logDrivers.contains(logDriver) { return .logDriver(logDriver) }
-    guard ["", "json-file"].contains(logDriver) else { return nil }
-    for (name, _) in logOptions where !HostConfig.fileLogOptions.contains(name) {
-      return .unknownLogOption(name, driver: "json-file")
-    }
-    return nil
-  }
-
   /// The first kernel setting that belongs to the whole machine; nil if the container has its own copy of all.
   ///
   /// Source: opencontainers/runc `libcontainer/configs/validate/validator.go` (`sysctl`).
@@ -84,10 +72,6 @@ extension HostConfig {
     }
     return nil
   }
-
-  private static let fileLogOptions: Set<String> = [
-    "compress", "env", "env-regex", "labels", "labels-regex", "max-buffer-size", "max-file", "max-size", "mode", "tag",
-  ]
 
   private static let messageSysctls: Set<String> = [
     "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shm_rmid_forced", "kernel.shmall",

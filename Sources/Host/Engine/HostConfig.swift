@@ -87,8 +87,8 @@ public struct ResourceLimit: Hashable, Sendable {
 public struct HostConfig: Equatable, Sendable {
   /// `-v` options as written.
   public var binds: [String]?
-  /// The log driver.
-  public var logDriver = "json-file"
+  /// The log driver; empty for the daemon's, until the container is made.
+  public var logDriver = ""
   /// Its options.
   public var logOptions: Table<String, String> = [:]
   /// `bridge`, `host`, `none`, `container:X` or a network; empty and `default` mean `bridge`.

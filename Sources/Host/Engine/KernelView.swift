@@ -109,7 +109,7 @@ extension Engine {
 
 extension String {
   /// The text at the right edge of a column.
-  func flushRight(_ width: Int, with filler: Character = " ") -> String {
+  package func flushRight(_ width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - count)) + self
   }
 }

@@ -19,6 +19,8 @@ struct RunningContainer: Sendable {
   var process: Process?
   /// Signals that came while it was starting.
   var asked: [Signal] = []
+  /// Why its start will fail.
+  var startFailure: String?
   /// When patience with a stop request ends.
   var killAt: Instant?
   var isStopAsked = false

@@ -46,6 +46,10 @@ public struct ShellProcess: Sendable {
     public var programs: [String]
     /// Whether its `timeout` is busybox's, which ends as the signal ended its command; GNU's has a status of its own.
     public var hasBusybox = false
+    /// Whether it is a machine's, and so has `sudo`.
+    public var isMachine: Bool = false
+    /// What to say of a program that is not there, beyond that.
+    public var advice: (@Sendable (String) -> String)?
     /// How many bytes its processes may hold before there is no memory left.
     public var memory = ShellProcess.mostMemory
     /// How many processes it may have at a time.

@@ -52,7 +52,7 @@ public enum KnownServers {
     if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return proxy(.haproxy) }
     let others = [
       "haproxy", "nginx-proxy", "nginx-proxy-manager", "caddy-docker-proxy", "docker-flow-proxy", "envoy", "openresty",
-      "varnish",
+      "varnish", "caddy", "haproxy", "kong", "swag",
     ]
     return others.contains(String(image.split(separator: "/").last ?? "")) ? proxy(.other(name: image)) : nil
   }

@@ -18,7 +18,10 @@ extension RedisServer {
       ("Memory", ["used_memory:\(store.usedMemory)", "maxmemory:\(RedisStore.limit)", "maxmemory_policy:noeviction"]),
       (
         "Persistence",
-        ["loading:0", "rdb_changes_since_last_save:\(store.changes)", "rdb_last_bgsave_status:ok", "aof_enabled:0"]
+        [
+          "loading:0", "rdb_changes_since_last_save:\(store.changes)", "rdb_last_bgsave_status:ok",
+          "aof_enabled:\(persistence?.appendsOnly == true ? 1 : 0)",
+        ]
       ),
       ("Stats", ["total_commands_processed:\(commands)"]),
       ("Replication", ["role:master", "connected_slaves:0"]),
@@ -42,16 +45,26 @@ extension RedisServer {
     let word = request.words.count > 1 ? request.option(1) : ""
     switch (request.name, word) {
     case ("config", "GET"):
+      let files = persistence ?? RedisPersistence(in: place)
       let settings = [
-        ("appendonly", "no"), ("databases", "16"), ("dbfilename", "dump.rdb"), ("dir", "/data"),
+        ("appendonly", files.appendsOnly ? "yes" : "no"), ("databases", "16"), ("dbfilename", files.dumpName),
+        ("dir", files.folder),
         ("maxmemory", String(RedisStore.limit)), ("maxmemory-policy", "noeviction"), ("port", "6379"),
-        ("requirepass", place.redisSetting("requirepass") ?? ""), ("save", "3600 1 300 100 60 10000"), ("timeout", "0"),
+        ("requirepass", place.redisSetting("requirepass") ?? ""),
+        ("save", files.saveRules.map(String.init).joined(separator: " ")), ("timeout", "0"),
       ]
       let found = settings.filter { setting in
         request.words.dropFirst(2).contains { RedisRequest.fits(Array(setting.0.utf8), $0) }
       }
       return .list(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
-    case ("config", "SET"), ("config", "RESETSTAT"): return .ok
+    case ("config", "SET"):
+      let texts = request.words.dropFirst(2).map { String(decoding: $0, as: UTF8.self).lowercased() }
+      if texts.isEmpty || texts.count % 2 == 1 {
+        throw RedisFault("ERR wrong number of arguments for 'config|set' command")
+      }
+      for index in stride(from: 0, to: texts.count, by: 2) { try configure(texts[index], as: texts[index + 1]) }
+      return .ok
+    case ("config", "RESETSTAT"): return .ok
     case ("command", "COUNT"): return .integer(RedisCommand.all.count)
     // redis-cli asks for help texts as it starts, and does without.
     case ("command", _): return .array([])

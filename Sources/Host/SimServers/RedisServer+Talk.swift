@@ -46,7 +46,7 @@ extension RedisServer {
       return [.status("Background saving started")]
     case "lastsave": return [.integer(Int(Epoch.fixed.date(lastSave).unixNanoseconds / 1_000_000_000))]
     case "shutdown":
-      let saves = words.count < 2 || request.option(1) != "NOSAVE"
+      let saves = words.count < 2 ? nil : request.option(1) != "NOSAVE"
       stop(saying: false, saves: saves, at: now, into: &out)
       return []
     case "hello":

@@ -4,10 +4,10 @@ import SimSockets
 /// A redis: takes commands on its connections, and keeps what they write.
 ///
 /// A client sends commands, or waits in `BLPOP`, or listens to channels. One that waits is served when somebody pushes, in the
-/// order in which clients came; its later commands stand in line meanwhile. The data is saved as redis 8 does without a
-/// configuration: an hour after a change, five minutes after a hundred, one after ten thousand; and on SAVE and when it is stopped.
+/// order in which clients came; its later commands stand in line meanwhile. The data is saved as `save` and `appendonly` say.
 ///
-/// **Differs from Docker**: `/data/dump.rdb` holds commands that make the data anew, in redis's protocol, and not RDB. There is
+/// **Differs from Docker**: its files hold commands that make the data anew, in redis's protocol. The append-only file is
+/// written whole, so a large one only once a second. There is
 /// no replication, no scripts, and no RESP 3. Keys come in order where redis gives them in none.
 struct RedisServer: Sendable {
   struct Client: Sendable {
@@ -33,28 +33,29 @@ struct RedisServer: Sendable {
     var deadline: Instant?
   }
 
-  static let file = "/data/dump.rdb"
+  /// The size up to which the append-only file is written after every change.
+  private static let smallLog: Int = 64 << 10
 
   var store = RedisStore()
   var clients: Table<SocketNumber, Client> = [:]
   var waiters: [Waiter] = []
-  private var hasLoaded = false
+  /// Nil until it has read its settings and its data.
+  var persistence: RedisPersistence?
+  /// The value of `store.changes` when the append-only file was written, and when that may be done again.
+  var loggedChanges: Int = 0
+  private var nextLog: Instant = .zero
+  /// What CONFIG SET was given without effect.
+  var ignoredSettings: [String] = []
   var lastSave = Instant.zero
   var commands = 0
 
   /// When it saves by itself, or when the first waiting client gives up.
   var nextDeadline: Instant? {
-    waiters.reduce(nextSave) { earliest($0, $1.deadline) }
+    waiters.reduce(earliest(nextSave, isLogBehind ? nextLog : nil)) { earliest($0, $1.deadline) }
   }
 
-  private var nextSave: Instant? {
-    switch store.changes {
-    case 0: nil
-    case ..<100: lastSave + .seconds(3_600)
-    case ..<10_000: lastSave + .seconds(300)
-    default: lastSave + .seconds(60)
-    }
-  }
+  private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
+  private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     load(from: place, at: now)
@@ -70,10 +71,11 @@ struct RedisServer: Sendable {
         out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
         proceed(waiter.socket, in: place, at: now, into: &out)
       }
-      if let nextSave, nextSave <= now { save(at: now, into: &out) }
     case .signal(15), .signal(2): stop(saying: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
+    if let nextSave, nextSave <= now { save(at: now, into: &out) }
+    if nextLog <= now { writeLog(at: now, into: &out) }
   }
 
   private mutating func forget(_ socket: SocketNumber) -> Bool {
@@ -84,10 +86,11 @@ struct RedisServer: Sendable {
   // MARK: The file
 
   private mutating func load(from place: NetPlace, at now: Instant) {
-    if hasLoaded { return }
-    hasLoaded = true
-    lastSave = now
-    guard let bytes = place.read(RedisServer.file), !bytes.isEmpty else { return }
+    if persistence != nil { return }
+    let settings = RedisPersistence(in: place)
+    (persistence, lastSave) = (settings, now)
+    guard let bytes = (settings.appendsOnly ? place.read(settings.logPath) : nil) ?? place.read(settings.dumpPath)
+    else { return }
     var reader = RedisReader()
     var database: UInt8 = 0
     for case .array(let parts) in (try? reader.take(bytes)) ?? [] {
@@ -103,13 +106,22 @@ struct RedisServer: Sendable {
   }
 
   mutating func save(at now: Instant, into out: inout Outbox<NetOrder>) {
-    out.post(.save(path: RedisServer.file, store.dump(at: now)))
+    guard let persistence else { return }
+    out.post(.save(path: persistence.dumpPath, store.dump(at: now)))
+    loggedChanges -= store.changes
     store.changes = 0
     lastSave = now
   }
 
+  private mutating func writeLog(at now: Instant, into out: inout Outbox<NetOrder>) {
+    guard isLogBehind, let persistence else { return }
+    let bytes = store.dump(at: now)
+    out.post(.save(path: persistence.logPath, bytes))
+    (loggedChanges, nextLog) = (store.changes, bytes.count > Self.smallLog ? now + .seconds(1) : now)
+  }
+
   /// Saves and ends, with the lines that redis logs.
-  mutating func stop(saying isSignal: Bool, saves: Bool = true, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func stop(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetOrder>) {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
@@ -121,7 +133,8 @@ struct RedisServer: Sendable {
       let seconds = date.unixNanoseconds / 1_000_000_000
       lines = "1:signal-handler (\(seconds)) Received SIGTERM scheduling shutdown...\n" + lines
     }
-    if saves {
+    writeLog(at: now, into: &out)
+    if saves ?? (persistence?.saveRules.isEmpty == false) {
       save(at: now, into: &out)
       lines += "\(stamp) * Saving the final RDB snapshot before exiting.\n\(stamp) * DB saved on disk\n"
     }

@@ -33,6 +33,20 @@ public struct Server: NetProgram {
     web?.nextDeadline ?? redis?.nextDeadline ?? rows?.nextDeadline ?? worker?.nextDeadline
   }
 
+  /// What it was told to do and the lab does not model.
+  public func gaps(in place: NetPlace) -> [String] {
+    switch description {
+    case .site: return (web?.proxy?.config.gaps ?? []).map { "the proxy answers 501 for \($0)" }
+    case .redis:
+      let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
+        .filter { !place.redisValues($0).isEmpty }
+      return (given + (redis?.ignoredSettings ?? [])).map { "redis's `\($0)` has no effect" }
+    case .opaque: return ["the server accepts connections, and does not speak its protocol"]
+    case .rows: return ["the database speaks only to the voting app"]
+    case .worker: return []
+    }
+  }
+
   /// Takes what has happened, and says what it wants done.
   public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     if web != nil {

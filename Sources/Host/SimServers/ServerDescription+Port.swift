@@ -49,9 +49,20 @@ extension NetPlace {
   /// A setting of redis: an option, or a line of the configuration file that its words name.
   func redisSetting(_ name: String) -> String? {
     if let value = spelled([name]) { return value }
-    guard let path = words.first(where: { $0.hasSuffix(".conf") }), let bytes = read(path) else { return nil }
-    let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map { $0.split(separator: " ") }
-    let value = lines.last { $0.count > 1 && $0[0].lowercased() == name }?[1]
-    return value.map { $0.filter { $0 != "\"" } }
+    return redisValues(name).last?.first
+  }
+
+  /// Each time that a setting of redis is given, with its values: in the configuration file first, then as options.
+  func redisValues(_ name: String) -> [[String]] {
+    let file = words.first { $0.hasSuffix(".conf") }.flatMap(read).map { SavedText($0).text } ?? ""
+    var lines = file.split(whereSeparator: \.isNewline).map {
+      $0.split(whereSeparator: \.isWhitespace).map(String.init)
+    }
+    for word in words.drop(while: { !$0.hasPrefix("--") }) {
+      if word.hasPrefix("--") { lines.append([String(word.dropFirst(2))]) } else { lines[lines.count - 1].append(word) }
+    }
+    return lines.filter { $0.first?.lowercased() == name }.map {
+      $0.dropFirst().map { $0.filter { !"\"'".contains($0) } }
+    }
   }
 }

@@ -22,10 +22,12 @@ public enum ServerDescription: Hashable, Sendable {
   }
 
   /// The number of visits, counted in the redis of this name.
-  public static func visits(in host: String) -> ServerDescription {
-    let call = ServiceCall.redis("visits", "INCR hits", at: Template(host))
-    let route = WebRoute(
-      "GET", "/", .html("Hello World! I have been seen {visits} times.\n"), calls: [call])
+  public static func visits(
+    in host: String, counting key: String = "hits", page: String = "Hello World! I have been seen {visits} times.\n",
+    otherwise excuse: String? = nil
+  ) -> ServerDescription {
+    let call = ServiceCall.redis("visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
+    let route = WebRoute("GET", "/", .html(Template(page)), calls: [call])
     return .site(WebSite(.flask, routes: [route], log: .python))
   }
 

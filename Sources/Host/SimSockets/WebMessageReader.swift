@@ -174,6 +174,8 @@ public struct WebMessageReader: Sendable {
     while true {
       switch stage {
       case .head:
+        // A TLS handshake has no end of a head to wait for.
+        if buffer[place...].starts(with: [0x16, 3]) { throw .malformed }
         guard let head = try takeHead() else { return nil }
         (status, bodySize) = (isAnswer ? head.status ?? 0 : 0, 0)
         stage = try bodyStage(of: head)

@@ -31,7 +31,9 @@ enum KnownProgram {
       // A compiled program has no settings to read, and may have many megabytes.
       let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
       let name = MadeImage.baseName(path)
-      if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona,
+      let counter = text.includes("except") && text.includes("{visits}") ? "get-started" : "stackdemo"
+      if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona
+        ?? CounterSource(text).map({ _ in counter }),
         let persona = library.likeness(named: known)
       {
         return Likeness(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))
@@ -71,19 +73,23 @@ enum KnownProgram {
 
   // MARK: Ports and hosts
 
-  /// The same on the port that the program, its command or its image names, with the redis that it names.
+  /// The same on the port that the program, its command or its image names, with a counter's own words and redis.
   private static func adapt(_ persona: Persona, to text: String, _ words: [String], _ image: MadeImage) -> Persona {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
-    if case .site = persona.services[0].server, let host = value("host=", after: "Redis(", in: text), host != "redis",
-      persona.name == "stackdemo"
-    {
+    if let counter = CounterSource(text) {
+      let excuse = persona.name == "get-started" ? "<i>cannot connect to Redis, counter disabled</i>" : nil
+      persona.services[0].server = .visits(
+        in: counter.host, counting: counter.key, page: counter.page, otherwise: excuse)
+    } else if persona.name == "stackdemo", let host = value("host=", after: "Redis(", in: text) {
       persona.services[0].server = .visits(in: host)
     }
     let exposed = image.config.exposedPorts
     let said = value("port=", after: ".run(", in: text).flatMap { UInt16($0) }
     guard
-      let port = said ?? (exposed.count == 1 ? exposed[0].number : words.first == "flask" ? 5_000 : nil), port != old
+      let port = said
+        ?? (exposed.count == 1 ? exposed[0].number : words.first == "flask" || text.includes(".run(") ? 5_000 : nil),
+      port != old
     else { return persona }
     persona.services[0] = PersonaService(port, persona.services[0].server)
     persona.binaries = persona.binaries.map { binary in

@@ -33,9 +33,9 @@ public struct MadeImage: Sendable {
     public var sentence: String {
       switch self {
       case .command(let name): "Behaves as its command says: \(name)"
-      case .program(let name, let like): "Behaves like \(like): its program \(name) is known"
-      case .name(let like): "Behaves like \(like): its name is known"
-      case .generic: "Behaves like any server: neither its command nor its program nor its name is known"
+      case .program(let name, let like): "Behaves like \(like): its program \(name) is modelled, not run"
+      case .name(let like): "Behaves like \(like): its name is known. It is modelled, not run"
+      case .generic: "Behaves like any server: its program is not known. It is modelled, not run"
       }
     }
   }

@@ -13,6 +13,10 @@ public enum PackageManager {
     (files.text(listPath) ?? "").split(separator: "\n").map(String.init)
   }
 
+  public static func hasInstalled(_ tool: String, in files: FileTree) -> Bool {
+    installed(in: files).contains { tools(of: $0).contains(MadeImage.baseName(tool)) }
+  }
+
   /// The packages that a command asks for.
   static func packages(in words: [String]) -> [String] {
     words.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }

@@ -71,6 +71,8 @@ public struct ProcessSetting: Sendable {
   public var stopSignal = Signal.terminate
   /// Whether a server that a script has become gets its signals. In histories of format 1 it did not.
   public var signalsSuccessor = true
+  /// Whether its container is a node of the lab.
+  public var isMachine: Bool = false
   /// How far its machine's clock is ahead.
   public var clockSkew: Duration = .zero
   /// Whose it is.
@@ -139,6 +141,10 @@ public struct Process: Sendable {
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
       configuration.zeroSeconds += setting.clockSkew.seconds
       configuration.limits = setting.limits
+      if setting.isMachine {
+        configuration.isMachine = true
+        configuration.advice = { NodeTools.advice(for: $0) }
+      }
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [Commands(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
       startAt = now

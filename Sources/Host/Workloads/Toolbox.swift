@@ -28,14 +28,16 @@ extension Persona.Toolbox {
   ]
 
   /// Tools that are neither the shell's nor among its applets: whoever holds the process runs them.
-  static let hosted: [String] = [
-    "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",
-    "healthcheck.sh", "hostname",
-    "httpd", "ifconfig", "ip", "mariadb", "mariadb-admin", "mongo", "mongosh", "mount", "mysql", "mysqladmin", "nc",
-    "netstat", "node", "nslookup", "pg_isready", "pgrep", "php", "ping", "pkill", "ps", "psql", "python", "python3",
-    "rabbitmq-diagnostics", "rabbitmqctl", "redis-cli", "route", "ruby", "ss", "telnet", "top", "traceroute", "uptime",
-    "wget",
-  ]
+  static let hosted: [String] =
+    [
+      "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",
+      "healthcheck.sh", "hostname",
+      "httpd", "ifconfig", "ip", "mariadb", "mariadb-admin", "mongo", "mongosh", "mount", "mysql", "mysqladmin", "nc",
+      "netstat", "node", "nslookup", "pg_isready", "pgrep", "php", "ping", "pkill", "ps", "psql", "python", "python3",
+      "rabbitmq-diagnostics", "rabbitmqctl", "redis-cli", "route", "ruby", "ss", "telnet", "top", "traceroute",
+      "uptime",
+      "wget",
+    ] + NodeTools.names
 
   /// Tools that handle signals to put the terminal right, and then die of them, even as a container's first process.
   /// Source: busybox `procps/top.c` (`sig_catcher`).

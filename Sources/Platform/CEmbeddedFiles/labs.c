@@ -62,6 +62,9 @@ static const EmbeddedFile labs[] = {
 {"110-behind-a-reverse-proxy.lab.md", (Text){
 #embed "../../../labs/110-behind-a-reverse-proxy.lab.md"
 , 0}},
+{"111-back-up-and-restore.lab.md", (Text){
+#embed "../../../labs/111-back-up-and-restore.lab.md"
+, 0}},
 {"bad-day.experiment.yml", (Text){
 #embed "../../../labs/bad-day.experiment.yml"
 , 0}},

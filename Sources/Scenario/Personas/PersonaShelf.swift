@@ -17,6 +17,8 @@ public struct PersonaShelf: Sendable, Equatable {
   public var startups: Table<String, Duration> = [:]
   /// More images that every machine has from the start.
   public var preloaded: [String] = []
+  /// File servers and log collectors outside the lab, as `HOST` or `HOST:PORT`.
+  public var outsideServers: [String] = []
 
   /// The built-in images, and a generic one for every other name unless it is strict.
   public init(isStrict: Bool = false) {
@@ -39,6 +41,7 @@ public struct PersonaShelf: Sendable, Equatable {
     library.startups = startups
     engine.library = Shared(library)
     engine.imagesAtHand = entries.flatMap(\.atHand) + preloaded.compactMap { try? ImageReference($0) }
+    engine.outsideServers = outsideServers
     return engine
   }
 }

@@ -40,6 +40,9 @@ enum ChanceWords {
 
   /// A line with what was measured or drawn made equal.
   static func tidy(_ line: String) -> String {
+    if line.includes(" dockerd: "), let time = line.firstMatch(of: /^.* dockerd: time="[^"]*"/) {
+      return "<time>" + line[time.range.upperBound...]
+    }
     if line.includes("time="), let start = line.firstRange(of: "time=") {
       return line[..<start.upperBound] + "<span>"
     }

@@ -74,6 +74,7 @@ package final class DashboardServer: HTTPService {
     case ("GET", "/next"):
       let events = server.world.timeline?.eventsUntilNews ?? 0
       connection.answer(.page("application/json"), Array("{\"events\":\(events)}\n".utf8))
+    case ("GET", "/unmodelled"): server.control(EngineRequest("GET", path), connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
       server.control(EngineRequest("POST", path, body: request.body), connection)
     default: connection.refuse(404, "page not found")

@@ -1,3 +1,4 @@
+import Engine
 import EngineAPI
 import EngineTypes
 import OSSupport
@@ -19,7 +20,7 @@ public enum DaemonProcess {
   /// Runs a daemon with these arguments until it is told to stop, and gives its exit status.
   public static func run(_ words: [String]) -> Int32 {
     do throws(LabError) {
-      let given = try DaemonSettings(words)
+      let given = try DaemonSettings(commandLine: words)
       if given.has("help") {
         say(DaemonOption.usage, to: 1)
       } else if given.has("version") {

@@ -1,4 +1,5 @@
 import Crypto
+import Engine
 import EngineTransport
 import EngineTypes
 import LabStore

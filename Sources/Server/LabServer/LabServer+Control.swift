@@ -19,6 +19,7 @@ import World
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, with `moot` and a `reason` where it changes nothing; the faults that last now |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
 /// | `GET /files`, `POST /files` | a node's files, for prompts |
+/// | `GET /unmodelled` | what is in use and not modelled |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
 /// An error is a status and `{"message":"…"}`, as the Engine API has it. Web pages are kept out (`OriginGuard`).
@@ -32,6 +33,7 @@ extension LabServer: DashboardHost {
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
     case ("GET", "/status"): answer(connection, statusJSON)
+    case ("GET", "/unmodelled"): answer(connection, json { $0.field("notModelled", world.unmodelled()) })
     case ("GET", "/clock"): answer(connection, clockJSON)
     case ("GET", "/ports"): answer(connection, portsJSON)
     case ("GET", "/trace"): answer(connection, traceJSON)
@@ -132,6 +134,7 @@ extension LabServer: DashboardHost {
             if !endpoint.tls.isEmpty { $0.field("tls", endpoint.tls) }
           }
           $0.field("up", world.isUp(index))
+          if !world.isUp(index), world.isOn(index) { $0.field("engineStopped", true) }
           if withPorts { portFields(of: index, &$0) }
         }
       }

@@ -14,13 +14,13 @@ extension LabServer {
       return refuse(connection, 404, "the lab has no node \(name)")
     }
     if request.method == "POST" { return change(node, by: request.body, connection) }
-    let (stored, shown) = world.files(node)
-    let known = sentFiles[node].flatMap { $0.files.isCopy(of: stored) ? $0.mark : nil }
+    let shown = world.files(node)
+    let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
       return connection.answer(EngineResponse(status: 304), [])
     }
     let mark = known ?? String(clock.date().unixNanoseconds)
-    sentFiles[node] = (stored, mark)
+    sentFiles[node] = (shown, mark)
     connection.answer(EngineResponse(status: 200, headers: [HTTPHeader("ETag", mark)]), shown.archived())
   }
 

@@ -223,7 +223,12 @@ extension Manager {
     }
     if isKnown == nil { strangers[message.from] = connection }
     switch raft.reception(of: message) {
-    case .step: _ = raft.step(.message(message), at: now, dice: &dice)
+    case .step:
+      if case .heartbeat(let commit) = message.kind, message.term >= raft.status.term, commit > raft.status.lastIndex {
+        let cause = "tocommit(\(commit)) is out of range [lastIndex(\(raft.status.lastIndex))]. "
+        return out.post(.failed(cause + "Was the raft log corrupted, truncated, or lost?"))
+      }
+      _ = raft.step(.message(message), at: now, dice: &dice)
     case .senderIsRemoved:
       // A node that was deleted, too, is not even let in to hear it, and waits for a leader for ever.
       let node = removedNodes[message.from]

@@ -213,6 +213,7 @@ public struct Manager: Sendable {
       var visitor = WriteVisitor(transaction: transaction, dice: dice)
       parts?.value.visit(place, &visitor)
       dice = visitor.dice
+      for error in parts?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && refusedMoves.count < Manager.refusedMovesLimit {
         refusedMoves += visitor.transaction.refused
       }
@@ -323,6 +324,10 @@ public enum ManagerOrder: Sendable {
   case changed(StoreEvent)
   /// This manager begins or ceases to run the swarm.
   case leadershipChanged(isLeading: Bool)
+  /// Write this to the engine's log.
+  indirect case log(LoggedError)
+  /// Raft cannot go on, for this reason. The manager stays away until the engine is restarted.
+  case failed(String)
   /// This manager was removed from Raft: it stops and its disk is wiped.
   case removed
 }

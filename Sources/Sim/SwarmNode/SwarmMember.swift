@@ -48,6 +48,8 @@ struct SwarmMember: Sendable {
   var raftJoin: RaftJoin?
 
   var agentChannel: AgentChannel?
+  /// Why its session is about to fail; nil where it merely runs out of time.
+  var sessionError: String?
   /// How often the agent has looked for a manager since the node's start.
   var agentAttempts = 0
   /// Whether it has started as a manager, got no session of its own and asks another: it may have been demoted meanwhile.

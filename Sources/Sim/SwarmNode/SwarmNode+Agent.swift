@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import SimBase
 import SimKernel
 import SwarmManager
@@ -41,7 +42,10 @@ extension SwarmNode {
     case .connect: connectAgent(at: now, into: &orders)
     case .call(.status, let call): report(call, at: now)
     case .call(let activity, let call): callDispatcher(activity, call, at: now)
-    case .disconnect: disconnectAgent(at: now)
+    case .disconnect:
+      logFailedSession(at: now)
+      disconnectAgent(at: now)
+    case .log(let error): journal.add(error, at: now)
     case .registered: becomeActiveIfReady(at: now)
     case .message(let message): heard(message, at: now)
     case .record(let bytes):
@@ -109,6 +113,12 @@ extension SwarmNode {
     }
   }
 
+  private mutating func logFailedSession(at now: Instant) {
+    let cause = swarm?.sessionError.take() ?? "rpc error: code = DeadlineExceeded desc = context deadline exceeded"
+    let backoff = swarm?.agent?.session.backoff ?? .zero
+    journal.add(LoggedError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
+  }
+
   private mutating func disconnectAgent(at now: Instant) {
     switch swarm?.agentChannel {
     case .remote(let connection, let peer):
@@ -131,8 +141,12 @@ extension SwarmNode {
     if reply.isLast { swarm?.agentCalls[number] = nil }
     var news = Outbox<AgentSession.Order>()
     switch reply {
-    case .dispatcher(let answer): swarm?.agent?.answered(activity, answer, at: now, dice: &dice, into: &news)
-    case .refused(let error): swarm?.agent?.answered(activity, .refused(error), at: now, dice: &dice, into: &news)
+    case .dispatcher(let answer):
+      swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
+      swarm?.agent?.answered(activity, answer, at: now, dice: &dice, into: &news)
+    case .refused(let error):
+      swarm?.sessionError = APIError(error).message
+      swarm?.agent?.answered(activity, .refused(error), at: now, dice: &dice, into: &news)
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }

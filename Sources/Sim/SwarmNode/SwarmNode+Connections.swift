@@ -71,7 +71,9 @@ extension SwarmNode {
       swarm?.manager?.value.peerLost(connection, at: now, dice: &dice, into: &out)
       obey(&out, at: now)
     case .probe(let ref, let addr): probed(ref, refusal: dialRefusal(addr, failure), at: now)
-    case .agent:
+    case .agent(let peer):
+      let refusal = dialRefusal(peer.addr, failure)
+      swarm?.sessionError = refusal.message
       var orders = Outbox<AgentOrder>()
       swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
       obey(&orders, at: now)

@@ -56,6 +56,7 @@ extension SwarmNode {
     switch word {
     case .reloaded(let flags):
       engine.config.daemon = flags
+      journal.add(.reloaded, at: now)
       let labels = JSON.array(flags.labels.map(JSON.string)).text
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)

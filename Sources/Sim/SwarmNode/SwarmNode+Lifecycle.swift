@@ -14,6 +14,8 @@ extension SwarmNode {
   public mutating func initSwarm(
     _ request: InitRequest, for id: RequestID, at now: Instant
   ) {
+    // A backup may have been put in place while the engine ran.
+    if swarm == nil, request.forceNewCluster, (try? adoptFolderEdits(at: now)) != nil { bootSwarm(at: now) }
     if swarm != nil && request.forceNewCluster {
       forceNewCluster(request, for: id, at: now)
       return
@@ -22,6 +24,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.alreadyInSwarm))))
       return
     }
+    discardFolderEdits()
     var cluster = Cluster()
     cluster.id = ClusterID(drawnFrom: &dice)
     cluster.spec = request.spec
@@ -81,6 +84,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedJoinToken))))
       return
     }
+    discardFolderEdits()
     var member = SwarmMember()
     member.joinAddr = request.remote.description
     let advertise = request.advertiseAddr ?? NetAddress(ip: ip, port: request.listenPort)
@@ -157,9 +161,7 @@ extension SwarmNode {
   /// Everything of the swarm goes: connections, containers of tasks, files.
   mutating func endSwarm(_ left: Departure, at now: Instant) {
     closeConnections()
-    if let address = swarm?.identity.flatMap({ NetAddress($0.listenAddr, defaultPort: SwarmNode.managerPort) }) {
-      uplink.unlisten(at: address)
-    }
+    unlisten()
     failRequests(.inactive)
     swarm = nil
     engine.isInSwarm = false
@@ -179,6 +181,7 @@ extension SwarmNode {
       SwarmNode.identityFile, SwarmNode.secretsFile, SwarmNode.walFile, SwarmNode.tasksFile, SwarmNode.placesFile,
     ]
     for file in files { disk.remove(file) }
+    discardFolderEdits()
     departure = left
     departIfEmpty()
   }
@@ -202,7 +205,8 @@ extension SwarmNode {
     member.secrets = swarm?.secrets ?? NodeSecrets()
     member.lockKey = swarm?.lockKey
     member.identity?.remotes = Remotes()
-    member.advertisedIP = swarm?.advertisedIP ?? ip
+    // As in Docker, the other addresses of the manager stay the old ones.
+    member.advertisedIP = request.advertiseAddr?.ip ?? swarm?.advertisedIP ?? ip
     // Docker waits here without a limit, and the election alone may take twenty seconds.
     member.waiting = id
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
@@ -220,9 +224,7 @@ extension SwarmNode {
 
   /// Comes back as who the disk says.
   mutating func bootSwarm(at now: Instant) {
-    guard let bytes = disk.records(SwarmNode.identityFile).first, let identity = NodeIdentity(archived: bytes) else {
-      return
-    }
+    guard let identity = storedIdentity else { return }
     var member = SwarmMember()
     member.identity = identity
     member.isFromDisk = true
@@ -252,6 +254,7 @@ extension SwarmNode {
       // Nobody can renew what nobody accepts: the node stays out until it leaves and joins again.
       let text = expiredText(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
+      journal.add(LoggedError("cluster exited with error", cause: text), at: now)
       if let waiting = swarm?.waiting {
         swarm?.waiting = nil
         completions.append(
@@ -285,17 +288,5 @@ extension SwarmNode {
     return "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
       + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123("UTC")), "
       + "and it is currently \(today.rfc1123("UTC")): x509: certificate has expired or is not yet valid: "
-  }
-
-  mutating func listen() {
-    guard let identity = swarm?.identity,
-      let address = NetAddress(identity.listenAddr, defaultPort: SwarmNode.managerPort)
-    else { return }
-    uplink.listen(at: address)
-    if hosted != nil { return }
-    // Another address than the machine's own is taken for one that a router translates.
-    if let advertised = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort), advertised.ip != ip {
-      uplink.listen(at: advertised)
-    }
   }
 }

@@ -87,7 +87,7 @@ extension SwarmNode {
       uplink.close(connection)
     case .persist(let pieces):
       if engine.condition.isDiskFull { raftReserve -= pieces.reduce(0) { $0 + $1.count } }
-      if raftReserve < 0 { return stopForFullDisk(at: now) }
+      if raftReserve < 0 { return stopRaft(because: Self.fullDiskError, at: now) }
       for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
       swarm?.wantsSync = true
     case .note(let pieces): for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
@@ -99,6 +99,8 @@ extension SwarmNode {
         // A manager keeps its data under the cluster's key, from when it hears of it.
         lock(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
       }
+    case .log(let error): journal.add(error, at: now)
+    case .failed(let cause): stopRaft(because: cause, at: now)
     case .leadershipChanged: break
     case .removed:
       stopManager(at: now)
@@ -123,8 +125,11 @@ extension SwarmNode {
     }
   }
 
-  /// Raft cannot write its log. The manager stays away until the engine is restarted.
-  private mutating func stopForFullDisk(at now: Instant) {
+  private static let fullDiskError: String =
+    "failed to save entries to storage: failed to save raft log entries: write \(SwarmFolder.log): no space left on device"
+
+  private mutating func stopRaft(because cause: String, at now: Instant) {
+    journal.add(LoggedError("raft node stopped", cause: cause), at: now)
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .refused(ControlError(.canceled, "context canceled"))))
     }
@@ -143,9 +148,7 @@ extension SwarmNode {
       case .agent, .certificate: break
       }
     }
-    if let addr = swarm?.identity?.listenAddr, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) {
-      uplink.unlisten(at: address)
-    }
+    unlisten()
     swarm?.manager = nil
     swarm?.raftJoin = nil
     if !keepingLog { disk.remove(SwarmNode.walFile) }

@@ -1,6 +1,7 @@
 import Engine
 import EngineTypes
 import SimBase
+import SimKernel
 import SwarmModel
 import SwarmWorker
 
@@ -24,13 +25,11 @@ extension SwarmNode {
   /// Takes the ports of the routing mesh.
   public mutating func occupy(_ ports: [MeshPort]) { engine.occupy(ports) }
 
-  /// Whether a program of the machine's own listens on a TCP port: the swarm's, on a member.
-  public func listensItself(on port: UInt16) -> Bool {
-    switch port {
-    case SwarmNode.managerPort: isManager
-    case SwarmNode.gossipPort: swarm != nil
-    default: false
-    }
+  /// The TCP ports on which programs of the machine's own listen: the swarm's, on a member, and an NFS server's.
+  public var ownPorts: [UInt16] {
+    let manager = swarm?.identity.flatMap { NetAddress($0.listenAddr, defaultPort: Self.managerPort)?.port }
+    return (engine.exportedFolders.isEmpty ? [] : [OutsideServer.nfsPort])
+      + (isManager ? [manager ?? Self.managerPort] : []) + (swarm == nil ? [] : [Self.gossipPort])
   }
 
   /// Where members of a swarm tell each other of their containers.

@@ -39,13 +39,15 @@ public struct SwarmNode: Sendable {
   /// Its name.
   public let hostname: String
   /// Its address.
-  public let ip: String
+  public internal(set) var ip: String
   /// Its Docker: most events leave it alone, and copies of the node share it meanwhile.
   var docker: Aside<Engine>
   /// Whether it runs; a node that was killed does not.
   public internal(set) var isUp = true
   /// Its disk.
   public internal(set) var disk: Disk
+
+  public var journal: EngineJournal = EngineJournal.ofFirstStart
 
   /// What it wants of the network; the world has it done.
   public var uplink = Uplink<Wire>()
@@ -107,6 +109,7 @@ public struct SwarmNode: Sendable {
     disk = kept?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
     isUp = kept == nil
+    if !isUp { journal = EngineJournal() }
   }
 
   /// What is on its disk.
@@ -158,8 +161,9 @@ public struct SwarmNode: Sendable {
   /// The role that its certificate gives it; nil in no swarm.
   public var certificateRole: NodeRole? { swarm?.identity?.certificate.role }
   /// Its identity as its disk has it, also while it is down.
-  public var storedCertificate: Certificate? {
-    disk.records(SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }?.certificate
+  public var storedCertificate: Certificate? { storedIdentity?.certificate }
+  var storedIdentity: NodeIdentity? {
+    disk.records(SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }
   }
   /// The members of Raft as its manager sees them, itself among them; none on a worker.
   public var raftMembers: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
@@ -260,6 +264,7 @@ public struct SwarmNode: Sendable {
   public mutating func crash(losingPower: Bool, at now: Instant) {
     if !isUp { return }
     isUp = false
+    journal.add(engine.isShuttingDown ? .stopped : .killed, at: now)
     if losingPower { disk.losePower() }
     swarm = nil
     departure = nil
@@ -296,7 +301,9 @@ public struct SwarmNode: Sendable {
   /// The machine, which is down, gets an empty disk: neither its place in a swarm nor its containers will come back.
   public mutating func wipe() {
     if isUp { return }
-    disk = Disk(syncTime: disk.syncTime)
+    let hasMoved = kept.address != nil
+    (disk, journal) = (Disk(syncTime: disk.syncTime), EngineJournal())
+    if hasMoved { saveAddress() }
     engine = Engine(hostname: hostname, dice: dice.forked("engine/\(dice.next())"), config: engine.config)
   }
 
@@ -304,6 +311,7 @@ public struct SwarmNode: Sendable {
   public mutating func boot(at now: Instant) {
     if isUp { return }
     isUp = true
+    journal.add(.started, at: now)
     uplink.powerOn()
     var out = Outbox<EngineNotice>()
     engine.boot(at: now, into: &out)

@@ -33,7 +33,7 @@ extension Fleet: Archivable {
       node.subnet = subnet.flatMap { IPv4Subnet($0) }
       a.field(&words)
       if !a.isReading { return }
-      do { node.daemon = try DaemonFlags(words) } catch { a.markBroken() }
+      do { node.daemon = try DaemonFlags(words, isLenient: true) } catch { a.markBroken() }
     }
     a.table(&machines, ContainerID(), HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) })
     a.list(&off, HostID(0)) { $0.field(&$1.number) }

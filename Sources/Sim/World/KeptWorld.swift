@@ -1,4 +1,5 @@
 import Engine
+import Shell
 import SimBase
 import SimKernel
 import SwarmNode
@@ -16,6 +17,7 @@ public struct KeptWorld: Sendable {
   private(set) var faults = FaultBook()
   private(set) var outside = RegistryShelf()
   private(set) var fleet = Fleet()
+  private(set) var outsideFiles: FileTree = FileTree()
   private var nodes: [KeptNode]
 
   /// What new machines have: nothing.
@@ -36,13 +38,13 @@ public struct KeptWorld: Sendable {
   public mutating func changes(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(KeptNode()) }
     let touched = world.takeTouchedHosts().map { ($0, world[$0].kept) }
-    return update(to: world.now, world.faults, world.outside, world.fleet, touched)
+    return update(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
   }
 
   /// All of it in bytes for `take`.
   public var whole: [[UInt8]] {
     var blank = KeptWorld(nodes: nodes.count)
-    return blank.update(to: now, faults, outside, fleet, nodes.enumerated().map { (HostID($0), $1) })
+    return blank.update(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
   /// Names what consists of these bytes, for a report of damage. `planned` are the names of the lab's first nodes.
@@ -53,7 +55,7 @@ public struct KeptWorld: Sendable {
   }
 
   private mutating func update(
-    to time: Instant, _ newFaults: FaultBook, _ newOutside: RegistryShelf, _ newFleet: Fleet,
+    to time: Instant, _ newFaults: FaultBook, _ newOutside: RegistryShelf, _ newFleet: Fleet, _ newFiles: FileTree,
     _ disks: [(host: HostID, disk: KeptNode)]
   ) -> [[UInt8]] {
     var a = Archive()
@@ -72,6 +74,9 @@ public struct KeptWorld: Sendable {
     }
     a.field(&hasOtherFleet)
     if hasOtherFleet { fleet.archive(&a) }
+    let oldFiles = outsideFiles
+    outsideFiles = newFiles
+    if !newFiles.isCopy(of: oldFiles), newFiles != oldFiles { outsideFiles.archiveChanges(&a, since: oldFiles) }
     return a.exactPieces
   }
 
@@ -96,6 +101,7 @@ public struct KeptWorld: Sendable {
     var hasOtherFleet = false
     a.field(&hasOtherFleet)
     if hasOtherFleet { fleet.archive(&a) }
+    if !a.isAtEnd { outsideFiles.archiveChanges(&a, since: FileTree()) }
     return a.isWhole && a.isAtEnd
   }
 

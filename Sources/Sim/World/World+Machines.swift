@@ -30,6 +30,7 @@ extension World {
     plan.nodes.append(node)
     fleet.added.append(node)
     install(node, as: host, kept: nil)
+    sites[host].node.journal = EngineJournal(startedAt: now)
     return host
   }
 
@@ -39,7 +40,7 @@ extension World {
   mutating func raiseLaptop() {
     if hasLaptop { return }
     let network = MachineNetwork(of: plan.nodes)
-    let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: self[$0].isUp) }
+    let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isOn($0)) }
     let laptop = add(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
     let now = now
     let containers = connected(laptop) { site in
@@ -109,7 +110,9 @@ extension World {
     if machineNews.isEmpty { return }
     let news = machineNews.removeFirst()
     if isShuttingDown { return }
-    changeFleet { $0.handle(news) }
+    guard case .command(let container, let id, let words) = news else { return changeFleet { $0.handle(news) } }
+    nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
+    continueNodeCommand(id)
   }
 
   /// Changes which machines run, and lets the others find out.
@@ -125,11 +128,15 @@ extension World {
     switch news {
     case .on(let container): switchOn(container)
     case .off(let container, let inGoodOrder):
-      guard let host = fleet.machines[container], self[host].isUp else { break }
+      guard let host = fleet.machines[container], isOn(host) else { break }
       fleet.off.append(host)
+      sites[host].runsWithoutEngine = false
       switchOff(host, inGoodOrder: inGoodOrder)
     case .halted(let container): if let host = fleet.machines[container] { halt(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
+    case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
+    case .rewired(let container, let isConnected): rewire(container, isConnected: isConnected)
+    case .command: break
     case .gone(let container):
       shareFiles(of: nil, with: container)
       if let host = fleet.machines.removeValue(container) { remove(host) }
@@ -149,17 +156,43 @@ extension World {
     guard let known = self[laptop].engine.container(container) else { return }
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
-      if !self[host].isUp { start(host) }
+      if sites[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
+        followAddress(of: host, known)
+      }
+      if !isOn(host) { start(host) }
       return
     }
     let endpoint = known.endpoints.first { $0.address != nil }
     var node = WorldPlan.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
-    // What dockerd would not read, it would not start with; containers that begin so end at once.
-    node.daemon = (try? DaemonFlags(self[laptop].engine.machineFlags(of: container) ?? [])) ?? DaemonFlags()
+    let words = self[laptop].engine.machineFlags(of: container) ?? []
+    node.daemon = (try? DaemonFlags(words, isLenient: true)) ?? DaemonFlags()
     let host = add(node)
     fleet.machines[container] = host
     shareFiles(of: host, with: container)
+    // A `daemon.json` may have come with the container's mounts.
+    if (try? node.daemon.configured(by: self[host].engine.machineFiles)) == node.daemon { return }
+    switchOff(host, inGoodOrder: true)
+    start(host)
+  }
+
+  /// A machine without a network has its cable pulled, and one that is connected anew has the address that it is given.
+  private mutating func rewire(_ container: ContainerID, isConnected: Bool) {
+    guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
+    sites[host].isRewired = true
+    if known.state.isRunning { followAddress(of: host, known) }
+    if known.endpoints.isEmpty { befall(.cut(host)) }
+    if isConnected, known.endpoints.count == 1 { befall(.heal(host)) }
+  }
+
+  private mutating func followAddress(of host: HostID, _ container: Container) {
+    sites[host].isRewired = false
+    let all = container.endpoints.compactMap(\.address)
+    guard let new = all.first, !all.contains(address(of: host)) else { return }
+    network.detach(host, ip: plan.nodes[host.index].ip)
+    (plan.nodes[host.index].ip, addresses[host.index]) = (new.description, new)
+    network.attach(host, ip: new.description)
+    touch(host, cause: 0) { site, now, _ in site.node.move(to: new, at: now) }
   }
 }

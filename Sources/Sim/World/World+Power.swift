@@ -19,7 +19,7 @@ extension World {
       start(host)
       sites[host].isFrozen = faults.contains(.freeze(host))
     }
-    for host in machines where self[host].isUp { tellLaptop(of: host, isUp: true) }
+    for host in machines where isOn(host) { tellLaptop(of: host, isUp: true) }
     scheduleNetwork(cause: 0)
   }
 
@@ -48,22 +48,26 @@ extension World {
     sites[host].isStopping = true
     let tasks = self[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
     changeEngine(of: host) { engine, _, _ in for task in tasks { engine.disable(task.id) } }
-    let due = now + (tasks.isEmpty ? .zero : .seconds(2))
+    let due = now + (tasks.isEmpty ? .milliseconds(200) : .seconds(2))
     queue.schedule(.stopping(host, boot: sites[host].boot), at: due, causedBy: 0)
   }
 
   /// Asks its containers to stop, and switches it off once they have.
   mutating func continueStop(of host: HostID, boot: UInt32) {
     if sites[host].boot != boot { return }
-    if !self[host].engine.isShuttingDown { beginShutDown(of: host) }
+    if self[host].isUp, !self[host].engine.isShuttingDown { beginShutDown(of: host) }
     if !self[host].engine.hasRunningContainers { return changeFleet { $0.finishStop(of: host) } }
     queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
   }
 
   private mutating func finishStop(of host: HostID) {
     switchOff(host, inGoodOrder: true)
-    tellLaptop(of: host, isUp: false)
+    sites[host].isStopping = false
+    if !sites[host].runsWithoutEngine { tellLaptop(of: host, isUp: false) }
   }
+
+  /// Whether a machine runs, with its engine or without.
+  public func isOn(_ host: HostID) -> Bool { self[host].isUp || sites[host].runsWithoutEngine }
 
   /// A machine is switched on, and its container on the laptop's Docker with it.
   mutating func boot(_ host: HostID) {
@@ -74,8 +78,16 @@ extension World {
     tellLaptop(of: host, isUp: true)
   }
 
-  /// A machine starts from its disk.
+  /// A machine, or only its engine, starts from its disk. Where the engine refuses to, the machine runs without it.
   mutating func start(_ host: HostID) {
+    let flags = plan.nodes[host.index].daemon
+    if host != laptop, flags.hosted == nil {
+      if !isOn(host) { bootFirewalld(of: host) }
+      let now = now
+      if self[host].hasFolderEdits { forcedClusters += 1 }
+      sites[host].runsWithoutEngine = !connected(host) { $0.node.prepareStart(with: flags, at: now) }
+      if sites[host].runsWithoutEngine { return }
+    }
     traffic.endpoints.forget(host, at: now)
     traffic.gossip.started(host)
     traffic.balancer.forget(host)
@@ -87,7 +99,8 @@ extension World {
   }
 
   mutating func crash(_ host: HostID, losingPower: Bool) -> Bool {
-    if !sites[host].node.isUp { return false }
+    if !isOn(host) { return false }
+    sites[host].runsWithoutEngine = false
     end(host, losingPower: losingPower)
     tellLaptop(of: host, isUp: false)
     return true

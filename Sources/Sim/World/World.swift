@@ -29,6 +29,8 @@ public struct World: Sendable {
     case traffic(TrafficEvent)
     /// Somebody has done something with a machine on the laptop's own Docker.
     case machine
+    /// A command that administers a node goes on.
+    case nodeCommand(Int)
   }
 
   /// What waits for a node that stands still.
@@ -89,8 +91,12 @@ public struct World: Sendable {
     var isStopping: Bool = false
     /// What has come for it meanwhile.
     var stash: [Stashed] = []
-    /// Its files as its container on the laptop's Docker has them; nil without such a container.
-    var sharedFiles: FileTree?
+    /// Whether the machine is on although its engine is not, or is to stay on once that has stopped.
+    var runsWithoutEngine: Bool = false
+    /// Whether its container's networks were changed while it was off.
+    var isRewired: Bool = false
+    /// Its files as its container on the laptop's Docker has them, and what it stored then; nil without such a container.
+    var sharedFiles: (shown: FileTree, stored: FileTree)?
   }
 
   /// The clock.
@@ -99,8 +105,8 @@ public struct World: Sendable {
   public private(set) var handledEvents: UInt64 = 0
   /// The node at which something last happened: an event or an input touches one at most.
   public private(set) var touchedHost: HostID?
-  /// How often a manager was asked for `--force-new-cluster`, which may lose what was committed.
-  public private(set) var forcedClusters: Int = 0
+  /// How often a manager was asked for `--force-new-cluster` or given a backup, which may lose what was committed.
+  public internal(set) var forcedClusters: Int = 0
   private var last: Event?
 
   /// What it was made of, and the machines that have come since.
@@ -114,6 +120,9 @@ public struct World: Sendable {
   public internal(set) var fleetMark = 0
   /// What has become of machines there, and is yet to be seen to.
   var machineNews: [MachineNews] = []
+  var nodeCommands: Table<Int, NodeCommand> = [:]
+  /// What shells have seen of nodes, and the disks that it was made from.
+  var shownFiles: Table<HostID, (files: FileTree, disk: KeptNode)> = [:]
   var isShuttingDown = false
   /// The faults that last now.
   public internal(set) var faults = FaultBook()
@@ -124,11 +133,16 @@ public struct World: Sendable {
   var queue = EventQueue<Event>()
   var network: SimNetwork<Wire>
   /// The nodes' addresses, by number.
-  private(set) var addresses: [IPv4Address] = []
+  var addresses: [IPv4Address] = []
   var traffic: Traffic
   var sites = Sites()
   /// What was pushed to registries out in the world.
   var outside = RegistryShelf()
+  /// What was written to file servers out in the world, in a folder for each.
+  var outsideFiles: FileTree = FileTree()
+  /// When a start last failed for want of a server, by its address.
+  var missingServers: Table<String, Instant> = [:]
+  var shareMounts: [ShareMount] = []
   private var hostsByRequest = Table<RequestID, HostID>()
   private var outputs: [EngineOutput] = []
   var realOrders: [(host: HostID, order: RealOrder)] = []
@@ -152,7 +166,7 @@ public struct World: Sendable {
       install(node, as: HostID(number), kept: kept.flatMap { $0.node(number) })
     }
     if let kept {
-      (now, outside) = (kept.now, kept.outside)
+      (now, outside, outsideFiles) = (kept.now, kept.outside, kept.outsideFiles)
       restore(kept.faults)
       for (container, host) in fleet.machines { shareFiles(of: host, with: container) }
     }
@@ -160,6 +174,8 @@ public struct World: Sendable {
 
   /// Puts a machine in its place, and on the network.
   mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?) {
+    var node = node
+    if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
     addresses.append(IPv4Address(node.ip) ?? .any)
     let machine = machine(of: node, as: host, kept: kept, dice: "node/\(host.number)")
     sites.append(Site(node: machine, service: EngineService()))
@@ -210,6 +226,7 @@ public struct World: Sendable {
     case .stopping(let host, _): "stopping \(host.number)"
     case .traffic(let event): "traffic \(event)"
     case .machine: "machine"
+    case .nodeCommand(let id): "node command \(id)"
     case nil: "input"
     }
   }
@@ -267,6 +284,7 @@ public struct World: Sendable {
       if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
         forcedClusters += 1
       }
+      if host == laptop { showDataRoot(copiedBy: request) }
       let request = lookingUpManagers(in: request, at: host)
       touch(host, cause: 0) { site, now, out in
         site.service.begin(id, request, on: &site.node, at: now, into: &out)
@@ -353,6 +371,9 @@ public struct World: Sendable {
     case .machine:
       hasher.mix(6 << 32)
       handleMachineNews()
+    case .nodeCommand(let id):
+      hasher.mix(8 << 32)
+      continueNodeCommand(id)
     }
     scheduleTraffic(cause: entry.sequence)
   }
@@ -412,6 +433,8 @@ public struct World: Sendable {
     _ host: HostID, cause: UInt64,
     _ body: (inout Site, Instant, inout Outbox<EngineOutput>) -> Void
   ) {
+    if host == laptop { for container in self[host].engine.containersWithExecs { showDataRoot(in: container) } }
+    if !shareMounts.isEmpty { syncShares(of: host, fetching: true) }
     touchedHost = host
     var out = Outbox<EngineOutput>()
     let now = now
@@ -424,6 +447,8 @@ public struct World: Sendable {
     if self[host].engine.hasEndpointNews { takeEndpointNews(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
+    if self[host].engine.hasServerNeeds { settleServerNeeds(of: host) }
+    if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
     if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
     if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }
     exchangeFiles(after: host)

@@ -109,6 +109,8 @@ public struct RaftProgress: Hashable, Sendable {
     } else {
       // A prober has one append out, so a refusal of any other place is an old one.
       if next - 1 != index { return false }
+      // The follower has lost what it once confirmed. Another probe at once would only be refused again.
+      if index <= match { return false }
       next = max(min(index, hint + 1), match + 1)
       isFlowPaused = false
     }

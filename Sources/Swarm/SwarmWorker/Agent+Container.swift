@@ -75,7 +75,7 @@ extension Agent {
     host.limits = spec.ulimits.map { ResourceLimit($0.name, soft: $0.soft, hard: $0.hard) }
     host.oomScoreAdjustment = Int(spec.oomScoreAdj)
     if let driver = task.logDriver {
-      if !driver.name.isEmpty { host.logDriver = driver.name }
+      host.logDriver = driver.name
       host.logOptions = driver.options ?? Labels()
     }
     if let limits = task.spec.resources?.limits {

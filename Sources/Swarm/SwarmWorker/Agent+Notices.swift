@@ -21,8 +21,9 @@ extension Agent {
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     switch notice {
-    case .pulled(let pull, _):
+    case .pulled(let pull, let error):
       guard let id = byPull.removeValue(pull) else { return }
+      if let error { out.post(.log(LoggedError("pulling image failed", cause: error.message))) }
       create(id, at: now, engine: &engine, into: &out)
       advance(id, at: now, engine: &engine, into: &out)
     case .started(let container):

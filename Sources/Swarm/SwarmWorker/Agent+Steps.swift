@@ -47,6 +47,7 @@ extension Agent {
   mutating func fail(
     _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
   ) {
+    out.post(.log(LoggedError("fatal task error", cause: error, fields: " task.id=\(id)")))
     setStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = status.state < .starting ? .rejected : .failed
       status.error = error

@@ -20,4 +20,6 @@ public enum AgentOrder: Sendable {
   case rewriteRecords([[UInt8]])
   /// Something has happened in the engine at the agent's own doing; others may wait for it.
   case noticed(EngineNotice)
+  /// Write this to the engine's log.
+  case log(LoggedError)
 }

@@ -66,7 +66,7 @@ public struct AgentSession: Sendable {
 
   private var phase = Phase.idle
   private var session: SessionID?
-  private var backoff = Duration.zero
+  public private(set) var backoff = Duration.zero
   /// The end of waiting, or of patience with a registration.
   private var phaseDeadline: Instant?
   private var nextHeartbeat: Instant?

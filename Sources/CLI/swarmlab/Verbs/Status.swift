@@ -24,8 +24,9 @@ struct Status: ParsableCommand {
       return
     }
     let status = try ControlClient(folder).get("/status")
+    let unmodelled = (try? ControlClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
     if json {
-      Terminal.say(status.text)
+      Terminal.say(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
     Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
@@ -38,6 +39,7 @@ struct Status: ParsableCommand {
     for bug in status["bugs"].array ?? [] {
       Terminal.say("BUG           swarmlab itself did wrong, please report it: \(bug.string ?? "?")")
     }
+    for line in unmodelled { Terminal.say("not modelled  \(line.string ?? "")") }
     Terminal.say("trace         \(status["trace"].string ?? "?")")
     Terminal.say("")
     NodeText.show(status)
@@ -50,7 +52,8 @@ enum NodeText {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {
       let place = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
-      rows.append([node["name"].string ?? "", node["up"].bool == false ? "dead" : "up"] + place)
+      let state = node["engineStopped"].bool == true ? "no engine" : node["up"].bool == false ? "dead" : "up"
+      rows.append([node["name"].string ?? "", state] + place)
     }
     Terminal.table(rows)
   }

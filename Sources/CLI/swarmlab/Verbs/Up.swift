@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import Engine
+import EngineTypes
 import LabClient
 import LabServer
 import LabStore
@@ -275,15 +276,17 @@ struct Up: ParsableCommand {
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
+    let status = try? ControlClient(folder).get("/status")
     for node in plan.nodes.prefix(20) {
-      rows.append([node.name, node.address, sockets.host(node.name)])
+      let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
+      rows.append([node.name, address ?? node.address, sockets.host(node.name)])
     }
     if !plan.nodes.isEmpty { Terminal.table(rows) }
     if plan.nodes.count > 20 {
       Terminal.say("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.typed)")
     }
     Terminal.say("")
-    if let page = try? Dashboard.address(of: folder) { Terminal.say("Dashboard: \(page)") }
+    if let page = status?["dashboard"].string { Terminal.say("Dashboard: \(page)") }
     Terminal.say("Next:")
     guard lesson == nil, let first = plan.nodes.first?.name else {
       return Terminal.say("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.typed)")

@@ -146,19 +146,13 @@ extension Engine {
       return act(as: id, [words, .exit(126)], at: now, into: &out)
     }
     disk.containers[existing: number].state.error = why
-    guard let run = memory.running[number], case .starting = run.phase else {
+    guard case .starting? = memory.running[number]?.phase else {
       return act(as: id, [words, .exit(Engine.lostExitCode)], at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
     let isMissing = why.includes("executable file not found") || why.includes("no such file or directory")
     let code: Int32 = isMissing ? 127 : why.includes("permission denied") ? 126 : 128
     endRealProcess(of: .main(number))
-    out.post(.startFailed(disk.containers[existing: number].id, .real(why)))
-    // Who has asked it to stop meanwhile waits for its end.
-    if !run.asked.isEmpty { return finish(number, code: code, at: now, into: &out) }
-    memory.running[number] = nil
-    cancelRestart(number, at: now)
-    leaveNetworks(number, at: now, into: &out)
-    _ = refuseStart(number, .real(why), code: code, at: now, into: &out)
+    failStart(number, .real(why), code: code, at: now, into: &out)
   }
 }

@@ -9,7 +9,7 @@ enum Applet: String, CaseIterable, Sendable {
   case ls, md5sum, mkdir, mktemp, mv, nl, nproc, paste, printenv, printf, readlink, realpath, rev, rm, rmdir, sed, seq
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
-  case addgroup, adduser, groupadd, useradd, htpasswd, sysctl, watch
+  case addgroup, adduser, groupadd, useradd, envsubst, htpasswd, sudo, sysctl, tar, watch
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -57,6 +57,8 @@ enum Applet: String, CaseIterable, Sendable {
     case .adduser, .useradd: AccountApplets.addUser(&call)
     case .htpasswd: AccountApplets.setPassword(&call)
     case .sysctl: SystemApplets.sysctl(&call)
+    case .sudo: SystemApplets.sudo(&call)
+    case .tar: TarApplet.start(&call)
     case .watch: SystemApplets.watch(&call)
     case .awk: Awk.start(&call)
     case .base64: Base64Filter.start(&call)
@@ -75,6 +77,7 @@ enum Applet: String, CaseIterable, Sendable {
     case .echo: Texts.echo(&call)
     case .egrep, .fgrep, .grep: GrepFilter.start(&call)
     case .env: Texts.env(&call)
+    case .envsubst: .filter(VariableFilter(call), [])
     case .expr: Expr.start(&call)
     case .find: FindApplet.start(&call)
     case .head: HeadFilter.start(&call)

@@ -53,7 +53,7 @@ struct FilterRun: Sendable {
 extension ShellProcess {
   /// Starts an applet; false where there is none of that name.
   mutating func startApplet(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Bool {
-    guard let applet = Applet(rawValue: arguments[0]) else { return false }
+    guard let applet = applet(named: arguments[0]) else { return false }
     var call = Applet.Call(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: strand.directory,
       variables: strand.variables, now: turn.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
@@ -94,6 +94,10 @@ extension ShellProcess {
       strand.frames.append(.dispatch(command))
     }
     return true
+  }
+
+  func applet(named name: String) -> Applet? {
+    Applet(rawValue: name).flatMap { $0 != .sudo || configuration.isMachine ? $0 : nil }
   }
 
   /// Which of a strand's descriptors lead to the terminal that the shell has.

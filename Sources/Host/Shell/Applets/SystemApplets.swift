@@ -27,6 +27,21 @@ enum SystemApplets {
     return .done(status)
   }
 
+  /// Runs a command as root, which the shell's user must be already.
+  static func sudo(_ call: inout Applet.Call) -> Applet.Start {
+    var reader = OptionReader(call.arguments, permutes: false)
+    while let option = reader.next() {
+      if option == "u", reader.value() != "root" { return call.fail("other users than root are not modelled") }
+      if !"uEHSiknsv".includes(option) { return call.fail("option '\(option)' is not modelled") }
+    }
+    if call.user.userID != 0 { return call.fail("changing a process's user is not modelled: start the shell as root") }
+    if call.arguments.isEmpty { return call.fail("usage: sudo COMMAND") }
+    let words = reader.operands
+    // `sudo -i` and `sudo su` ask for the shell that this one is.
+    if words.isEmpty || words[0] == "su" && words.dropFirst().allSatisfy(["-", "root"].contains) { return .done(0) }
+    return .run(words[0].contains("=") ? ["env"] + words : words, nil)
+  }
+
   /// Runs a command again and again, each time on a clean screen.
   static func watch(_ call: inout Applet.Call) -> Applet.Start {
     var reader = OptionReader(call.arguments, permutes: false)

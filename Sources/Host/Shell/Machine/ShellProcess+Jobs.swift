@@ -123,7 +123,7 @@ extension ShellProcess {
         path = turn.files.exists(strand.absolute(name)) ? name : nil
       } else if configuration.programs.contains(name) {
         path = "/usr/local/bin/\(name)"
-      } else if Applet.names.contains(name) || builtin?.isAlsoAFile == true {
+      } else if applet(named: name) != nil || builtin?.isAlsoAFile == true {
         path = "/bin/\(name)"
       } else {
         path = turn.files.program(named: name, on: strand.variables["PATH"] ?? "")

@@ -20,7 +20,8 @@ extension ShellProcess {
       guard let external = externals[id.number], var strand = strands.removeValue(external.strand) else { return }
       externals[id.number] = nil
       strand.wait = nil
-      complain("\(strand.title.prefix { $0 != " " }): not found", strand, &turn)
+      let name = String(strand.title.prefix { $0 != " " })
+      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), strand, &turn)
       complete(&strand, 127, &turn)
       settle(strand)
     }

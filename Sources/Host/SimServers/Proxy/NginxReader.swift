@@ -24,6 +24,8 @@ struct NginxReader {
   ]
 
   private let place: NetPlace
+  /// Whether the image's own entry point runs.
+  private let fillsTemplates: Bool
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
 
@@ -31,8 +33,14 @@ struct NginxReader {
     let path =
       place.arguments.firstIndex(of: "-c").flatMap { place.arguments.dropFirst($0 + 1).first }
       ?? "/etc/nginx/nginx.conf"
-    var reader = NginxReader(place: place)
+    let start = place.arguments + place.arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(place.text)
+    var reader = NginxReader(
+      place: place, fillsTemplates: start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty)
     guard reader.text(path) != nil else { return nil }
+    for name in place.list("/docker-entrypoint.d") ?? []
+    where name.hasSuffix(".sh") && place.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
+      return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
+    }
     do {
       try reader.read(reader.parse(path, depth: 0))
     } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
@@ -50,6 +58,7 @@ struct NginxReader {
 
   /// The image's entry point fills in each template, and puts it into conf.d.
   private func text(_ path: String) -> String? {
+    if !fillsTemplates { return place.text(path) }
     let template = place.text(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
     return template.map(place.substitutingVariables) ?? place.text(path)
   }
@@ -58,7 +67,7 @@ struct NginxReader {
     let path = pattern.hasPrefix("/") ? pattern : "/etc/nginx/" + pattern
     guard path.contains("*"), let slash = path.lastIndex(of: "/") else { return [path] }
     let folder = String(path[..<slash])
-    let templates = folder == "/etc/nginx/conf.d" ? place.list("/etc/nginx/templates") ?? [] : []
+    let templates = folder == "/etc/nginx/conf.d" && fillsTemplates ? place.list("/etc/nginx/templates") ?? [] : []
     let names =
       (place.list(folder) ?? []) + templates.filter { $0.hasSuffix(".template") }.map { String($0.dropLast(9)) }
     return Table(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }

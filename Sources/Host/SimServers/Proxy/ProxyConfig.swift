@@ -49,7 +49,7 @@ public struct ProxyConfig: Hashable, Sendable {
   /// Why the program does not start, in its own words.
   public internal(set) var error: String?
 
-  init(_ kind: ProxyKind, error: String? = nil) { (self.kind, self.error) = (kind, error) }
+  public init(_ kind: ProxyKind, error: String? = nil) { (self.kind, self.error) = (kind, error) }
 
   /// Its ports are unknown too, so it has port 0, which stands for any.
   init(_ kind: ProxyKind, notModelling what: String) {

@@ -7,6 +7,8 @@ struct TraefikDiscovery: Hashable, Sendable {
   let kind: ProxyKind
   let settings: TraefikSettings
   let fromFiles: TraefikSettings
+  /// A file of the file provider that cannot be read, as it is a Go template.
+  var templateFile: String?
   var nextPoll: Instant?
   /// The answer about services, while that about tasks is awaited.
   private var services: [UInt8]?
@@ -29,7 +31,9 @@ struct TraefikDiscovery: Hashable, Sendable {
     let gap =
       isRemote
       ? "a remote Docker endpoint as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
-    if let gap { for port in config.ports { config.add(ProxyRoute(port: port, action: .notModelled(gap))) } }
+    if let gap = gap ?? templateFile.map({ "the template in Traefik's \($0)" }) {
+      for port in config.ports { config.add(ProxyRoute(port: port, action: .notModelled(gap))) }
+    }
     if readsSwarm, !isRemote { config.discovery = self }
     return config
   }
@@ -79,7 +83,9 @@ struct TraefikDiscovery: Hashable, Sendable {
       all.section("traefik"), String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
     )
     let constraint = provider["constraints"]?.firstMatch(of: /Label\(`([^`]*)`,\s*`([^`]*)`\)/)
-    guard (own["enable"] ?? provider["exposedbydefault"] ?? "true").lowercased() == "true", !tasks.isEmpty,
+    let usesVirtual = own.has("docker.lbswarm") || own.has("swarm.lbswarm")
+    guard (own["enable"] ?? provider["exposedbydefault"] ?? "true").lowercased() == "true",
+      !tasks.isEmpty || usesVirtual,
       constraint.map({ all[$0.1.lowercased()] == String($0.2) }) ?? true
     else { return }
     var http = own.section("http")
@@ -92,7 +98,7 @@ struct TraefikDiscovery: Hashable, Sendable {
     }
     let wanted = own["swarm.network"] ?? own["docker.network"] ?? provider["network"]
     for (serviceName, port) in zip(declared, ports) {
-      let servers = tasks.compactMap { task -> Upstream.Server? in
+      var servers = tasks.compactMap { task -> Upstream.Server? in
         let attachments = (task["NetworksAttachments"].array ?? []).filter { $0["Network"]["Spec"]["Ingress"] != true }
         let chosen = attachments.first { $0["Network"]["Spec"]["Name"].string == wanted } ?? attachments.first
         guard let (address, subnet) = chosen?["Addresses"][0].string.flatMap({ IPv4Subnet.parse($0) }) else {
@@ -101,10 +107,17 @@ struct TraefikDiscovery: Hashable, Sendable {
         let virtual = service["Endpoint"]["VirtualIPs"].array?.first { $0["NetworkID"] == chosen?["Network"]["ID"] }?[
           "Addr"
         ].string
-        let usesVirtual = own.has("docker.lbswarm") || own.has("swarm.lbswarm")
         var server = Upstream.Server((usesVirtual ? virtual : nil) ?? address.description, defaultPort: port)
         server.isUnreachable = !place.addresses.contains(where: subnet.contains)
         return server
+      }
+      if tasks.isEmpty {
+        // A virtual address outlives its tasks.
+        let all = (service["Endpoint"]["VirtualIPs"].array ?? []).compactMap {
+          IPv4Subnet.parse($0["Addr"].string ?? "")
+        }
+        servers = all.filter { place.addresses.contains(where: $0.1.contains) }.suffix(1)
+          .map { Upstream.Server($0.0.description, defaultPort: port) }
       }
       upstreams.append(Upstream(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
     }

@@ -83,8 +83,9 @@ struct TraefikReader {
     let fromFiles = files.reduce(TraefikSettings()) {
       $0 + TraefikSettings(file: place.text($1) ?? "", named: $1).section("http")
     }
-    return TraefikDiscovery(kind: kind, settings: settings, fromFiles: fromFiles).configuration(
-      labels: TraefikSettings(), upstreams: [])
+    var discovery = TraefikDiscovery(kind: kind, settings: settings, fromFiles: fromFiles)
+    discovery.templateFile = files.first { place.text($0)?.includes("{{") == true }
+    return discovery.configuration(labels: TraefikSettings(), upstreams: [])
   }
 
   /// A file comes before flags, and flags before variables; they are never mixed.

@@ -39,8 +39,9 @@ package struct ExperimentPlan: Sendable {
     let all = stacks.flatMap(\.description.services.values)
     let first = Table(stacks.prefix(design.stacks.count).flatMap(\.description.services))
     cluster = try ClusterPlan(design, services: all, supplies: !isReal)
-    images = try ImagePlan(design, images: isReal ? [] : all.compactMap { $0["image"].string }, input)
     supplies = Supplies(for: stacks, input, reachesNodes: !isReal)
+    let names = isReal ? [] : all.compactMap { $0["image"].string }
+    images = try ImagePlan(design, images: names, outsideServers: supplies.servers, input)
     services = first.filter {
       $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
     }.map(\.key)

@@ -26,7 +26,7 @@ package struct ImagePlan: Sendable {
   private(set) var standIns: [StandIn] = []
   private(set) var assumptions: [String] = []
 
-  init(_ design: Design, images: [String], _ input: InputReader) throws(ExperimentError) {
+  init(_ design: Design, images: [String], outsideServers: [String], _ input: InputReader) throws(ExperimentError) {
     var files: [PersonaFile] = []
     if let path = design.personas {
       let names = input.list(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }
@@ -36,6 +36,7 @@ package struct ImagePlan: Sendable {
       for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.text(name))) }
     }
     do { shelf = try PersonaShelf(files) } catch { throw .badInput(error.description) }
+    shelf.outsideServers = outsideServers
     let library = shelf.engine.library.value
     var unused = Set(design.startups.keys).subtracting([""])
     for image in Set(images).sorted() {

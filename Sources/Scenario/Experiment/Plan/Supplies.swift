@@ -12,6 +12,8 @@ struct Supplies: Sendable {
   private(set) var configs: [String] = []
   /// The sources of bind mounts, for every node.
   private(set) var files: FileChanges = FileChanges()
+  /// File servers and log collectors that the stacks need and do not have.
+  private(set) var servers: [String] = []
   /// What was supplied, a line each.
   private(set) var assumptions: [String] = []
 
@@ -36,6 +38,25 @@ struct Supplies: Sendable {
     guard reachesNodes else { return }
     assumptions += external(\.volumes).map { "external volume \($0) is local to each node, and empty" }
     supplyBindSources(of: stacks, input)
+    supplyServers(of: descriptions)
+  }
+
+  private mutating func supplyServers(of stacks: [StackDescription]) {
+    func options(_ object: JSON) -> Table<String, String> {
+      Table((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
+    }
+    let services = stacks.flatMap(\.services.values)
+    let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
+    let collectors = services.compactMap {
+      OutsideServer(logDriver: $0["logging"]["driver"].string ?? "", options: options($0["logging"]["options"]))
+    }
+    let shares = stacks.flatMap(\.volumes.values).compactMap { NetworkShare(volumeOptions: options($0["driver_opts"])) }
+    // A collector on each node is the stack's own if the stack publishes its port.
+    let needed = (collectors + shares.map(\.server)).filter {
+      $0.host != "127.0.0.1" || !published.contains(Int64($0.port))
+    }
+    servers = Set(needed.map(\.description)).sorted()
+    assumptions += servers.map { "the server \($0) is outside the lab, and always answers" }
   }
 
   private mutating func supplyBindSources(

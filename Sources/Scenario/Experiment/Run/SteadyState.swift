@@ -1,4 +1,5 @@
 import Control
+import Engine
 import EngineTypes
 import Shell
 import SimBase
@@ -31,6 +32,8 @@ struct SteadyState {
     try testbed.pass(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
     (probes, gaps) = try usable(plan.probes, on: testbed)
+    // The report has a section of its own on images.
+    gaps += testbed.unmodelled.filter { !$0.hasSuffix(Gap.standIn) }
   }
 
   /// The node at which a probe comes in: the first that is spared, and in host mode has a task.

@@ -13,6 +13,8 @@ package protocol Testbed: ClusterBackend {
   var samplingInterval: Duration { get }
   /// Whether any fault so far has stopped, delayed or refused something. True where that cannot be known.
   var haveFaultsHadEffect: Bool { get }
+  /// What is in use there and not modelled, a line each.
+  var unmodelled: [String] { get }
 
   func inject(_ order: FaultParser.Order) throws(LabError)
   /// What works now, as far as a node can reach it.

@@ -54,8 +54,8 @@ final class Program {
     prompts.startedPrograms += 1
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: Prompts.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
-    if !place.programs.contains(name) { return nil }
     shell.files.sync()
+    if !place.programs.contains(name), !isOnNode(name) { return nil }
     defer { shell.files.push() }
     if backend.runsItself(words) { return runTool() }
     switch name {
@@ -67,8 +67,14 @@ final class Program {
     case "hostname" where rest.isEmpty: return say(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
     default:
       // What knows the node from inside, such as `ip` and `ps`, runs where `swarmlab exec` runs it.
-      return place == .laptop ? nil : docker(["-H", Self.laptopAddress, "exec", place.name] + words)
+      let folder = ["-w", command.directory]
+      return place == .laptop ? nil : docker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
     }
+  }
+
+  /// Whether it is a node's init script, or came with a package.
+  private func isOnNode(_ name: String) -> Bool {
+    NodeTools.command(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
   }
 
   private func docker(_ words: [String]) -> Int {
@@ -84,7 +90,7 @@ final class Program {
   /// Runs a command in a shell of its own on a node.
   private func run(_ exec: NodeExec) -> Int {
     let node = shell.prompts.session(at: .node(exec.node))
-    var settings = node.place.shellSettings(on: backend)
+    var settings = node.place.shellSettings(on: backend, for: shell.console)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : Console()
     console.onlyLooks = shell.console.onlyLooks

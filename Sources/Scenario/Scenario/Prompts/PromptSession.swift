@@ -1,6 +1,7 @@
 import Control
 import Shell
 import SimBase
+import Workloads
 
 /// What a prompt remembers from command to command, in a form that outlives the process.
 package struct PromptState: Equatable {
@@ -95,7 +96,7 @@ package final class PromptSession {
   }
 
   private func newShell() -> ShellDriver {
-    var settings = place.shellSettings(on: prompts.backend)
+    var settings = place.shellSettings(on: prompts.backend, for: console)
     settings.directory = directory
     let shell = driver(of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
     shell.send(console.size == nil ? .endOfInput : .start)
@@ -113,14 +114,18 @@ extension LabPlace {
 
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }
 
-  func shellSettings(on backend: any ClusterBackend) -> ShellProcess.Configuration {
+  func shellSettings(on backend: any ClusterBackend, for console: Console) -> ShellProcess.Configuration {
     let environment: Table<String, String> = [
       "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": name,
       "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",
       "USER": self == .laptop ? "you" : "root",
     ]
-    return ShellProcess.Configuration(
+    var settings = ShellProcess.Configuration(
       environment: environment, directory: firstDirectory, processID: 100, isSession: true, isBash: true,
       zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
+    settings.isMachine = true
+    // A transcript shows what a real machine says.
+    if self != .laptop, console.size != nil { settings.advice = { NodeTools.advice(for: $0) } }
+    return settings
   }
 }

@@ -8,6 +8,8 @@ import { Film, isMark } from './film.js';
 
 // A tab that has been hidden for so long lets go of the lab, which then does nothing for it.
 const hiddenPatience = 60_000;
+// What is not modelled is asked for at most so often.
+const unmodelledPause = 3_000;
 
 class Dashboard {
   board = new Board();
@@ -18,6 +20,7 @@ class Dashboard {
   #past = null;
   #pace = '';
   #timer = null;
+  #unmodelledAt = -Infinity;
 
   constructor() {
     this.board.liveControls = this.controls;
@@ -75,6 +78,16 @@ class Dashboard {
     const pace = `${clock.speed} ${clock.paused}`;
     if (pace !== this.#pace) this.controls.onClock(clock);
     this.#pace = pace;
+    this.#showUnmodelled();
+  }
+
+  async #showUnmodelled() {
+    if (performance.now() < this.#unmodelledAt + unmodelledPause) return;
+    this.#unmodelledAt = performance.now();
+    const answer = await fetch(`${labPath}unmodelled`).then(response => response.json()).catch(() => ({}));
+    const lines = answer.notModelled ?? [];
+    byId('unmodelled').hidden = lines.length === 0;
+    patch(byId('unmodelled-list'), lines.map(line => el('li', null, line)));
   }
 
   #tellDesk(frame) {

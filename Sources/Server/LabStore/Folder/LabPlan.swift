@@ -109,6 +109,7 @@ extension LabPlan {
       if let real { $0.field("real") { real.write(to: &$0) } }
       if shelf.isStrict { $0.field("strictImages", true) }
       if !shelf.preloaded.isEmpty { $0.field("preloadedImages", shelf.preloaded) }
+      if !shelf.outsideServers.isEmpty { $0.field("outsideServers", shelf.outsideServers) }
       if !shelf.startups.isEmpty {
         $0.field("startups") {
           $0.array(Array(shelf.startups)) { writer, startup in
@@ -162,7 +163,7 @@ extension LabPlan {
     var read: [Node] = []
     for node in nodes {
       guard let name = node["name"].string, let address = node["address"].string,
-        let daemon = try? DaemonFlags((node["dockerd"].array ?? []).compactMap(\.string))
+        let daemon = try? DaemonFlags((node["dockerd"].array ?? []).compactMap(\.string), isLenient: true)
       else { return nil }
       read.append(Node(name: name, address: address, daemon: daemon))
     }
@@ -173,6 +174,7 @@ extension LabPlan {
     }
     guard var shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
     shelf.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
+    shelf.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {
       shelf.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(span: $0) }
     }

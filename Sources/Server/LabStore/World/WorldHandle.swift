@@ -67,8 +67,12 @@ public struct WorldHandle {
   package var machinesMark: () -> Int = { 0 }
   /// The paths of the laptop that containers on its own Docker have mounted.
   package var mountedPaths: () -> [String] = { [] }
-  /// A node's files as they are stored, and as its shell sees them.
-  package var files: (_ node: Int) -> (stored: FileTree, shown: FileTree) = { _ in (FileTree(), FileTree()) }
+  /// A node's files as its shell sees them.
+  package var files: (_ node: Int) -> FileTree = { _ in FileTree() }
+  /// Whether a machine runs, with its engine or without.
+  package var isOn: (_ node: Int) -> Bool = { _ in false }
+  /// What is in use and not modelled, a line each.
+  package var unmodelled: () -> [String] = { [] }
   /// What concerns its real containers.
   package var real = RealHandle()
   /// What concerns those who watch it; nil for a world that has nothing to show.
@@ -136,7 +140,8 @@ extension WorldHandle {
       shutDown: { box.simulation.world.shutDown() }, machines: { WorldHandle.machines(in: box.world) },
       machinesMark: { box.world.fleetMark },
       mountedPaths: { box.world.hasLaptop ? box.world[box.world.laptop].engine.mountedPaths : [] },
-      files: { (box.world[HostID($0)].engine.machineFiles, box.world.files(of: HostID($0))) },
+      files: { box.simulation.world.files(of: HostID($0)) }, isOn: { box.world.isOn(HostID($0)) },
+      unmodelled: { box.world.unmodelled },
       real: RealHandle(box), timeline: TimelineHandle(box: box))
   }
 

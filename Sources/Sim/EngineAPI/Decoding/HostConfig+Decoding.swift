@@ -11,8 +11,7 @@ extension HostConfig {
     self.init()
     binds = try fields.optionalTexts("Binds")
     if let log = try fields.object("LogConfig") {
-      let driver = try log.text("Type")
-      if !driver.isEmpty { logDriver = driver }
+      logDriver = try log.text("Type")
       logOptions = try log.map("Config")
     }
     networkMode = try fields.text("NetworkMode")

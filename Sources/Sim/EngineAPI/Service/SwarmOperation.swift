@@ -29,12 +29,12 @@ struct SwarmOperation: EngineOperation {
         let wants = try? parameters.get()
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
         let request = try InitRequest(try parameters.get(), node)
-        if node.hosted?.restoresLive == true { throw .restoresLive }
+        if node.engine.config.daemon.restoresLive { throw .restoresLive }
         node.initSwarm(request, for: turn.id, at: turn.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
         let request = try JoinRequest(try parameters.get(), node)
-        if node.hosted?.restoresLive == true { throw .restoresLive }
+        if node.engine.config.daemon.restoresLive { throw .restoresLive }
         node.joinSwarm(request, for: turn.id, at: turn.now)
       case .leave(let force): node.leaveSwarm(force: force, for: turn.id, at: turn.now)
       case .unlock(let key): node.unlock(key, for: turn.id, at: turn.now)

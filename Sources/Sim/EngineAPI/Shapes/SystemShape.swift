@@ -39,7 +39,8 @@ public struct EngineInfo: Sendable, Equatable {
   /// Its drivers of volumes.
   public var volumeDrivers = ["local"]
   /// What it knows as a process of the user's machine; nil on a machine of a lab.
-  public var hosted: HostedDaemon?
+  public var daemon: DaemonFlags = DaemonFlags()
+  public var hosted: HostedDaemon? { daemon.hosted }
   /// Clients that follow events.
   public var eventListeners = 0
   /// The engine's clock.
@@ -211,9 +212,9 @@ extension JSONWriter {
         writer.null("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.kernel(version, isDebugging: info.hosted?.isDebugging ?? false)
+      writer.kernel(version, isDebugging: info.daemon.settings.has("debug"))
       writer.field("SystemTime", info.now)
-      writer.field("LoggingDriver", "json-file")
+      writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
       writer.field("CgroupVersion", "1")
       writer.field("NEventsListener", info.eventListeners)
@@ -234,11 +235,11 @@ extension JSONWriter {
       for key in ["HttpProxy", "HttpsProxy", "NoProxy"] as [StaticString] { writer.field(key, "") }
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
-      writer.field("ExperimentalBuild", info.hosted?.isExperimental ?? false)
+      writer.field("ExperimentalBuild", info.daemon.settings.has("experimental"))
       writer.field("ServerVersion", EngineBuild.version)
       writer.runtimes(version)
       writer.object("Swarm") { $0.swarmInfo(info.swarm) }
-      writer.field("LiveRestoreEnabled", info.hosted?.restoresLive ?? false)
+      writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
       writer.components(version)
       if info.swarm.warnings.isEmpty {
         writer.null("Warnings")

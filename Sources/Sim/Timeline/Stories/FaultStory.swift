@@ -35,6 +35,7 @@ struct FaultStory {
     case .rejectPort(_, let port, let transport):
       "The firewall of \(nodes) rejects port \(port)\(transport.map { "/" + $0.name } ?? "")."
     case .narrowMTU(_, let size): "The cable of \(nodes) begins to drop packets of more than \(size) bytes."
+    case .firewall(_, let tool): "The firewall of \(nodes), \(tool.rawValue), is switched on."
     case .fullDisk: "The disk of \(nodes) is full."
     case .skew(_, let span): "The clock of \(nodes) is \(span < .zero ? "\(.zero - span) behind" : "\(span) ahead")."
     case .task(let fault, _, _, let name):
@@ -63,6 +64,7 @@ struct FaultStory {
     case .freeze: "\(nodes) is frozen no longer."
     case .cut: "The cable of \(nodes) is plugged in again."
     case .partition: "The partition is healed."
+    case .firewall: "The firewall of \(nodes) is switched off."
     case .task(_, let host, let container, let name) where !world[host].engine.isAlive(container):
       "The broken container of \(name) has ended."
     default: "Healed: \(FaultParser.words(for: fault, in: world))."

@@ -11,7 +11,7 @@ extension Fault: Archivable {
   private enum Kind: UInt16 {
     case kill = 1
     case powerCut, restart, freeze, thaw, cut, heal, block, unblock, partition, blockPort, unblockPort, slow, lossy,
-      wipe, mend, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry
+      wipe, mend, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall
   }
 
   private var kind: Kind {
@@ -40,6 +40,7 @@ extension Fault: Archivable {
     case .skew: .skew
     case .task: .task
     case .registry: .registry
+    case .firewall: .firewall
     }
   }
 
@@ -58,6 +59,7 @@ extension Fault: Archivable {
     case .lossy(_, let number), .narrowMTU(_, let number): amount = Int64(number)
     case .task(let fault, _, let container, let name): texts = [fault.rawValue, name, container.description]
     case .registry(let name, let failure): texts = [failure.rawValue, name]
+    case .firewall(_, let tool): amount = tool == .ufw ? 0 : 1
     case .mend(let id): amount = Int64(id.number)
     default: break
     }
@@ -96,6 +98,7 @@ extension Fault: Archivable {
     case .stop: self = .stop(first)
     case .blockOneWay: self = .blockOneWay(first, second)
     case .narrowMTU: self = .narrowMTU(first, Int(amount))
+    case .firewall: self = .firewall(first, amount == 0 ? .ufw : .firewalld)
     case .fullDisk: self = .fullDisk(first)
     case .skew: self = .skew(first, .nanoseconds(amount))
     case .task:

@@ -45,6 +45,8 @@ public enum Fault: Sendable, Equatable {
   case narrowMTU(HostID, Int)
   /// Nothing more can be written to the node's disk.
   case fullDisk(HostID)
+  /// The node's firewall is on, with the rules in the node's files.
+  case firewall(HostID, FirewallTool)
   /// The node's clock is so much ahead.
   case skew(HostID, Duration)
   /// Something happens to the container of a task, which has this short name.
@@ -65,7 +67,7 @@ public enum Fault: Sendable, Equatable {
     case .kill(let host), .powerCut(let host), .stop(let host), .restart(let host), .freeze(let host), .thaw(let host),
       .cut(let host), .heal(let host), .blockPort(let host, _, _), .rejectPort(let host, _, _),
       .unblockPort(let host, _, _), .slow(let host, _), .lossy(let host, _), .wipe(let host), .narrowMTU(let host, _),
-      .fullDisk(let host), .skew(let host, _), .task(_, let host, _, _):
+      .fullDisk(let host), .skew(let host, _), .firewall(let host, _), .task(_, let host, _, _):
       [host]
     case .block(let a, let b), .blockOneWay(let a, let b), .unblock(let a, let b): [a, b]
     case .partition(let some, let others): some + others
@@ -111,6 +113,13 @@ public enum Fault: Sendable, Equatable {
     case .partition(let some, let others):
       some.contains(a) && others.contains(b) || some.contains(b) && others.contains(a)
     default: false
+    }
+  }
+
+  var closedPort: UInt16? {
+    switch self {
+    case .blockPort(_, let port, _), .rejectPort(_, let port, _): port
+    default: nil
     }
   }
 

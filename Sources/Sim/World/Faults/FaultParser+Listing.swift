@@ -50,6 +50,7 @@ extension FaultParser {
     case .stop(let host): "stop \(names([host]))"
     case .blockOneWay(let a, let b): "block-one-way \(names([a, b]))"
     case .narrowMTU(let host, let size): "mtu \(names([host])) \(size)"
+    case .firewall(let host, let tool): "\(tool.rawValue) on \(names([host]))"
     case .fullDisk(let host): "fill-disk \(names([host]))"
     case .skew(let host, let span): "skew \(names([host])) \(span)"
     case .task(let fault, _, _, let name): "\(fault.rawValue) \(name)"

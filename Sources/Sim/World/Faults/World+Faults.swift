@@ -13,7 +13,7 @@ extension World {
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
     case .freeze(let host): return ("\(sites[host].stash.count) things wait", !sites[host].stash.isEmpty)
-    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort:
+    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       return ("\(hits) messages were held up", hits > 0)
     case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
     case .lossy: return ("\(hits) messages were lost and sent again", hits > 0)
@@ -29,11 +29,14 @@ extension World {
   /// What the network has counted at a fault's nodes since the world began.
   private func networkHits(of fault: Fault) -> Int {
     switch fault {
-    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort: Int(network.stopped(at: fault.hosts))
+    case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
+      Int(network.stopped(at: fault.hosts))
     case .lossy: Int(network.lost(at: fault.hosts))
     default: 0
     }
   }
+
+  mutating func befall(_ fault: Fault) { befall(FaultParser.Order(fault: fault)) }
 
   mutating func befall(_ order: FaultParser.Order) {
     noteClusters()
@@ -48,14 +51,16 @@ extension World {
     case .kill(let host): if crash(host, losingPower: false) { begin(order) }
     case .powerCut(let host): if crash(host, losingPower: true) { begin(order) }
     case .stop(let host):
-      if !sites[host].node.isUp || sites[host].isStopping { return }
+      if !isOn(host) || sites[host].isStopping { return }
       begin(order)
+      sites[host].runsWithoutEngine = false
       beginStop(of: host)
     case .wipe(let host):
       // A machine that is down already can lose its disk, too.
       let isNew = crash(host, losingPower: false)
       touch(host, cause: 0) { site, _, _ in site.node.wipe() }
       if isNew { begin(order) }
+      mend { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
     case .freeze(let host):
       if !sites[host].node.isUp || sites[host].isFrozen { return }
@@ -70,14 +75,14 @@ extension World {
       if fault.lasts { begin(order) }
       changeEngine(of: host) { $0.inject(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
-      .registry:
+      .registry, .firewall:
       if !faults.contains(order.fault) { begin(order) }
     case .heal, .unblock, .unblockPort, .mend: break
     }
   }
 
   /// A lasting fault's time is over, unless it was mended before.
-  mutating func faultEnds(_ id: FaultID) { befall(FaultParser.Order(fault: .mend(id))) }
+  mutating func faultEnds(_ id: FaultID) { befall(.mend(id)) }
 
   /// The faults of a node's tasks end with their containers.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
@@ -87,7 +92,7 @@ extension World {
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
 
-  private mutating func begin(_ order: FaultParser.Order) {
+  mutating func begin(_ order: FaultParser.Order) {
     let until = order.span.map { now + $0 }
     let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
     faultHits[id] = -networkHits(of: order.fault)
@@ -95,7 +100,7 @@ extension World {
     update(for: order.fault)
   }
 
-  private mutating func mend(_ isMeant: (ActiveFault) -> Bool) {
+  mutating func mend(_ isMeant: (ActiveFault) -> Bool) {
     for ended in faults.remove(where: isMeant) {
       if effect(of: ended).isAny { effectiveFaults += 1 }
       faultHits[ended.id] = nil
@@ -126,6 +131,7 @@ extension World {
     case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): layPort(port, of: host)
     case .slow(let host, _), .lossy(let host, _): layBadCable(of: host)
     case .fullDisk(let host), .skew(let host, _): updateCondition(of: host)
+    case .firewall(let host, _): layFirewalls(of: host)
     default: break
     }
   }

@@ -182,6 +182,10 @@ struct Way: Sendable, Equatable {
   var legs: [Leg] = []
   /// The cable of the node at which somebody outside comes in: `from` and `to` are that node.
   var entrance: Leg?
+  /// Whether a node's load balancer is on it, which forgets idle connections.
+  var isBalanced: Bool = false
+
+  var balanced: Way { Way(legs: legs, entrance: entrance, isBalanced: true) }
 
   func going(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
     var way = self

@@ -19,13 +19,18 @@ extension World {
     for leg in way.legs {
       let isOpen = network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp)
       // To a firewall, each direction of a tunnel is an exchange of its own.
-      if isOpen, leg.overlay == nil || network.isOpen(leg.port, from: leg.to, to: leg.from, datagrams: true) {
+      if isOpen, leg.overlay == nil || tunnels(from: leg.from, to: leg.to) && tunnels(from: leg.to, to: leg.from) {
         continue
       }
       network.noteStopped(leg.from, leg.to)
       return false
     }
     return true
+  }
+
+  private func tunnels(from a: HostID, to b: HostID) -> Bool {
+    network.isOpen(Self.overlayPort, from: a, to: b, datagrams: true)
+      && network.admits(Self.overlayPort, from: a, to: b, datagrams: true)
   }
 
   /// Whether a firewall on a way tells the caller at once that it does not pass.

@@ -100,7 +100,7 @@ extension World {
   /// A caller's first packet has arrived.
   mutating func arrive(_ id: FlowID) {
     guard let flow = traffic.flows[id], let listener = flow.listener else { return }
-    if !self[listener.host].isUp { return knockLater(id) }
+    if !isOn(listener.host) { return knockLater(id) }
     if let container = listener.container {
       let now = now
       let program = connected(listener.host) { site in
@@ -135,7 +135,8 @@ extension World {
   }
 
   private mutating func establish(_ id: FlowID, _ flow: Flow) {
-    traffic.flows.update(id) { $0.isOpen = true }
+    let now = now
+    traffic.flows.update(id) { ($0.isOpen, $0.there.lastArrival) = (true, now) }
     traffic.deliver(
       Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
       at: now + travelTime(flow.way))
@@ -176,6 +177,7 @@ extension World {
   private mutating func pump(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
+    if hasExpired(flow) { return expire(id, flow, fromCaller: fromCaller) }
     guard passes(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port takes all.
@@ -195,6 +197,27 @@ extension World {
       if waiting.isEmpty { flow[fromCaller].resends = 0 }
     }
     if !waiting.isEmpty { resendLater(id, fromCaller: fromCaller) }
+  }
+
+  /// Whether a load balancer has forgotten a connection, as nothing passed for too long.
+  private func hasExpired(_ flow: Flow) -> Bool {
+    guard flow.way.isBalanced, flow.transport == .tcp,
+      now - max(flow.there.lastArrival, flow.back.lastArrival) > World.idleLimit
+    else { return false }
+    let answerer = flow.listener.flatMap { listener in listener.container.map { Origin.container(listener.host, $0) } }
+    for case .container(let host, let id)? in [flow.origin, answerer] {
+      if self[host].engine.keepaliveTime(of: id) < World.idleLimit { return false }
+    }
+    return true
+  }
+
+  /// What the caller sends then is reset by the balancer's node, and what the other side sends is lost.
+  private mutating func expire(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
+    guard fromCaller else { return resendLater(id, fromCaller: false) }
+    traffic.flows.update(id) { $0.there.waiting = [] }
+    traffic.deliver(
+      Delivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
+      at: now + .microseconds(50))
   }
 
   /// TCP sends again after a fifth of a second, and then ever later.
@@ -280,6 +303,8 @@ extension World {
   private static let addressPatience = Duration.milliseconds(3_060)
   /// A way to the internet and back.
   static let outsideTime = Duration.milliseconds(9)
+  /// Source: Linux `ip_vs_proto_tcp.c`, the timeout of an established connection.
+  private static let idleLimit: Duration = .seconds(900)
   /// How often the kernel sends again. Source: Linux `tcp_retries2`.
   private static let mostResends = 15
 }

@@ -137,7 +137,7 @@ extension World {
       if !self[host].engine.leadsOut(container) { return nil }
     }
     if let other = self.host(at: address) {
-      if !self[other].isUp { return nil }
+      if !isOn(other) { return nil }
       return (origin.host.map { Way().going(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
     }
     if address == World.outsideAddress { return (Way(), .zero) }

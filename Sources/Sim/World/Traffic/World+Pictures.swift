@@ -54,6 +54,10 @@ extension World {
     for members in clusters.values {
       let network = network
       let standing = members.filter { self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < Gossip.fatalLoss }
+      func passes(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
+        network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
+          && network.admits(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
+      }
       traffic.gossip.changed(members, at: now) { a, b in
         // A ping that takes longer than a probe's second finds nobody.
         guard standing.contains(a), standing.contains(b), network.slowness(between: a, b) < .milliseconds(500) else {
@@ -61,8 +65,7 @@ extension World {
         }
         // Either may begin: the other's answers carry its news.
         func isOpen(datagrams: Bool) -> Bool {
-          network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
-            || network.isOpen(SwarmNode.gossipPort, from: b, to: a, datagrams: datagrams)
+          passes(from: a, to: b, datagrams: datagrams) || passes(from: b, to: a, datagrams: datagrams)
         }
         return isOpen(datagrams: true) ? .whole : isOpen(datagrams: false) ? .withoutDatagrams : .none
       }

@@ -148,7 +148,7 @@ extension World {
     if let rotation = picture.tasks(behind: target.ip) {
       guard let place = deal(rotation, on: network, at: host) else { return .refused(Way()) }
       let source = self[host].balancerAddress(on: network) ?? address
-      return carry(to: place, target.port, over: transport, from: source, on: host, Way())
+      return carry(to: place, target.port, over: transport, from: source, on: host, Way().balanced)
     }
     if target.ip == self[host].balancerAddress(on: network) { return .refused(Way()) }
     guard let place = picture.place(at: target.ip) else { return .noRoute }
@@ -206,13 +206,13 @@ extension World {
   private mutating func enter(
     _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
   ) -> Verdict {
-    if !self[host].isUp { return .silence }
-    if let ingress = self[host].engine.ingressNetwork,
+    if !isOn(host) { return .silence }
+    if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
       let mesh = picture(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
       guard let place = deal(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
       let source = self[host].balancerAddress(on: ingress) ?? source
-      return carry(to: place, mesh.port, over: transport, from: source, on: host, way)
+      return carry(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
     }
     let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
     if let published {
@@ -222,10 +222,19 @@ extension World {
       let seen = isForwarded ? self[host].engine.gateway(of: published.container) ?? source : source
       return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
     }
+    // Docker's own rules let published ports past a firewall.
+    if way != Way() {
+      switch network.firewallAction(on: target.port, at: host, datagrams: transport == .udp, from: source) {
+      case .allow: break
+      case .drop: return .silence
+      case .refuse: return .refused(way)
+      case .prohibit: return .noRoute
+      }
+    }
     if let container = self[host].engine.hostListener(on: ContainerPort(target.port, transport)) {
       return listener(on: container, target.port, over: transport, at: host, from: source, way)
     }
-    if transport == .tcp, self[host].listensItself(on: target.port) {
+    if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)
       return .reached(Listener(host: host, container: nil, port: port, source: source), way)
     }

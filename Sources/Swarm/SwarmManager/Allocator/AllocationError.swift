@@ -60,3 +60,16 @@ extension AllocationError: CustomStringConvertible {
     }
   }
 }
+
+extension Allocator {
+  /// Takes out what is to be logged.
+  public mutating func takeFailures() -> [LoggedError] {
+    defer { failures = [] }
+    return failures
+  }
+
+  /// A retry may fail for thousands of tasks at once; the first few say it all.
+  mutating func log(_ message: @autoclosure () -> String, _ cause: @autoclosure () -> String) {
+    if failures.count < 20 { failures.append(LoggedError(message(), cause: cause())) }
+  }
+}

@@ -60,6 +60,7 @@ extension Allocator {
     do {
       try networks.allocate(&network)
     } catch {
+      log("Failed allocation for network \(id)", error.description)
       unallocatedNetworks[id] = error
       return false
     }

@@ -29,6 +29,7 @@ extension Allocator {
         try networks.allocate(&node.attachments[place], of: id)
         changed = true
       } catch {
+        log("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
         suspects[id] = Mark()
       }

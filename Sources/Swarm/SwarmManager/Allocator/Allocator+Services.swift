@@ -63,6 +63,7 @@ extension Allocator {
     do {
       try allocate(&service, existingOnly: existingOnly)
     } catch {
+      log("Failed allocation for service \(service.id)", error.description)
       // Without an ingress network nothing was tried: only the next change of the service helps.
       if error != .ingressMissing { unallocatedServices[service.id] = (service, error) }
       return

@@ -111,6 +111,9 @@ extension Allocator {
     do {
       if !networks.isAllocated(task) { try obtain(&task, tx, &ready) }
     } catch {
+      let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
+      let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
+      log("task allocation failure", context + error.description)
       return error
     }
     if task.status.state < .pending {

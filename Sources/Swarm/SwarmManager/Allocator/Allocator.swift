@@ -17,7 +17,7 @@ import SwarmStore
 ///   task on it.
 /// - What a removed object or an ended task held is free at once.
 ///
-/// **When it fails** the object stays as it is and nobody is told: a task stays NEW without an error. It is tried again at
+/// **When it fails** the object stays as it is and only the log tells: a task stays NEW without an error. It is tried again at
 /// the end of a commit, if something was freed since the last trial or more than five minutes have passed. A node's address
 /// is tried again only at the next change on that node.
 ///
@@ -72,6 +72,8 @@ public struct Allocator: LeaderComponent {
     case settle(retried: Bool)
   }
 
+  /// The first failures since the manager last took them, for its log.
+  var failures: [LoggedError] = []
   var networks = NetworkBook(pools: PredefinedPool.swarm)
   var ports = PortBook()
   var ingress: NetworkID?

@@ -42,9 +42,8 @@ struct PullStory: Sendable {
   /// What comes before that line.
   mutating func arrival(of image: Image) -> [DatedBytes] {
     var lines = opening()
-    // Without any progress on the way all layers were here.
-    let state: Pull.LayerState = layers.isEmpty ? .alreadyExists : .complete
-    if isNew(image) { for layer in image.layers { lines += tell(layer, state) } }
+    // Without any progress on the way the whole image was here, and Docker lists no layers.
+    if !layers.isEmpty { for layer in image.layers { lines += tell(layer, .complete) } }
     lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
     return lines
   }

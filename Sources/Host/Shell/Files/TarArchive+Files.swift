@@ -1,5 +1,4 @@
 import Archives
-import Shell
 import SimBase
 
 /// **Differs from Docker:** times are told as if the world had begun with 2026, since a checksum covers them and the world

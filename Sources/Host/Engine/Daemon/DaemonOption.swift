@@ -1,7 +1,7 @@
 import SimBase
 
 /// An option of `dockerd`. Source: moby/moby `cmd/dockerd/config.go`, `config_unix.go`, `options.go`.
-struct DaemonOption {
+package struct DaemonOption: Sendable {
   /// What it takes.
   enum Kind {
     case flag
@@ -32,6 +32,8 @@ struct DaemonOption {
       DaemonOption("insecure-registry", .list, "Enable insecure registry communication"),
       DaemonOption("label", .list, "Set key=value labels to the daemon"),
       DaemonOption("live-restore", .flag, "Keep containers running while the daemon is down"),
+      DaemonOption("log-driver", .text, "Default driver for container logs"),
+      DaemonOption("log-opt", .list, "Default log driver options for containers"),
       DaemonOption("node-generic-resource", .list, "Advertise user-defined resource"),
       DaemonOption("pidfile", .text, "Path to use for daemon PID file"),
       DaemonOption("shutdown-timeout", .text, "Seconds that containers get to stop (default 15)"),
@@ -53,14 +55,18 @@ struct DaemonOption {
     + passedOver(
       .list,
       """
-      add-runtime authorization-plugin bip bip6 bridge builder cdi-spec-dir cgroup-parent containerd containerd-namespace
+      add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
+      cdi-spec-dir cgroup-parent containerd containerd-namespace
       containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
       default-gateway-v6 default-ipc-mode default-network-opt default-runtime default-shm-size default-ulimit dns dns-opt
       dns-search exec-opt exec-root feature fixed-cidr fixed-cidr-v6 group host-gateway-ip http-proxy https-proxy init-path
-      ip log-driver log-format log-level log-opt max-concurrent-downloads max-concurrent-uploads max-download-attempts
+      ip log-format log-level max-concurrent-downloads max-concurrent-uploads max-download-attempts
       metrics-addr mtu network-control-plane-mtu no-proxy proxies registry-mirror seccomp-profile storage-driver storage-opt
       userland-proxy-path userns-remap
       """)
+
+  /// The lab's own, which size a machine.
+  private static let sizes: [DaemonOption] = [DaemonOption("lab-cpus", .text), DaemonOption("lab-memory", .text)]
 
   /// The names that a letter stands for.
   static let letters: [Character: String] = [
@@ -73,7 +79,7 @@ struct DaemonOption {
   }
 
   /// The option of this name.
-  static func named(_ name: String) -> DaemonOption? { all.first { $0.name == name } }
+  static func named(_ name: String) -> DaemonOption? { (all + sizes).first { $0.name == name } }
 
   /// The option that a key of `daemon.json` sets: lists have the plural there.
   static func configured(by key: String) -> DaemonOption? {
@@ -82,7 +88,7 @@ struct DaemonOption {
   }
 
   /// What `--help` prints.
-  static var usage: String {
+  package static var usage: String {
     let rows = all.compactMap { option in
       let letter = letters.first { $0.value == option.name }.map { "-\($0.key)," } ?? "   "
       let value = [Kind.text: " string", .list: " list"][option.kind] ?? ""

@@ -11,14 +11,6 @@ public struct HostedDaemon: Sendable, Equatable {
   public var interfaces: Table<String, String> = [:]
   /// The address or interface that a new swarm advertises where it is given none.
   public var defaultAdvertiseAddress = "lo"
-  /// Whether containers outlive the daemon.
-  public var restoresLive = false
-  /// Whether containers that do not say otherwise have an init process.
-  public var usesInit = false
-  /// Whether it calls itself experimental.
-  public var isExperimental = false
-  /// Whether it says that it debugs.
-  public var isDebugging = false
   /// Whether tasks take the image that is here, and pull none.
   public var prefersOfflineImages = false
 
@@ -60,7 +52,7 @@ extension Engine {
 
   /// Whether a container's first process is an init.
   func hasInit(_ container: Container) -> Bool {
-    container.host.value.usesInit ?? config.daemon.hosted?.usesInit ?? false
+    container.host.value.usesInit ?? config.daemon.settings.has("init")
   }
 
   /// Somebody on the machine signals a container's process. The engine is not asked, so restart policies stay at work.

@@ -1,0 +1,69 @@
+import SimBase
+
+/// Rules for what comes in at a host. The first that matches decides.
+public struct Firewall: Sendable, Equatable {
+  public enum Action: Sendable {
+    case allow, drop
+    /// The caller hears `connection refused`.
+    case refuse
+    /// The caller hears `no route to host`.
+    case prohibit
+  }
+
+  public struct Rule: Sendable, Equatable {
+    public var action: Action
+    public var ports: ClosedRange<UInt16>
+    /// Nil for connections and datagrams alike.
+    public var isForDatagrams: Bool?
+    /// Nil for anybody.
+    public var source: IPv4Subnet?
+
+    public init(_ action: Action, ports: ClosedRange<UInt16>, isForDatagrams: Bool?, source: IPv4Subnet?) {
+      (self.action, self.ports, self.isForDatagrams, self.source) = (action, ports, isForDatagrams, source)
+    }
+
+    public func covers(_ port: UInt16, datagrams: Bool) -> Bool {
+      ports.contains(port) && isForDatagrams ?? datagrams == datagrams
+    }
+  }
+
+  private let rules: [Rule]
+  private let fallback: Action
+
+  public init(_ rules: [Rule], otherwise fallback: Action) { (self.rules, self.fallback) = (rules, fallback) }
+
+  func action(on port: UInt16, datagrams: Bool, from source: IPv4Address?) -> Action {
+    rules.first { rule in
+      rule.covers(port, datagrams: datagrams) && rule.source.map { source.map($0.contains) ?? false } ?? true
+    }?.action ?? fallback
+  }
+}
+
+extension SimNetwork.Cables {
+  func action(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?) -> Firewall.Action {
+    firewalls[host]?.map { $0.action(on: port, datagrams: datagrams, from: source) }.first { $0 != .allow } ?? .allow
+  }
+
+  func action(on port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Firewall.Action {
+    firewalls.isEmpty || a == b ? .allow : action(on: port, at: b, datagrams: datagrams, from: addresses[a])
+  }
+}
+
+extension SimNetwork {
+  /// Replaces a host's firewalls. They also judge connections that are open already.
+  public mutating func setFirewalls(_ firewalls: [Firewall], of host: HostID, at now: Instant) {
+    cables.firewalls[host] = firewalls.isEmpty ? nil : firewalls
+    for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
+  }
+
+  /// Whether the firewalls of one host let in what another sends.
+  public func admits(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
+    cables.action(on: port, from: a, to: b, datagrams: datagrams) == .allow
+  }
+
+  public func firewallAction(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?)
+    -> Firewall.Action
+  {
+    cables.action(on: port, at: host, datagrams: datagrams, from: source)
+  }
+}

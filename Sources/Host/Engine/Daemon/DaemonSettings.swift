@@ -1,0 +1,125 @@
+import EngineTypes
+import SimBase
+
+/// What a `dockerd` is told by its command line and its configuration file. The refusals are Docker's.
+///
+/// Source: moby/moby `cmd/dockerd/daemon.go` (`loadDaemonCliConfig`), `daemon/config/config.go`; spf13/pflag.
+package struct DaemonSettings: Sendable, Equatable {
+  /// The values of the options that are set, by name.
+  package var values: Table<String, [String]> = [:]
+  /// The flags that no `dockerd` has, where those were skipped.
+  private(set) var unknownFlags: [String] = []
+
+  package init() {}
+
+  /// All values of an option.
+  package func list(_ name: String) -> [String] { values[name] ?? [] }
+  /// Whether a flag is on.
+  package func has(_ name: String) -> Bool { self[name] == "true" }
+  /// The value of an option; the last one counts, and an empty one is none.
+  package subscript(name: String) -> String? {
+    get { values[name]?.last.flatMap { $0.isEmpty ? nil : $0 } }
+    set { values[name] = newValue.map { [$0] } }
+  }
+
+  /// The options that are set and do nothing here.
+  package var passedOver: [String] {
+    DaemonOption.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
+  }
+
+  // MARK: Reading
+
+  /// Reads a command line; with `isLenient`, only the words in it that `dockerd` knows.
+  package init(_ words: [String], isLenient: Bool = false) throws(DaemonFlags.Fault) {
+    var rest = words[...]
+    while let word = rest.popFirst() {
+      do throws(DaemonFlags.Fault) {
+        let (option, attached) = try DaemonSettings.option(in: word)
+        guard let value = attached ?? (option.kind == .flag ? "true" : rest.popFirst()) else {
+          throw .init(text: "flag needs an argument: \(word)")
+        }
+        try add(value, to: option)
+      } catch {
+        if !isLenient { throw error }
+        if word.hasPrefix("--") { unknownFlags.append(word) }
+      }
+    }
+  }
+
+  private static func option(in word: String) throws(DaemonFlags.Fault) -> (DaemonOption, value: String?) {
+    guard word.first == "-", let letter = word.dropFirst().first else {
+      throw .init(text: "\"dockerd\" accepts no argument(s).")
+    }
+    let tail = word.dropFirst(2)
+    if letter == "-" {
+      let parts = tail.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      guard let option = DaemonOption.named(parts[0]) else { throw .init(text: "unknown flag: --\(parts[0])") }
+      return (option, parts.dropFirst().first)
+    }
+    guard let option = DaemonOption.letters[letter].flatMap(DaemonOption.named) else {
+      throw .init(text: "unknown shorthand flag: '\(letter)' in \(word)")
+    }
+    return (option, tail.isEmpty ? nil : String(tail.dropFirst(tail.first == "=" ? 1 : 0)))
+  }
+
+  private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.Fault) {
+    func refusal(by parser: String) -> DaemonFlags.Fault {
+      .init(
+        text:
+          "invalid argument \(value.goQuoted) for \"--\(option.name)\" flag: strconv.\(parser): parsing \(value.goQuoted): "
+          + "invalid syntax")
+    }
+    if option.name == "shutdown-timeout" && Int32(value) == nil { throw refusal(by: "ParseInt") }
+    if option.kind != .flag { return values[option.name, default: []].append(value) }
+    let isOn = ["1", "t", "true"].contains(value.lowercased())
+    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw refusal(by: "ParseBool") }
+    self[option.name] = "\(isOn)"
+  }
+
+  /// Takes in a `daemon.json`.
+  package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.Fault) {
+    let bytes = Array(SavedText(bytes).text.utf8)
+    if bytes.allSatisfy({ $0 <= 0x20 }) { return }
+    let document: JSON
+    do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }
+    guard let fields = document.fields else { throw .init(text: "it does not hold a JSON object") }
+    for field in fields where !field.value.isNull {
+      guard let option = DaemonOption.configured(by: field.key) else {
+        throw .init(text: "the following directives don't match any configuration option: \(field.key)")
+      }
+      let texts = try Self.texts(of: field, for: option)
+      if let given = values[option.name] {
+        let shown = [given, texts].map { $0.joined(separator: " ") }.map { field.value.array == nil ? $0 : "[\($0)]" }
+        throw .init(
+          text:
+            "the following directives are specified both as a flag and in the configuration file: "
+            + "\(field.key): (from flag: \(shown[0]), from file: \(shown[1]))")
+      }
+      for text in texts { try add(text, to: option) }
+    }
+  }
+
+  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.Fault) -> [String] {
+    func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.Fault {
+      let kind = value.string != nil ? "string" : value.bool != nil ? "bool" : value.double != nil ? "number" : "object"
+      return .init(text: "json: cannot unmarshal \(kind) into Go struct field Config.\(field.key) of type \(type)")
+    }
+    if option.name == "log-opt", let fields = field.value.fields {
+      if let other = fields.first(where: { $0.value.string == nil }) { throw mismatch(other.value, "string") }
+      return fields.map { "\($0.key)=\($0.value.string ?? "")" }
+    }
+    if option.kind == .list, option.help != nil, field.value.array == nil { throw mismatch(field.value, "[]string") }
+    if option.kind == .flag, field.value.bool == nil { throw mismatch(field.value, "bool") }
+    return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }
+  }
+
+  /// What a daemon says of a configuration file that it cannot use.
+  package static func refusal(of file: String, _ reason: String) -> String {
+    "unable to configure the Docker daemon with file \(file): \(reason)"
+  }
+
+  /// Takes over what may change while a daemon runs.
+  package mutating func reload(from other: DaemonSettings) {
+    for name in ["debug", "insecure-registry", "label", "shutdown-timeout"] { values[name] = other.values[name] }
+  }
+}

@@ -1,0 +1,125 @@
+import Shell
+import SimBase
+import SimServers
+import Workloads
+
+/// Something that is in use, and that the lab accepts without its real effect.
+public struct Gap: Sendable, Hashable {
+  /// A service, container, network, volume or node.
+  public let subject: String
+  public let text: String
+
+  public init(_ subject: String, _ text: String) { (self.subject, self.text) = (subject, text) }
+
+  public static let standIn: String = "a generic stand-in for its image answers every request"
+}
+
+/// What an engine has accepted and does not model. docs/SIMULATION.md lists the same.
+extension Engine {
+  public var gaps: [Gap] {
+    var all = daemonGaps.map { Gap(hostname, $0) }
+    var seen: Table<String, Bool> = [:]
+    for (number, container) in disk.containers where !isReal(number) {
+      let name = container.task?.value.serviceName ?? container.name
+      guard container.state.isRunning, !seen.contains(name) else { continue }
+      seen[name] = true
+      let texts = machineFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
+      all += texts.map { Gap(name, $0) }
+    }
+    for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
+      all += record.gaps.map { Gap("network " + record.name, $0) }
+    }
+    for volume in volumes where volume.options?["type"] != nil && storage(ofVolume: volume.name) == .own {
+      all.append(Gap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
+    }
+    return all
+  }
+
+  public var unitFileGap: String? {
+    let paths = ["/etc/systemd/system/docker.service", "/etc/systemd/system/docker.service.d", "/etc/default/docker"]
+    return paths.first(where: disk.machineFiles.exists).map { "\($0) is not read; use /etc/docker/daemon.json" }
+  }
+
+  private var daemonGaps: [String] {
+    let settings = config.daemon.settings
+    // Nothing that a lab shows depends on these.
+    let harmless = ["exec-opt", "log-format", "log-level", "raw-logs", "storage-driver", "lab-cpus", "lab-memory"]
+    let modelled = [
+      "config-file", "debug", "init", "insecure-registry", "label", "log-driver", "log-opt", "node-generic-resource",
+    ]
+    var texts = settings.values.keys.filter { !(harmless + modelled).contains($0) }.map {
+      "dockerd's `\($0)` has no effect"
+    }
+    texts += settings.unknownFlags.map { "a real dockerd would refuse `\($0)`" }
+    if config.hostsMachines || disk.machineFiles.isCopy(of: EngineDisk.freshMachine) { return texts }
+    let files = disk.machineFiles
+    if files.exists("/proc/sys") || files.exists("/etc/sysctl.conf") { texts.append("kernel settings have no effect") }
+    if !exportedFolders.isEmpty { texts.append("the clients and options in /etc/exports are not enforced") }
+    if !files.exists("/var/lib/docker/containers") {
+      texts.append("images and containers stay when /var/lib/docker goes")
+    }
+    return texts + [unitFileGap].compactMap { $0 }
+  }
+
+  private func programGaps(of number: ContainerNumber) -> [String] {
+    let services = services(of: number)
+    if knownPersona(of: number).answersPlainly, !services.isEmpty { return [Gap.standIn] }
+    let place = place(of: number)
+    return services.indices.flatMap { index in
+      let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? Server }
+      return (running ?? Server(services[index].server)).gaps(in: place)
+    }
+  }
+}
+
+extension Container {
+  fileprivate var settingGaps: [String] {
+    let host = host.value
+    let shownOnly: [(name: String, isSet: Bool)] = [
+      ("security options", host.securityOptions?.contains { !$0.hasPrefix("label") } == true),
+      ("sysctls", host.sysctls.keys.contains { $0 != "net.ipv4.tcp_keepalive_time" }),
+      ("DNS servers and search domains", host.dns?.isEmpty == false || host.dnsSearch?.isEmpty == false),
+      ("ulimits", host.limits?.isEmpty == false), ("devices", host.devices?.isEmpty == false),
+      ("OOM settings", host.oomScoreAdjustment != 0 || host.isOOMKillDisabled),
+    ]
+    var texts = shownOnly.filter(\.isSet).map { "its \($0.name) are shown, and change nothing for its program" }
+    if limitsSpeed { texts.append("CPU and I/O limits slow nothing down") }
+    if host.memory > 0 { texts.append("a modelled server never reaches its memory limit; `chaos oom` does that") }
+    if !["json-file", "local", "none"].contains(host.logDriver) {
+      texts.append("its log is kept for `docker logs`, and not sent by \(host.logDriver)")
+    }
+    if mounts.contains(where: { $0.kind == .bind && ($0.source + "/").hasPrefix("/var/lib/docker/") }) {
+      texts.append("a bind mount of /var/lib/docker shows nothing of Docker's")
+    }
+    return texts
+  }
+
+  /// Of a container that is a node.
+  fileprivate var nodeGaps: [String] {
+    var texts: [String] = []
+    if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }
+    if endpoints.count > 1 { texts.append("a node has one address, and reaches the nodes of every network") }
+    if host.value.binds?.contains(where: { $0.includes(":/var/lib/docker") }) == true {
+      texts.append("a node's disk goes with its container, whatever is mounted at /var/lib/docker")
+    }
+    return texts
+  }
+
+  private var limitsSpeed: Bool {
+    let host = host.value
+    return host.nanoCPUs > 0 || host.cpuQuota > 0 || host.cpuShares > 0 || !host.cpusetCpus.isEmpty
+      || [host.blockIO.readBytes, host.blockIO.writtenBytes, host.blockIO.reads, host.blockIO.writes].contains {
+        $0?.isEmpty == false
+      }
+  }
+}
+
+extension NetworkRecord {
+  fileprivate var gaps: [String] {
+    let modelled = ["bridge.host_binding_ipv4", "bridge.name", "driver.mtu", "driver.overlay.vxlanid_list"]
+      .map { "com.docker.network." + $0 }
+    return options.keys.filter { !modelled.contains($0) }.map { "its option `\($0)` has no effect" }
+      + (hasIPv6 ? ["IPv6 addresses carry no traffic"] : [])
+      + (["macvlan", "ipvlan"].contains(driver) ? ["it joins the containers of one node, and nothing else"] : [])
+  }
+}

@@ -1,0 +1,47 @@
+import SimBase
+
+/// The servers that a starting container waits for. The world finds out whether they answer.
+public struct ServerNeeds: Sendable {
+  public let container: ContainerID
+  public let collector: OutsideServer?
+  public let shares: [(volume: String, share: NetworkShare)]
+}
+
+extension Engine {
+  public var hasServerNeeds: Bool { !memory.serverNeeds.isEmpty }
+
+  /// Takes out the needs; `settleStart` is due for each.
+  public mutating func drainServerNeeds() -> [ServerNeeds] {
+    defer { memory.serverNeeds = [] }
+    return memory.serverNeeds
+  }
+
+  func serverNeeds(of number: ContainerNumber) -> ServerNeeds? {
+    guard isInLab, !isReal(number) else { return nil }
+    let container = disk.containers[existing: number]
+    let collector = OutsideServer(logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
+    let shares = container.mounts.compactMap { mount in
+      if mount.kind == .volume, case .share(let share) = storage(ofVolume: mount.source) {
+        (mount.source, share)
+      } else {
+        nil
+      }
+    }
+    return collector == nil && shares.isEmpty
+      ? nil : ServerNeeds(container: container.id, collector: collector, shares: shares)
+  }
+
+  /// Lets a container that waits for servers begin at an instant, or fail then.
+  public mutating func settleStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
+    guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
+    let due = instant + drawCost(config.costs.start) + gossipDelay(of: number)
+    memory.running.update(number) { ($0.phase, $0.startFailure) = (.starting(due), failure?.message) }
+    reschedule(number)
+  }
+}
+
+extension EngineError {
+  public static func logDriver(_ reason: String) -> EngineError {
+    .system("failed to create task for container: failed to initialize logging driver: \(reason)")
+  }
+}

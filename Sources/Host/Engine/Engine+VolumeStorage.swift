@@ -1,0 +1,97 @@
+import Shell
+import SimBase
+
+/// Where a local volume's options put its files. Source: moby/moby `daemon/volume/local/local_unix.go` (`mount`).
+enum VolumeStorage: Equatable {
+  case own
+  /// `o=bind`.
+  case folder(String)
+  /// `type=tmpfs`.
+  case memory
+  case share(NetworkShare)
+  /// The kernel refuses to mount it, with these words.
+  case unmountable(String)
+}
+
+extension Engine {
+  /// Whether the servers and folders that containers name are the lab's. Those of `swarmlab dockerd` are the user's.
+  var isInLab: Bool { config.reachesLab && config.daemon.hosted == nil }
+
+  func storage(ofVolume name: String) -> VolumeStorage {
+    // Earlier builds kept the files of every volume in the volume. One that has some stays so.
+    guard let options = disk.volumes.read(name, { $0.options }) ?? nil, let type = options["type"], isInLab,
+      disk.volumes[existing: name].files == FileTree()
+    else { return .own }
+    let device = options["device"] ?? ""
+    if (options["o"] ?? "").split(separator: ",").contains(where: { $0 == "bind" || $0 == "rbind" }) {
+      return .folder(FileTree.normal(device))
+    }
+    if let share = NetworkShare(volumeOptions: options) { return .share(share) }
+    if type == "tmpfs" { return .memory }
+    if type.hasPrefix("nfs") { return .unmountable("invalid argument") }
+    return .unmountable(device.hasPrefix("/dev/") ? "no such file or directory" : "no such device")
+  }
+
+  func files(ofVolume name: String) -> FileTree {
+    switch storage(ofVolume: name) {
+    case .own: disk.volumes[name]?.files ?? FileTree()
+    case .folder(let path): disk.machineFiles.subtree(at: path)
+    case .memory, .share, .unmountable: memory.mountedFiles[name] ?? FileTree()
+    }
+  }
+
+  mutating func setFiles(_ tree: FileTree, ofVolume name: String, at now: Instant) {
+    switch storage(ofVolume: name) {
+    case .own: disk.volumes.update(name) { $0.files = tree }
+    case .folder(let path): if disk.machineFiles.exists(path) { disk.machineFiles.graft(tree, at: path, at: now) }
+    case .memory, .share, .unmountable: memory.mountedFiles.update(name) { $0 = tree }
+    }
+  }
+
+  /// Mounts what needs no server, and refuses what cannot be mounted.
+  mutating func mountVolumes(of number: ContainerNumber) throws(EngineError) {
+    for mount in disk.containers[existing: number].mounts where mount.kind == .volume {
+      switch storage(ofVolume: mount.source) {
+      case .folder(let path) where !disk.hasOnMachine(path):
+        throw mountError(mount.source, "no such file or directory")
+      case .unmountable(let reason): throw mountError(mount.source, reason)
+      case .memory where !isMounted(mount.source): memory.mountedFiles[mount.source] = FileTree()
+      default: break
+      }
+    }
+  }
+
+  /// Whether a container that runs, or is about to, has a volume.
+  public func isMounted(_ volume: String) -> Bool {
+    memory.running.keys.contains { number in
+      disk.containers.read(number) { $0.mounts.contains { $0.kind == .volume && $0.source == volume } } == true
+    }
+  }
+
+  /// This machine's copy of a share's files, which the world keeps in step with the server's; nil while it is not mounted.
+  public subscript(mountedShare volume: String) -> FileTree? {
+    get { memory.mountedFiles[volume] }
+    set { memory.mountedFiles[volume] = newValue }
+  }
+
+  public func mountError(_ name: String, _ reason: String) -> EngineError {
+    let volume = disk.volumes[existing: name]
+    let settings = (volume.options?["o"] ?? "").split(separator: ",")
+    let data = settings.filter { !["bind", "rbind", "ro", "rw", "noatime", "defaults"].contains($0) }
+      .map { $0.hasPrefix("password=") ? "password=********" : $0 }
+    let details =
+      (settings.contains("bind") ? ", flags: 0x1000" : "")
+      + (data.isEmpty ? "" : ", data: " + data.joined(separator: ","))
+    return .system(
+      "error while mounting volume '\(volume.mountpoint)': failed to mount local volume: "
+        + "mount \(volume.options?["device"] ?? ""):\(volume.mountpoint)\(details): \(reason)")
+  }
+
+  /// The folders that the machine serves by NFS, and whether each is the root of version 4's paths.
+  public var exportedFolders: [(path: String, isRoot: Bool)] {
+    (disk.machineFiles.text("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
+      guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }
+      return (FileTree.normal(String(path)), line.includes("fsid=0"))
+    }
+  }
+}

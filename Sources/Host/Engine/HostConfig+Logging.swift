@@ -1,0 +1,65 @@
+import EngineTypes
+import SimBase
+
+/// What an engine makes of a container's log driver and its options.
+///
+/// Source: moby/moby `daemon/logger/factory.go` (`ValidateLogOpts`), and each driver's `ValidateLogOpt` and `New`.
+extension HostConfig {
+  /// Options of every driver.
+  private static let commonLogOptions: String = """
+    cache-compress cache-disabled cache-max-file cache-max-size env env-regex labels labels-regex max-buffer-size mode tag
+    """
+  /// Each driver's own; one that ends in a dash stands for all that begin with it.
+  private static let ownLogOptions: Table<String, String> = [
+    "awslogs": "awslogs-", "journald": "", "json-file": "compress max-file max-size",
+    "local": "compress max-file max-size",
+    "fluentd": """
+    fluentd-address fluentd-async fluentd-async-reconnect-interval fluentd-buffer-limit fluentd-max-retries
+    fluentd-read-timeout fluentd-request-ack fluentd-retry-wait fluentd-sub-second-precision fluentd-write-timeout
+    """,
+    "gelf": "gelf-address gelf-compression-level gelf-compression-type gelf-tcp-", "splunk": "splunk-",
+    "syslog": "syslog-address syslog-facility syslog-format syslog-tls-",
+  ]
+
+  /// The same with the daemon's driver where it names none, and with that driver's default options.
+  func withLogDefaults(of daemon: DaemonFlags) -> HostConfig {
+    var host = self
+    if logDriver.isEmpty { host.logDriver = daemon.logDriver }
+    if host.logDriver != daemon.logDriver { return host }
+    for (name, value) in daemon.logOptions where !logOptions.contains(name) { host.logOptions[name] = value }
+    return host
+  }
+
+  /// A driver that is not there, or an option that it does not know.
+  var logFault: EngineError.ConfigFault? {
+    if logDriver == "none" { return nil }
+    guard let own = Self.ownLogOptions[logDriver] else { return .logDriver(logDriver) }
+    if logOptions.isEmpty { return nil }
+    let known = "\(Self.commonLogOptions) \(own)".split(whereSeparator: \.isWhitespace)
+    return logOptions.keys.first { name in !known.contains { $0.hasSuffix("-") ? name.hasPrefix($0) : name == $0 } }
+      .map { .unknownLogOption($0, driver: logDriver) }
+  }
+
+  /// Why the driver cannot begin with these values.
+  var logStartFault: String? {
+    if logDriver == "gelf", !logOptions.contains("gelf-address") { return "gelf-address is a required parameter" }
+    guard !logOptions.isEmpty, ["json-file", "local"].contains(logDriver) else { return nil }
+    if let size = logOptions["max-size"], size != "-1" {
+      let digits = size.prefix { $0.isNumber || $0 == "." }
+      let suffix = size.dropFirst(digits.count).trimmed().lowercased()
+      guard let number = Double(digits) else { return "invalid size: '\(size)'" }
+      if !["", "b"].contains(suffix),
+        !"kmgtp".includes(String(suffix.prefix(1))) || !["", "b", "ib"].contains(suffix.dropFirst())
+      {
+        return "invalid suffix: '\(suffix)'"
+      }
+      if number == 0, logDriver == "json-file" { return "max-size must be a positive number" }
+    }
+    let files = logOptions["max-file"] ?? "1"
+    guard let count = Int(files) else { return "strconv.Atoi: parsing \(files.goQuoted): invalid syntax" }
+    if logDriver == "local" { return nil }
+    if count < 1 { return "max-file cannot be less than 1" }
+    let cannotCompress = logOptions["compress"] == "true" && (count < 2 || !logOptions.contains("max-size"))
+    return cannotCompress ? "compress cannot be true when max-file is less than 2 or max-size is not set" : nil
+  }
+}

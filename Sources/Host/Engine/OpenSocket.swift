@@ -1,0 +1,38 @@
+import SimBase
+import SimSockets
+
+/// A port that somebody listens on, as `netstat` and `ss` show it. Connections come and go too quickly to be seen.
+public struct OpenSocket: Sendable {
+  public let port: UInt16
+  public let transport: Transport
+  let address: String
+  /// Empty for the kernel, and where it is not known.
+  let program: String
+
+  public init(_ port: UInt16, _ transport: Transport, at address: String = "0.0.0.0", of program: String = "") {
+    (self.port, self.transport, self.address, self.program) = (port, transport, address, program)
+  }
+
+  /// What `netstat` or `ss` prints for these words.
+  public static func listing(_ sockets: [OpenSocket], _ words: [String]) -> String {
+    let letters = words.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
+    let wanted = [("t", Transport.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)
+    let shown = sockets.filter { wanted.isEmpty || wanted.contains($0.transport) }
+    func program(_ socket: OpenSocket) -> String { letters.includes("p") ? socket.program : "" }
+    if words.first?.hasSuffix("ss") == true {
+      let rows = shown.map { socket in
+        let address = socket.address == "::" ? "*" : socket.address
+        return (socket.transport == .tcp ? "LISTEN" : "UNCONN").padded(to: 9) + "0".padded(to: 9) + "511".padded(to: 9)
+          + "\(address):\(socket.port)".padded(to: 23) + "\(address):* \(program(socket))".trimmed() + "\n"
+      }
+      return "State    Recv-Q   Send-Q   Local Address:Port     Peer Address:Port\n" + rows.joined()
+    }
+    let rows = shown.map { socket in
+      socket.transport.name.padded(to: 6) + "     0      0 " + "\(socket.address):\(socket.port)".padded(to: 24)
+        + (socket.address == "::" ? ":::*" : "0.0.0.0:*").padded(to: 24)
+        + (socket.transport == .tcp ? "LISTEN" : "").padded(to: 12) + program(socket) + "\n"
+    }
+    return "Active Internet connections (only servers)\n"
+      + "Proto Recv-Q Send-Q Local Address           Foreign Address         State       \n" + rows.joined()
+  }
+}

@@ -1,0 +1,64 @@
+import SimBase
+
+/// A server that an engine must reach before a container starts: a log collector or a file server.
+public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
+  public let host: String
+  public let port: UInt16
+
+  public static let nfsPort: UInt16 = 2_049
+
+  public var description: String { "\(host):\(port)" }
+
+  init(host: String, port: UInt16) {
+    (self.host, self.port) = (["", "localhost"].contains(host) ? "127.0.0.1" : host, port)
+  }
+
+  /// Reads `HOST`, `HOST:PORT` or a URL.
+  private init(_ address: String, usualPort: UInt16) {
+    let rest = address.firstRange(of: "://").map { address[$0.upperBound...] } ?? address[...]
+    let parts = rest.prefix { $0 != "/" }.split(separator: ":", omittingEmptySubsequences: false)
+    self.init(host: String(parts[0]), port: parts.dropFirst().last.flatMap { UInt16($0) } ?? usualPort)
+  }
+
+  /// The collector that a log driver connects to as it starts; nil where it connects to none, or not at once.
+  public init?(logDriver: String, options: Table<String, String>) {
+    let address = options[logDriver + "-address"] ?? ""
+    func isOn(_ name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
+    switch logDriver {
+    case "fluentd" where isOn("fluentd-async") != true && !address.hasPrefix("unix"):
+      self.init(address, usualPort: 24_224)
+    case "syslog" where address.hasPrefix("tcp"), "gelf" where address.hasPrefix("tcp"):
+      self.init(address, usualPort: 514)
+    case "splunk" where isOn("splunk-verify-connection") != false:
+      self.init(options["splunk-url"] ?? "", usualPort: 443)
+    case "awslogs": self.init("logs.\(options["awslogs-region"] ?? "us-east-1").amazonaws.com", usualPort: 443)
+    default: return nil
+    }
+  }
+
+  /// Whether `HOST` or `HOST:PORT` means it.
+  public func isNamed(by address: String) -> Bool { OutsideServer(address, usualPort: port) == self }
+}
+
+/// A folder of an NFS or SMB server.
+public struct NetworkShare: Sendable, Hashable {
+  public let server: OutsideServer
+  public let path: String
+
+  /// Reads the options of a local volume; nil where they name no share.
+  public init?(volumeOptions options: Table<String, String>) {
+    let settings = (options["o"] ?? "").split(separator: ",")
+    let address = settings.last { $0.hasPrefix("addr=") }.map { String($0.dropFirst(5)) }
+    let device = options["device"] ?? ""
+    switch options["type"] {
+    case "nfs", "nfs4":
+      guard let address, let colon = device.firstIndex(of: ":") else { return nil }
+      (server, path) = (OutsideServer(host: address, port: OutsideServer.nfsPort), String(device[colon...].dropFirst()))
+    case "cifs", "smb3":
+      let parts = device.split(separator: "/")
+      guard let host = address ?? parts.first.map(String.init) else { return nil }
+      (server, path) = (OutsideServer(host: host, port: 445), "/" + parts.dropFirst().joined(separator: "/"))
+    default: return nil
+    }
+  }
+}

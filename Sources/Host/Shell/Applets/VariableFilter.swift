@@ -1,0 +1,22 @@
+import SimBase
+
+/// `envsubst`, with which start scripts fill in a proxy's configuration.
+struct VariableFilter: LineFilter {
+  var rest: ByteQueue = ByteQueue()
+  private let environment: Table<String, String>
+  /// The variables that its argument names; nil for all.
+  private let wanted: [String]?
+
+  init(_ call: Applet.Call) {
+    environment = call.variables.environment
+    wanted = call.arguments.first.map { $0.matches(of: /\$\{?([A-Za-z_]\w*)/).map { String($0.1) } }
+  }
+
+  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+    let text = String(decoding: line, as: UTF8.self).replacing(/\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})/) { match in
+      let name = String(match.1 ?? match.2 ?? "")
+      return wanted?.contains(name) ?? true ? environment[name] ?? "" : String(match.0)
+    }
+    sink.out += Array(text.utf8) + (hasEnd ? [newlineByte] : [])
+  }
+}

@@ -1,0 +1,56 @@
+import SimBase
+import SimSockets
+
+/// When and where a redis writes its data. Source: redis `redis.conf`.
+struct RedisPersistence: Sendable {
+  var appendsOnly: Bool
+  /// Pairs of seconds and changes, as `save` has them.
+  var saveRules: [Int64]
+  let folder: String
+  let dumpName: String
+
+  init(in place: NetPlace) {
+    appendsOnly = place.redisValues("appendonly").last?.first?.lowercased() == "yes"
+    let lines = place.redisValues("save")
+    // An empty value drops the rules before it.
+    let kept = lines.reversed().prefix { $0.first?.isEmpty == false }.reversed()
+    saveRules = lines.isEmpty ? [3_600, 1, 300, 100, 60, 10_000] : Self.rules(kept.flatMap { $0 }) ?? []
+    folder = place.redisSetting("dir").flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/data"
+    dumpName = place.redisSetting("dbfilename") ?? "dump.rdb"
+  }
+
+  var dumpPath: String { folder + "/" + dumpName }
+  var logPath: String { folder + "/appendonly.aof" }
+
+  /// Nil unless the words are pairs of numbers.
+  static func rules(_ words: [String]) -> [Int64]? {
+    let numbers = words.compactMap { UInt32($0) }.map(Int64.init)
+    return numbers.count == words.count && numbers.count % 2 == 0 ? numbers : nil
+  }
+
+  /// How long after the last dump the next one is due, with so many changes.
+  func dumpDelay(after changes: Int) -> Duration? {
+    if changes == 0 { return nil }
+    return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }
+      .map { Duration.seconds(saveRules[$0]) }.min()
+  }
+}
+
+extension RedisServer {
+  /// CONFIG SET.
+  mutating func configure(_ name: String, as value: String) throws(RedisFault) {
+    let refusal = RedisFault("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
+    switch name {
+    case "appendonly":
+      if !["yes", "no"].contains(value) { throw refusal }
+      // The first file holds all that there is.
+      loggedChanges = -1
+      persistence?.appendsOnly = value == "yes"
+    case "save":
+      guard let rules = RedisPersistence.rules(value.split(separator: " ").map(String.init)) else { throw refusal }
+      persistence?.saveRules = rules
+    default:
+      if ignoredSettings.count < 20, !ignoredSettings.contains(name) { ignoredSettings.append(String(name.prefix(40))) }
+    }
+  }
+}

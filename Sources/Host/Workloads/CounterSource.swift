@@ -1,0 +1,54 @@
+import SimBase
+
+/// What the Python source of a tutorial's hit counter says: its page, and where it counts.
+struct CounterSource {
+  /// The page, as a `Template` with `{visits}`.
+  let page: String
+  let key: String
+  /// The redis, as a `Template`.
+  let host: String
+
+  /// Nil for a program that does more than count at `/`, and for a page that is not one text with places in it.
+  init?(_ source: String) {
+    let text = source.split(whereSeparator: \.isNewline).filter { !$0.trimmed().hasPrefix("#") }.joined(separator: "\n")
+    let routes = text.ranges(of: ".route(")
+    guard text.includes("redis"), routes.count == 1, let count = text.firstRange(of: ".incr(") else { return nil }
+    let view = Self.literals(in: text[routes[0].upperBound...])
+    guard view.first?.text == "/", let page = view.lazy.compactMap(Self.page).first else { return nil }
+    self.page = page
+    key = Self.literals(in: text[count.upperBound...].prefix { $0 != ")" }).first?.text ?? "hits"
+    let call = text.firstRange(of: "Redis(").map { text[$0.upperBound...].prefix { $0 != ")" } } ?? ""
+    let names = Self.literals(in: call).map(\.text)
+    host = call.includes("os.") && names.count > 1 ? "{env:\(names[0])|\(names[1])}" : names.first ?? "redis"
+  }
+
+  /// The strings in some source, neighbours joined, each with the rest of its line.
+  private static func literals(in source: Substring) -> [(text: String, rest: Substring)] {
+    var (found, rest) = ([(text: String, rest: Substring)](), source)
+    while let start = rest.firstIndex(where: { $0 == "'" || $0 == "\"" }) {
+      let isNeighbour = !found.isEmpty && rest[..<start].allSatisfy { $0.isWhitespace || $0 == "\\" || $0 == "f" }
+      var text = isNeighbour ? found.removeLast().text : ""
+      let quote = rest[start]
+      rest = rest[start...].dropFirst()
+      while let next = rest.popFirst(), next != quote {
+        text.append(next == "\\" ? rest.popFirst().map { $0 == "n" ? "\n" : $0 == "t" ? "\t" : $0 } ?? next : next)
+      }
+      found.append((text, rest.prefix { $0 != "\n" }))
+    }
+    return found
+  }
+
+  /// Names the places of a format string; nil unless the count is one of them.
+  private static func page(_ literal: (text: String, rest: Substring)) -> String? {
+    var arguments = literal.rest.split(separator: ",")[...]
+    var (page, rest) = ("", literal.text.replacing("%s", with: "{}").replacing("%d", with: "{}")[...])
+    while let open = rest.firstIndex(of: "{"), let close = rest[open...].firstIndex(of: "}") {
+      let written = rest[open..<close].dropFirst()
+      let value = written.allSatisfy(\.isNumber) ? arguments.popFirst() ?? "" : written
+      let place = value.includes("host") ? "hostname" : value == "name" ? "env:NAME|World" : "visits"
+      page += rest[..<open] + "{\(place)}"
+      rest = rest[close...].dropFirst()
+    }
+    return page.ranges(of: "{visits}").count == 1 ? page + rest : nil
+  }
+}

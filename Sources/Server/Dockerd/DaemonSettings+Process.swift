@@ -1,0 +1,79 @@
+import Engine
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// The settings of a `dockerd` that is a process of the user's machine.
+extension DaemonSettings {
+  init(commandLine words: [String]) throws(LabError) {
+    do { try self.init(words) } catch { throw .malformed(error.text) }
+  }
+
+  /// The folder of the daemon's disk, once the settings are complete.
+  var dataRoot: String { self["data-root"] ?? "" }
+
+  /// The settings with all that another process could not know: the configuration file, the environment, the defaults, and
+  /// paths that begin at the root and not in `folder`. Whoever is not root gets the defaults of rootless Docker.
+  func completed(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
+    func located(_ path: String) -> String { Files.absolute(path.hasPrefix("/") ? path : folder + "/" + path) }
+    var all = self
+    if let file = self["config-file"] {
+      do { try all.add(configuration: Files.read(located(file))) } catch {
+        throw .refused(Self.refusal(of: file, "\(error)"))
+      }
+    }
+    let home = environment("HOME") ?? folder
+    let data = isRoot ? "/var/lib" : environment("XDG_DATA_HOME") ?? home + "/.local/share"
+    let certificates = environment("DOCKER_CERT_PATH") ?? home + "/.docker"
+    let paths = [
+      "data-root": data + "/docker", "pidfile": nil, "tlscacert": certificates + "/ca.pem",
+      "tlscert": certificates + "/cert.pem", "tlskey": certificates + "/key.pem",
+    ]
+    for (name, usual) in paths { all[name] = (all[name] ?? usual).map(located) }
+    let sockets = isRoot ? "/var/run" : environment("XDG_RUNTIME_DIR") ?? all.dataRoot
+    all.values["host"] = (all.values["host"] ?? ["unix://"]).map { host in
+      if !host.hasPrefix("unix://") { return host }
+      return "unix://" + located(host == "unix://" ? sockets + "/docker.sock" : String(host.dropFirst(7)))
+    }
+    all["hostname"] = environment("SWARMLAB_HOSTNAME")
+    all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(located)
+    all["offline-images"] = "\(environment("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE") == "1")"
+    // As Docker does: `--tls` alone verifies, too.
+    if all.has("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
+    if all.has("tls") && !all.has("tlsverify") {
+      throw .refused("this daemon has no TLS without client certificates: leave out --tlsverify=false, or --tls.")
+    }
+    _ = (try all.flags(engineID: ""), try all.addresses())
+    return all
+  }
+
+  /// Where the Engine API is to be served.
+  func addresses() throws(LabError) -> [DaemonAddress] {
+    try list("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: has("tlsverify")) }
+  }
+
+  /// What the engine knows of all this.
+  func flags(engineID: String) throws(LabError) -> DaemonFlags {
+    var hosted = HostedDaemon()
+    (hosted.id, hosted.dataRoot, hosted.interfaces) = (engineID, dataRoot, ThisMachine.interfaces)
+    hosted.prefersOfflineImages = has("offline-images")
+    if let address = self["swarm-default-advertise-addr"] { hosted.defaultAdvertiseAddress = address }
+    var flags: DaemonFlags
+    do { flags = try DaemonFlags(self) } catch { throw .refused(error.text) }
+    flags.hosted = hosted
+    return flags
+  }
+
+  // MARK: On their way to the world
+
+  /// All of them as JSON.
+  var json: [UInt8] {
+    Array(JSON.object(values.map { JSON.Field($0.key, .array($0.value.map(JSON.string))) }).text.utf8)
+  }
+
+  /// Reads what `json` wrote.
+  init(json: [UInt8]) {
+    self.init()
+    for field in (try? JSON.parse(json))?.fields ?? [] { values[field.key] = field.value.array?.compactMap(\.string) }
+  }
+}

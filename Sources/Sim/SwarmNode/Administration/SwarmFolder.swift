@@ -1,0 +1,163 @@
+import Engine
+import EngineTypes
+import Shell
+import SimBase
+import SimKernel
+import SwarmManager
+import SwarmModel
+import SwarmWorker
+
+/// The paths of `/var/lib/docker/swarm`. They are Docker's; what holds records is in the lab's own format.
+enum SwarmFolder {
+  static let root: String = "/var/lib/docker/swarm"
+  static let log: String = root + "/raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"
+  static let settings: String = root + "/docker-state.json"
+  static let managers: String = root + "/state.json"
+  static let rootCertificate: String = root + "/certificates/swarm-root-ca.crt"
+
+  /// The disk's file behind each path that holds records.
+  static let recordFiles: Table<String, String> = [
+    root + "/certificates/swarm-node.crt": SwarmNode.identityFile,
+    root + "/certificates/swarm-node.key": SwarmNode.secretsFile, log: SwarmNode.walFile,
+    root + "/worker/tasks.db": SwarmNode.tasksFile,
+  ]
+  static let files: [String] = recordFiles.keys + [settings, managers, rootCertificate]
+  /// Inner ones first.
+  static let folders: [String] = ["/raft/wal-v3-encrypted", "/raft", "/certificates", "/worker"].map { root + $0 }
+
+  private static let header: String = "swarmlab records 1"
+
+  static func bytes(of records: [[UInt8]]) -> [UInt8] {
+    var (a, header, records) = (Archive(), header, records)
+    a.field(&header)
+    a.list(&records, []) { $0.field(&$1) }
+    return a.exactBytes
+  }
+
+  /// Nil for bytes that `bytes(of:)` has not made.
+  static func records(in bytes: [UInt8]) -> [[UInt8]]? {
+    var (a, found, records) = (Archive(reading: bytes), "", [[UInt8]]())
+    a.field(&found)
+    if found != header { return nil }
+    a.list(&records, []) { $0.field(&$1) }
+    return a.isWhole && a.isAtEnd ? records : nil
+  }
+}
+
+/// A shell sees the node's disk in that folder. A file that it writes or removes is the machine's own from then on, and replaces
+/// the disk's at the engine's next start.
+extension SwarmNode {
+  /// Lists the paths that were written or removed.
+  private static let editsFile: String = "folder-edits"
+
+  private var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
+
+  public var hasFolderEdits: Bool { disk.count(Self.editsFile) > 0 }
+
+  /// The machine's files as its shell sees them.
+  public var filesForShell: FileTree {
+    var files = engine.filesForShell
+    guard let identity = storedIdentity else { return files }
+    let edited = editedPaths
+    for path in SwarmFolder.files where !edited.contains(path) {
+      guard let bytes = contents(of: path, identity) else { continue }
+      try? files.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+      try? files.write(path, bytes, mode: 0o600, at: .zero)
+    }
+    return files
+  }
+
+  /// Stores what a shell has made of the files that it was shown.
+  public mutating func store(_ written: FileTree, shown: FileTree) {
+    var files = written
+    let (edited, own) = (editedPaths, engine.machineFiles)
+    for path in SwarmFolder.files where !edited.contains(path) {
+      if written.entry(path)?.content != shown.entry(path)?.content {
+        disk.append(Array(path.utf8), to: Self.editsFile)
+        disk.sync(Self.editsFile)
+      } else if !own.exists(path) {
+        try? files.remove(path)
+      }
+    }
+    for path in SwarmFolder.folders where shown.exists(path) && !own.exists(path) { try? files.remove(path) }
+    engine.store(files, shown: shown)
+  }
+
+  /// Makes the edited files the node's state. Nothing changes if one of them is damaged.
+  mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.Fault) {
+    let (edited, files) = (editedPaths, engine.machineFiles)
+    if edited.isEmpty { return }
+    var fresh = disk
+    for (path, name) in SwarmFolder.recordFiles where edited.contains(path) {
+      fresh.remove(name)
+      guard let bytes = try? files.read(path) else { continue }
+      guard let records = SwarmFolder.records(in: bytes) else { throw Self.damage(in: path) }
+      fresh.replace(name, with: records)
+      fresh.sync(name)
+    }
+    var identity = fresh.records(Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
+    for path in [SwarmFolder.settings, SwarmFolder.managers] where edited.contains(path) {
+      if !files.exists(path) {
+        if path == SwarmFolder.settings { identity = nil }
+        continue
+      }
+      guard let document = try? JSON.parse(files.read(path)) else { throw Self.damage(in: path) }
+      identity?.take(document)
+    }
+    let isSameNode = identity != nil && identity?.node == storedIdentity?.node
+    disk = fresh
+    if let identity {
+      disk.replace(Self.identityFile, with: [identity.archived()])
+      disk.sync(Self.identityFile)
+      saveAddress()
+    } else {
+      for name in SwarmFolder.recordFiles.values { disk.remove(name) }
+    }
+    if !isSameNode {
+      disk.remove(Self.placesFile)
+      removeTaskContainers(at: now)
+      for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
+    }
+    discardFolderEdits()
+  }
+
+  mutating func discardFolderEdits() {
+    if !hasFolderEdits { return }
+    for path in editedPaths + SwarmFolder.folders { try? engine.machineFiles.remove(path) }
+    try? engine.machineFiles.makeDirectory(SwarmFolder.root, parents: true, at: .zero)
+    disk.remove(Self.editsFile)
+  }
+
+  private static func damage(in path: String) -> DaemonFlags.Fault {
+    .init(
+      text:
+        "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
+  }
+
+  private func contents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
+    if let name = SwarmFolder.recordFiles[path] {
+      return disk.count(name) > 0 || name == Self.tasksFile ? SwarmFolder.bytes(of: disk.records(name)) : nil
+    }
+    if path == SwarmFolder.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
+    let document: JSON =
+      path == SwarmFolder.settings
+      ? ["ListenAddr": .string(identity.listenAddr), "AdvertiseAddr": .string(identity.advertiseAddr)]
+      : .array(
+        identity.remotes.peers.map { ["node_id": .string($0.node?.description ?? ""), "addr": .string($0.addr)] })
+    return Array(document.text.utf8)
+  }
+}
+
+extension NodeIdentity {
+  /// Takes the addresses from a `docker-state.json` or a `state.json`.
+  fileprivate mutating func take(_ document: JSON) {
+    listenAddr = document["ListenAddr"].string ?? listenAddr
+    advertiseAddr = document["AdvertiseAddr"].string ?? advertiseAddr
+    guard let managers = document.array else { return }
+    remotes = Remotes()
+    for manager in managers {
+      guard let addr = manager["addr"].string else { continue }
+      remotes.listed(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
+    }
+  }
+}

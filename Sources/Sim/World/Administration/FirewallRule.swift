@@ -1,0 +1,60 @@
+import Shell
+import SimBase
+import SimKernel
+
+public enum FirewallTool: String, Sendable, CaseIterable {
+  case ufw, firewalld
+
+  /// The node's file with the rules that count now.
+  var activePath: String { self == .ufw ? permanentPath : "/run/firewalld/rules" }
+  var permanentPath: String { self == .ufw ? "/etc/ufw/user.rules" : "/etc/firewalld/rules" }
+}
+
+/// A rule of either firewall. In a node's files it is a line of its three words.
+struct FirewallRule: Equatable {
+  /// `allow`, `deny` or `reject`.
+  var action: String
+  /// `2377/tcp`, `8000:8010/udp`, `80,443/tcp`, a service's name, `any`, or `default` for what no other rule matches.
+  var target: String
+  /// An address, a subnet or `any`.
+  var source: String = "any"
+
+  private static let services: Table<String, String> = [
+    "any": "1:65535", "dhcpv6-client": "546/udp", "docker-registry": "5000/tcp",
+    "docker-swarm": "2377/tcp 7946 4789/udp", "esp": "", "http": "80/tcp", "https": "443/tcp",
+    "nfs": "2049", "openssh": "22/tcp", "ssh": "22/tcp",
+  ]
+
+  var isService: Bool { target.first?.isLetter == true && target != "any" }
+
+  /// Nil where its target or source makes no sense.
+  var parts: [Firewall.Rule]? {
+    let subnet = IPv4Subnet.parse(source.contains("/") ? source : source + "/32")?.1
+    if subnet == nil, source != "any" { return nil }
+    var parts: [Firewall.Rule] = []
+    for word in (Self.services[target.lowercased()] ?? target).split(separator: " ") {
+      let halves = word.split(separator: "/", omittingEmptySubsequences: false)
+      if halves.count > 2 || halves.count == 2 && !["tcp", "udp"].contains(halves[1]) { return nil }
+      for range in halves[0].split(separator: ",", omittingEmptySubsequences: false) {
+        let ends = range.split(omittingEmptySubsequences: false) { $0 == ":" || $0 == "-" }.map { UInt16($0) ?? 0 }
+        guard ends.count <= 2, let first = ends.first, let last = ends.last, 0 < first, first <= last else {
+          return nil
+        }
+        let isForDatagrams = halves.count == 2 ? halves[1] == "udp" : nil
+        parts.append(Firewall.Rule(effect, ports: first...last, isForDatagrams: isForDatagrams, source: subnet))
+      }
+    }
+    return parts
+  }
+
+  var effect: Firewall.Action { action == "allow" ? .allow : action == "deny" ? .drop : .refuse }
+}
+
+extension FileTree {
+  func firewallRules(at path: String) -> [FirewallRule]? {
+    text(path)?.split(whereSeparator: \.isNewline).compactMap { line in
+      let words = line.split(separator: " ").map(String.init)
+      return words.count == 3 ? FirewallRule(action: words[0], target: words[1], source: words[2]) : nil
+    }
+  }
+}

@@ -1,0 +1,95 @@
+import Engine
+import SimBase
+import SimKernel
+
+/// `firewall-cmd`, for the zone `public` and the sources of `trusted`. Source: firewalld 1.3.
+extension World {
+  mutating func firewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    let (host, tool) = (command.host, FirewallTool.firewalld)
+    // A port that a fault has closed stands for a firewall that runs.
+    let runs = faults.active.contains {
+      $0.fault == .firewall(host, tool) || $0.fault.closedPort != nil && $0.fault.hosts == [host]
+    }
+    if command.arguments == ["--state"] {
+      return NodeCommandReply(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
+    }
+    if !runs {
+      throw command.failure("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
+    }
+    var options: [(name: String, value: String)] = []
+    for word in command.arguments {
+      if word.hasPrefix("--") || options.isEmpty {
+        options.append((String(word.prefix { $0 != "=" }), String(word.drop { $0 != "=" }.dropFirst())))
+      } else {
+        options[options.count - 1].value = word
+      }
+    }
+    let isPermanent = options.contains { $0.name == "--permanent" }
+    let zone = options.last { $0.name == "--zone" }?.value ?? "public"
+    let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
+    if actions.isEmpty { throw command.failure("firewall-cmd: No option specified.", code: 2) }
+    var rules = rules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
+    var (added, reply) = ([FirewallRule](), NodeCommandReply(output: "success\n"))
+    for (name, value) in actions {
+      switch name {
+      case "--reload", "--complete-reload":
+        reloadFirewall(tool, on: host)
+        return reply
+      case "--runtime-to-permanent": save(rules, at: tool.permanentPath, on: host)
+      case "--get-default-zone": return NodeCommandReply(output: "public\n")
+      case "--list-ports", "--list-services", "--list-sources", "--list-all":
+        return NodeCommandReply(output: Self.listing(String(name.dropFirst(7)), of: rules))
+      default:
+        let rule = try Self.rule(name, value, in: zone, command)
+        let isThere = rules.contains(rule)
+        if name.hasPrefix("--query") {
+          return NodeCommandReply(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
+        }
+        rules.removeAll { $0 == rule }
+        if name.hasPrefix("--add") { (rules, added) = (rules + [rule], added + [rule]) }
+        if name.hasPrefix("--add") == isThere {
+          reply.error += "Warning: \(isThere ? "ALREADY" : "NOT")_ENABLED: \(value)\n"
+        }
+      }
+    }
+    if isPermanent {
+      save(rules, at: tool.permanentPath, on: host)
+    } else {
+      activate(rules, of: tool, on: host, opening: added)
+    }
+    return reply
+  }
+
+  private static func rule(_ option: String, _ value: String, in zone: String, _ command: NodeCommand)
+    throws(NodeCommandReply) -> FirewallRule
+  {
+    let words = option.split(separator: "-")
+    guard words.count == 2, ["add", "remove", "query"].contains(words[0]),
+      zone == "trusted" ? words[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(words[1])
+    else {
+      throw command.notModelled(
+        "\(option) in the zone \(zone)",
+        use: "there are the ports and services of `public`, and the sources of `trusted`")
+    }
+    let rule =
+      words[1] == "source"
+      ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
+    let isRightKind = words[1] == "source" || (words[1] == "port" ? value.contains("/") : rule.isService)
+    if rule.parts == nil || !isRightKind || value.contains(" ") {
+      throw command.failure(
+        "Error: INVALID_\(words[1] == "source" ? "ADDR" : words[1].uppercased()): \(value)", code: 102)
+    }
+    return rule
+  }
+
+  private static func listing(_ kind: String, of rules: [FirewallRule]) -> String {
+    let lists = [
+      ("sources", rules.filter { $0.source != "any" }.map(\.source)),
+      ("services", rules.filter(\.isService).map(\.target).sorted()),
+      ("ports", rules.filter { !$0.isService && $0.target != "any" }.map(\.target)),
+    ]
+    if let one = lists.first(where: { $0.0 == kind }) { return one.1.joined(separator: " ") + "\n" }
+    return "public (active)\n  interfaces: eth0\n"
+      + lists.map { "  \($0.0): \($0.1.joined(separator: " "))\n" }.joined()
+  }
+}

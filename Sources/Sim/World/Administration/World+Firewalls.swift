@@ -1,0 +1,83 @@
+import Engine
+import Shell
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// A node's firewalls. One is on while its fault lasts, and has the rules in the node's files.
+extension World {
+  private static let firewalldLink: String = "/etc/systemd/system/multi-user.target.wants/firewalld.service"
+
+  func rules(at path: String, on host: HostID) -> [FirewallRule] {
+    let usual = path.includes("firewalld") ? ["dhcpv6-client", "ssh"] : []
+    return self[host].engine.machineFiles.firewallRules(at: path)
+      ?? usual.map { FirewallRule(action: "allow", target: $0) }
+  }
+
+  mutating func save(_ rules: [FirewallRule], at path: String, on host: HostID) {
+    write(rules.map { "\($0.action) \($0.target) \($0.source)\n" }.joined(), to: path, on: host)
+  }
+
+  mutating func setFirewall(_ tool: FirewallTool, isOn: Bool, on host: HostID) {
+    let lasting = faults.active.first { $0.fault == .firewall(host, tool) }
+    if isOn, lasting == nil {
+      save(rules(at: tool.permanentPath, on: host), at: tool.activePath, on: host)
+      befall(.firewall(host, tool))
+    }
+    if !isOn, let lasting { befall(.mend(lasting.id)) }
+  }
+
+  mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
+    let before = rules(at: tool.activePath, on: host)
+    let permanent = rules(at: tool.permanentPath, on: host)
+    activate(permanent, of: tool, on: host, opening: permanent.filter { !before.contains($0) })
+  }
+
+  /// Makes these the rules that count. New ones that allow a port also end `block-port` and `reject-port` there.
+  mutating func activate(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
+    save(rules, at: tool.activePath, on: host)
+    changeFleet { $0.layFirewalls(of: host) }
+    let opened = new.filter { $0.action == "allow" }.flatMap { $0.parts ?? [] }
+    for active in faults.active {
+      guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }
+      let closed = [Transport.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
+      let left = closed.filter { transport in !opened.contains { $0.covers(port, datagrams: transport == .udp) } }
+      if left == closed { continue }
+      befall(.mend(active.id))
+      for transport in left { befall(.blockPort(host, port, over: transport)) }
+    }
+  }
+
+  mutating func layFirewalls(of host: HostID) {
+    let firewalls = FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
+      let rules = rules(at: tool.activePath, on: host)
+      let fallback = rules.last { $0.target == "default" }?.effect ?? (tool == .ufw ? .drop : .prohibit)
+      return Firewall(rules.flatMap { $0.parts ?? [] }, otherwise: fallback)
+    }
+    network.setFirewalls(firewalls, of: host, at: now)
+  }
+
+  func startsFirewalld(_ host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
+
+  mutating func setStartsFirewalld(_ starts: Bool, on host: HostID) {
+    write(starts ? "" : nil, to: Self.firewalldLink, on: host)
+  }
+
+  /// At a machine's boot firewalld forgets what was not permanent, and runs if it is enabled.
+  mutating func bootFirewalld(of host: HostID) {
+    setFirewall(.firewalld, isOn: false, on: host)
+    if startsFirewalld(host) { setFirewall(.firewalld, isOn: true, on: host) }
+  }
+
+  /// Nil removes the file.
+  private mutating func write(_ text: String?, to path: String, on host: HostID) {
+    let now = now
+    changeFiles(of: host) { files in
+      try? files.remove(path, recursive: true)
+      guard let text else { return }
+      try? files.makeDirectory(FileTree.directory(of: path), parents: true, at: now)
+      try? files.write(path, Array(text.utf8), at: now)
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// A line of a node's system journal.
+struct JournalLine {
+  let instant: Instant
+  let speaker: String
+  let message: String
+  let isError: Bool
+
+  func text(on hostname: String) -> String {
+    let date = Epoch.fixed.date(instant).rfc1123("UTC").split(separator: " ")
+    return "\(date[2]) \(date[1]) \(date[4]) \(hostname) \(speaker): \(message)\n"
+  }
+}
+
+extension EngineJournal.Entry {
+  /// Source: systemd 252; a real 28.5.2 engine.
+  var lines: [JournalLine] {
+    func systemd(_ text: String, isError: Bool = false) -> JournalLine {
+      JournalLine(instant: instant, speaker: "systemd[1]", message: text, isError: isError)
+    }
+    func dockerd(_ level: String, _ text: String) -> JournalLine {
+      let message = "time=\"\(Epoch.fixed.date(instant).rfc3339Nano)\" level=\(level) \(text)"
+      return JournalLine(instant: instant, speaker: "dockerd", message: message, isError: level == "error")
+    }
+    let unit = "docker.service - Docker Application Container Engine"
+    switch event {
+    case .started:
+      let steps = ["Starting up", "Daemon has completed initialization", "API listen on /run/docker.sock"]
+      return [systemd("Starting \(unit)...")] + steps.map { dockerd("info", "msg=\"\($0)\"") } + [
+        systemd("Started \(unit).")
+      ]
+    case .stopped: return [dockerd("info", "msg=\"Daemon shutdown complete\""), systemd("Stopped \(unit).")]
+    case .killed: return [systemd("docker.service: Main process exited, code=killed, status=9/KILL", isError: true)]
+    case .reloaded: return [dockerd("info", "msg=\"Reloaded configuration\""), systemd("Reloaded \(unit).")]
+    case .error(let text): return [dockerd("error", text)]
+    case .failed(let reason):
+      return [
+        systemd("Starting \(unit)..."),
+        JournalLine(instant: instant, speaker: "dockerd", message: reason, isError: true),
+        systemd("docker.service: Main process exited, code=exited, status=1/FAILURE"),
+        systemd("Failed to start \(unit).", isError: true),
+      ]
+    }
+  }
+}
+
+/// What `journalctl` is asked for.
+private struct JournalQuery {
+  var count: Int = .max
+  var since: Instant = .zero
+  var follows: Bool = false
+  var isReversed: Bool = false
+  var wantsErrors: Bool = false
+  var isBare: Bool = false
+
+  init(_ command: NodeCommand, at now: Instant) throws(NodeCommandReply) {
+    var words = command.arguments.flatMap(Self.split)[...]
+    while let option = words.popFirst() {
+      switch option {
+      case "-u", "--unit":
+        if ["docker", "docker.service"].contains(words.popFirst()) { continue }
+        throw command.notModelled("this unit's log", use: "use `-u docker`")
+      case "-n", "--lines": count = words.first.flatMap { UInt16($0) } == nil ? 10 : Int(words.removeFirst()) ?? 10
+      case "-S", "--since":
+        guard let instant = Self.instant(words.popFirst() ?? "", at: now) else {
+          throw command.notModelled("this time", use: "write it as '10 minutes ago'")
+        }
+        since = instant
+      case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(words.popFirst())
+      case "-o" where words.first == "cat": isBare = words.popFirst() != nil
+      case "-f", "--follow": follows = true
+      case "-r", "--reverse": isReversed = true
+      case "-x", "-e", "-l", "-a", "-q", "-b", "--no-pager", "--full", "--utc": break
+      default: throw command.notModelled("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
+      }
+    }
+  }
+
+  /// `-xeu` as three options, `-n5` and `--lines=5` as an option and its value.
+  private static func split(_ word: String) -> [String] {
+    if word.hasPrefix("--") { return word.split(separator: "=", maxSplits: 1).map(String.init) }
+    guard word.first == "-", word.dropFirst().first?.isLetter == true else { return [word] }
+    let flags = word.dropFirst().prefix { !"unSpo".contains($0) }
+    let rest = word.dropFirst(flags.count + 1)
+    return (flags + rest.prefix(1)).map { "-\($0)" } + (rest.count > 1 ? [String(rest.dropFirst())] : [])
+  }
+
+  /// `today`, `10 minutes ago`, `-1h`.
+  private static func instant(_ text: String, at now: Instant) -> Instant? {
+    if text == "today" { return now - .seconds((now - Instant.zero).seconds % 86_400) }
+    guard text.first == "-" || text.hasSuffix("ago") else { return nil }
+    let digits = text.drop { $0 == "-" }.prefix(while: \.isNumber)
+    let letter = text.drop { !$0.isLetter }.prefix(1)
+    let units: Table<String, Int64> = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
+    guard let number = UInt16(digits), let unit = units[String(letter)] else { return nil }
+    return now - .seconds(Int64(number) * unit)
+  }
+}
+
+extension World {
+  func journalctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    let query = try JournalQuery(command, at: now)
+    let (entries, seen) = (self[command.host].journal.entries, command.progress)
+    command.progress = entries.last?.number ?? 0
+    var lines = entries.filter { $0.number > seen ?? 0 && $0.instant >= query.since }.flatMap(\.lines)
+      .filter { $0.isError || !query.wantsErrors }
+    if seen == nil { lines = lines.suffix(query.follows && query.count == .max ? 10 : query.count) }
+    if query.isReversed { lines.reverse() }
+    let text = lines.map { query.isBare ? $0.message + "\n" : $0.text(on: self[command.host].hostname) }.joined()
+    if query.follows { return NodeCommandReply(output: text, code: nil) }
+    return NodeCommandReply(output: text.isEmpty ? "-- No entries --\n" : text)
+  }
+}

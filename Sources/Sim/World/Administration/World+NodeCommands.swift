@@ -1,0 +1,96 @@
+import Engine
+import Shell
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// A command that administers a node, while it runs.
+struct NodeCommand: Sendable {
+  let name: String
+  let arguments: [String]
+  let host: HostID
+  /// How far it had come when it last had to wait; nil at first.
+  var progress: Int?
+
+  init(_ words: [String], on host: HostID) {
+    (name, arguments, self.host) = (words.first ?? "", Array(words.dropFirst()), host)
+  }
+
+  func failure(_ text: String, code: Int32 = 1) -> NodeCommandReply { NodeCommandReply(error: text + "\n", code: code) }
+
+  func notModelled(_ what: String, use remedy: String) -> NodeCommandReply {
+    failure("\(name): \(what) is not modelled; \(remedy)")
+  }
+}
+
+/// `systemctl`, `reboot`, `ufw` and their like. They run in a node's container on the laptop, whose engine passes them here.
+extension World {
+  /// How long a rebooted machine is away, its shutdown included.
+  private static let rebootTime: Duration = .seconds(20)
+
+  mutating func continueNodeCommand(_ id: Int) {
+    guard var command = nodeCommands.removeValue(id), self[laptop].engine.awaitsNodeCommand(id) else { return }
+    let reply: NodeCommandReply
+    do { reply = try carryOut(&command) } catch { reply = error }
+    changeEngine(of: laptop) { $0.answerNodeCommand(id, with: reply, at: $1, into: &$2) }
+    if reply.code != nil { return }
+    nodeCommands[id] = command
+    queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
+  }
+
+  private mutating func carryOut(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    switch command.name {
+    case "systemctl", "service": return try systemctl(&command)
+    case "journalctl": return try journalctl(&command)
+    case "ufw": return try ufw(command)
+    case "firewall-cmd": return try firewallCmd(command)
+    case "netstat", "ss":
+      return NodeCommandReply(output: OpenSocket.listing(sockets(of: command.host), [command.name] + command.arguments))
+    case "exportfs": return try exportfs(command)
+    case "ip", "ifconfig": befall(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
+    default: try shutDown(by: command)
+    }
+    return NodeCommandReply()
+  }
+
+  private mutating func shutDown(by command: NodeCommand) throws(NodeCommandReply) {
+    let words = command.arguments
+    let isLater = command.name == "shutdown" && !words.contains { ["now", "0", "+0"].contains($0) }
+    if isLater || !words.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
+      throw command.notModelled("this form", use: "use `reboot` or `shutdown -h now`")
+    }
+    switchOff(command.host, rebooting: command.name == "reboot" || words.contains("-r") || words.contains("--reboot"))
+  }
+
+  mutating func switchOff(_ host: HostID, rebooting: Bool) {
+    befall(FaultParser.Order(fault: .stop(host), span: rebooting ? Self.rebootTime : nil))
+  }
+
+  private func exportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    guard command.arguments.allSatisfy({ $0.first == "-" && $0.dropFirst().allSatisfy("arvs".contains) }) else {
+      throw command.notModelled("this form", use: "a node serves the folders in /etc/exports, so edit that file")
+    }
+    let engine = self[command.host].engine
+    if let missing = engine.exportedFolders.first(where: { !engine.machineFiles.isDirectory($0.path) }) {
+      throw command.failure("exportfs: Failed to stat \(missing.path): No such file or directory")
+    }
+    let lists = command.arguments.allSatisfy { $0.contains("v") || $0.contains("s") }
+    return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")
+  }
+
+  private mutating func sockets(of host: HostID) -> [OpenSocket] {
+    var survey = PortSurvey(of: self)
+    let published = survey.ports(of: host, in: &self).map {
+      OpenSocket($0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
+    }
+    let own = self[host].ownPorts.map {
+      OpenSocket($0, .tcp, at: "::", of: $0 == OutsideServer.nfsPort ? "" : "dockerd")
+    }
+    let datagrams = [
+      OpenSocket(Self.overlayPort, .udp), OpenSocket(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
+    ]
+    let all = own + published + (self[host].localState == .inactive ? [] : datagrams)
+    return all.sorted { ($0.transport, $0.port) < ($1.transport, $1.port) }
+  }
+}

@@ -1,0 +1,137 @@
+import Engine
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// `systemctl` and `service`, for the units that a node has. Source: systemd 252 with Docker's `docker.service`.
+extension World {
+  private enum Unit {
+    case docker, containerd, nfs
+    case firewall(FirewallTool)
+
+    init?(_ name: String) {
+      switch name.replacing(".service", with: "") {
+      case "docker", "docker.socket": self = .docker
+      case "containerd": self = .containerd
+      case "nfs-kernel-server", "nfs-server": self = .nfs
+      case let name:
+        guard let tool = FirewallTool(rawValue: name) else { return nil }
+        self = .firewall(tool)
+      }
+    }
+  }
+
+  mutating func systemctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    let (options, plain) = (command.arguments.filter { $0.first == "-" }, command.arguments.filter { $0.first != "-" })
+    if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
+      throw command.notModelled("the option \(other)", use: "leave it out")
+    }
+    let words = command.name == "service" ? Array(plain.reversed()) : plain
+    let verb = words.first ?? ""
+    if ["reboot", "poweroff", "halt"].contains(verb) {
+      switchOff(command.host, rebooting: verb == "reboot")
+      return NodeCommandReply()
+    }
+    if verb == "daemon-reload" {
+      return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
+    }
+    if words.count < 2 { throw command.notModelled("this form", use: "name a unit, as in `systemctl status docker`") }
+    var reply = NodeCommandReply()
+    for name in words.dropFirst() where name != "docker.socket" || words.count == 2 {
+      guard let unit = Unit(name) else {
+        throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
+      }
+      let one = try perform(verb, on: unit, isNow: options.contains("--now"), &command)
+      if one.code == nil { return one }
+      (reply.output, reply.code) = (reply.output + one.output, one.code == 0 ? reply.code : one.code)
+    }
+    if options.contains("-q") || options.contains("--quiet") { reply.output = "" }
+    return reply
+  }
+
+  private mutating func perform(_ verb: String, on unit: Unit, isNow: Bool, _ command: inout NodeCommand)
+    throws(NodeCommandReply) -> NodeCommandReply
+  {
+    let host = command.host
+    switch (verb, unit) {
+    case ("is-active", _), ("status", .containerd), ("status", .nfs), ("status", .firewall):
+      let state = state(of: unit, on: host)
+      return NodeCommandReply(
+        output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
+    case ("status", .docker): return dockerStatus(on: host)
+    case ("is-enabled", .firewall(.firewalld)) where !startsFirewalld(host):
+      return NodeCommandReply(output: "disabled\n", code: 1)
+    case ("is-enabled", _): return NodeCommandReply(output: "enabled\n")
+    case ("enable", .firewall(.firewalld)), ("disable", .firewall(.firewalld)):
+      setStartsFirewalld(verb == "enable", on: host)
+      if isNow { setFirewall(.firewalld, isOn: verb == "enable", on: host) }
+    case ("start", .firewall(.firewalld)), ("restart", .firewall(.firewalld)):
+      if verb == "restart" { setFirewall(.firewalld, isOn: false, on: host) }
+      setFirewall(.firewalld, isOn: true, on: host)
+    case ("reload", .firewall(let tool)), ("restart", .firewall(let tool)): reloadFirewall(tool, on: host)
+    case ("stop", .firewall(let tool)): setFirewall(tool, isOn: false, on: host)
+    case ("reload", .docker):
+      if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
+      reloadDaemon(of: host)
+    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try switchEngine(verb, &command)
+    case ("enable", .docker) where isNow: return try switchEngine("start", &command)
+    case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
+    default:
+      throw command.notModelled("`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
+    }
+    return NodeCommandReply()
+  }
+
+  /// Stops the engine and waits for that, starts it, or does both.
+  private mutating func switchEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandReply)
+    -> NodeCommandReply
+  {
+    let host = command.host
+    if verb != "start", command.progress == nil, self[host].isUp, !sites[host].isStopping {
+      sites[host].runsWithoutEngine = true
+      beginStop(of: host)
+    }
+    command.progress = 0
+    if sites[host].isStopping { return NodeCommandReply(code: nil) }
+    if verb == "stop" || self[host].isUp { return NodeCommandReply() }
+    changeFleet { $0.start(host) }
+    if self[host].isUp { return NodeCommandReply() }
+    throw command.failure(
+      "Job for docker.service failed because the control process exited with error code.\n"
+        + "See \"systemctl status docker.service\" and \"journalctl -xeu docker.service\" for details.")
+  }
+
+  mutating func reloadDaemon(of host: HostID) {
+    let flags = plan.nodes[host.index].daemon
+    touch(host, cause: 0) { site, now, _ in site.node.reload(with: flags, at: now) }
+  }
+
+  private func state(of unit: Unit, on host: HostID) -> String {
+    switch unit {
+    case .docker:
+      if case .failed? = self[host].journal.lastChange?.event { return "failed" }
+      return self[host].isUp ? "active" : "inactive"
+    case .containerd: return "active"
+    case .nfs: return self[host].engine.exportedFolders.isEmpty ? "inactive" : "active"
+    case .firewall(let tool): return faults.contains(.firewall(host, tool)) ? "active" : "inactive"
+    }
+  }
+
+  private func dockerStatus(on host: HostID) -> NodeCommandReply {
+    let state = state(of: .docker, on: host)
+    let (mark, detail) =
+      state == "active" ? ("●", "running") : state == "failed" ? ("×", "Result: exit-code") : ("○", "dead")
+    let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(" ")
+    let head = """
+      \(mark) docker.service - Docker Application Container Engine
+           Loaded: loaded (/lib/systemd/system/docker.service; enabled; preset: enabled)
+           Active: \(state) (\(detail)) since \(since) UTC
+             Docs: https://docs.docker.com
+
+
+      """
+    let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
+    return NodeCommandReply(
+      output: head + lines.map { $0.text(on: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
+  }
+}

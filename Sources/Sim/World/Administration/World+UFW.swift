@@ -1,0 +1,113 @@
+import Engine
+import SimBase
+import SimKernel
+
+/// `ufw`, for what comes in over IPv4. Source: ufw 0.36.
+extension World {
+  mutating func ufw(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+    let (host, words) = (command.host, command.arguments.filter { $0 != "--force" })
+    let isOn = faults.contains(.firewall(host, .ufw))
+    var rules = rules(at: FirewallTool.ufw.activePath, on: host)
+    let before = rules
+    let said: String
+    switch words.first {
+    case "status":
+      return NodeCommandReply(output: isOn ? Self.table(of: rules, style: words.last) : "Status: inactive\n")
+    case "enable":
+      setFirewall(.ufw, isOn: true, on: host)
+      said = "Firewall is active and enabled on system startup"
+    case "disable", "reset":
+      setFirewall(.ufw, isOn: false, on: host)
+      if words.first == "reset" { rules = [] }
+      said = "Firewall stopped and disabled on system startup"
+    case "reload": said = isOn ? "Firewall reloaded" : "Firewall not enabled (skipping reload)"
+    case "default" where words.count > 1 && ["allow", "deny", "reject"].contains(words[1]):
+      let direction = words.count > 2 ? words[2] : "incoming"
+      if direction == "incoming" {
+        rules = rules.filter { $0.target != "default" } + [FirewallRule(action: words[1], target: "default")]
+      } else if words[1] != "allow" {
+        throw command.notModelled("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
+      }
+      said = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
+    default:
+      let done = try Self.edit(&rules, as: words, command)
+      said = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
+    }
+    let named = (try? Self.rule(words[...], command)).map { [$0] } ?? []
+    activate(rules, of: .ufw, on: host, opening: named + rules.filter { !before.contains($0) })
+    return NodeCommandReply(output: said + "\n")
+  }
+
+  private static func edit(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
+    throws(NodeCommandReply) -> String
+  {
+    let (policy, number) = (all.filter { $0.target == "default" }, words.dropFirst().first.flatMap { Int($0) })
+    all.removeAll { $0.target == "default" }
+    defer { all += policy }
+    if words.first == "delete" || words.first == "insert", let number {
+      guard number > 0, number <= all.count else { throw command.failure("ERROR: Could not find rule '\(number)'") }
+      if words[0] == "delete" { all.remove(at: number - 1) }
+      if words[0] == "insert" { all.insert(try rule(words.dropFirst(2), command), at: number - 1) }
+      return words[0] == "delete" ? "Rule deleted" : "Rule inserted"
+    }
+    let isPrefixed = words.first == "delete" || words.first == "prepend"
+    let rule = try rule(words.dropFirst(isPrefixed ? 1 : 0), command)
+    if words.first == "delete" {
+      guard let place = all.firstIndex(of: rule) else { return "Could not delete non-existent rule" }
+      all.remove(at: place)
+      return "Rule deleted"
+    }
+    if all.contains(rule) { return "Skipping adding existing rule" }
+    guard let place = all.firstIndex(where: { ($0.target, $0.source) == (rule.target, rule.source) }) else {
+      all.insert(rule, at: isPrefixed ? 0 : all.count)
+      return "Rule added"
+    }
+    all[place] = rule
+    return "Rule updated"
+  }
+
+  /// `allow 2377/tcp`, or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
+  private static func rule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply) -> FirewallRule
+  {
+    let refusal = command.notModelled("this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
+    var words = given.prefix { $0 != "comment" }
+    guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
+      throw refusal
+    }
+    var (rule, transport, hasTarget) = (FirewallRule(action: action, target: "any"), "", false)
+    while let word = words.popFirst() {
+      switch word {
+      case "in": break
+      case "on" where words.first == "eth0": words.removeFirst()
+      case "to" where words.first == "any": hasTarget = words.popFirst() != nil
+      case "from": rule.source = words.popFirst() ?? ""
+      case "proto": transport = words.popFirst() ?? ""
+      case "port" where hasTarget, "app" where hasTarget: rule.target = words.popFirst() ?? "-"
+      default:
+        if !words.isEmpty { throw refusal }
+        rule.target = word
+      }
+    }
+    if !transport.isEmpty {
+      rule.target = transport == "esp" ? transport : (rule.target == "any" ? "1:65535" : rule.target) + "/" + transport
+    }
+    if rule.parts == nil || rule.target.isEmpty || rule.target.contains(" ") {
+      throw command.failure("ERROR: Bad port or address")
+    }
+    return rule
+  }
+
+  private static func table(of rules: [FirewallRule], style: String?) -> String {
+    let policy = rules.last { $0.target == "default" }?.action ?? "deny"
+    let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
+    func named(_ word: String) -> String { word == "any" ? "Anywhere" : word }
+    let rows = rules.filter { $0.target != "default" }.map {
+      [named($0.target), $0.action.uppercased(), named($0.source)]
+    }
+    let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
+      let number = style != "numbered" ? "" : index < 2 ? "     " : "[\(String(index - 1).flushRight(2))] "
+      return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
+    }
+    return head + (rows.isEmpty ? "" : "\n" + lines.joined())
+  }
+}

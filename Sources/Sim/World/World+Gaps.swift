@@ -1,0 +1,31 @@
+import Engine
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+
+extension World {
+  /// What is in use and not modelled: a line for each kind, with what it concerns.
+  public var unmodelled: [String] {
+    var gaps = hosts.flatMap { self[$0].engine.gaps }
+    for (server, instant) in missingServers where now - instant < .minutes(5) {
+      gaps.append(Gap(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
+    }
+    for mount in shareMounts where !reachesServer(mount) {
+      gaps.append(Gap("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))
+    }
+    if let cluster = leaders.first.flatMap({ self[$0].store?.cluster }) {
+      if ![0, UInt32(Self.overlayPort)].contains(UInt32(cluster.value.dataPathPort)) {
+        gaps.append(Gap("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
+      }
+      if !cluster.value.spec.externalCAs.isEmpty { gaps.append(Gap("the swarm", "no external CA is asked")) }
+    }
+    var subjects: Table<String, Table<String, Bool>> = [:]
+    for gap in gaps { subjects[gap.text, default: [:]][gap.subject] = true }
+    return subjects.map { text, names in
+      names.keys.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": "
+        + text
+    }.sorted()
+  }
+}

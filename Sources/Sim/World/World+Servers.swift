@@ -1,0 +1,71 @@
+import Engine
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+
+/// Whether the file servers and log collectors answer that a starting container waits for.
+extension World {
+  /// Who answers.
+  enum ServerPlace: Sendable, Equatable {
+    /// One that was declared to be outside the lab.
+    case outside
+    case node(HostID)
+    case container(HostID, ContainerID)
+  }
+
+  struct ServerFailure: Error {
+    /// As `strerror` has it.
+    let reason: String
+    var delay: Duration = .zero
+    var address: IPv4Address?
+  }
+
+  mutating func settleServerNeeds(of host: HostID) {
+    for needs in sites[host].node.changeFiles({ $0.drainServerNeeds() }) {
+      let (failure, delay) = connect(needs, from: host)
+      let due = now + delay
+      sites[host].node.changeFiles { $0.settleStart(of: needs.container, failure: failure, at: due) }
+    }
+  }
+
+  private mutating func connect(_ needs: ServerNeeds, from host: HostID) -> (EngineError?, after: Duration) {
+    for (volume, share) in needs.shares {
+      do { try mount(share, as: volume, on: host) } catch {
+        return (self[host].engine.mountError(volume, error.reason), error.delay)
+      }
+    }
+    guard let collector = needs.collector else { return (nil, .zero) }
+    do { _ = try find(collector, from: host) } catch {
+      let text = error.address.map { " \($0):\(collector.port): connect" } ?? ": lookup \(collector.host)"
+      return (.logDriver("dial tcp\(text): \(error.reason)"), error.delay)
+    }
+    return (nil, .zero)
+  }
+
+  /// One in the lab goes before one that was declared.
+  mutating func find(_ server: OutsideServer, from host: HostID) throws(ServerFailure) -> ServerPlace {
+    var failure = ServerFailure(reason: "no such host")
+    var address = IPv4Address(server.host)
+    if address == nil, case .addresses(let all) = resolve(NameQuestion(server.host), from: .node(host)).0 {
+      address = all.first
+    }
+    if let address {
+      // The kernel gives up on a silent peer after 127 s.
+      failure = ServerFailure(reason: "connection timed out", delay: .seconds(127), address: address)
+      switch route(.node(host), to: SocketAddress(address, server.port), over: .tcp) {
+      case .reached(let listener, let way) where passes(way):
+        missingServers[server.description] = nil
+        return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)
+      case .refused(let way) where passes(way): failure = ServerFailure(reason: "connection refused", address: address)
+      case .outside: failure = ServerFailure(reason: "connection refused", address: address)
+      case .noRoute: failure = ServerFailure(reason: "no route to host", delay: .seconds(3), address: address)
+      case .reached, .refused, .silence: break
+      }
+    }
+    let isCutOff = faults.contains(.cut(host)) && address?.isLoopback != true
+    if !isCutOff, plan.engine.outsideServers.contains(where: server.isNamed) { return .outside }
+    missingServers[server.description] = now
+    throw failure
+  }
+}

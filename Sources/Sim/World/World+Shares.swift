@@ -1,0 +1,117 @@
+import Engine
+import Shell
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// A volume of a node that is a folder of a file server.
+struct ShareMount: Sendable {
+  let host: HostID
+  let volume: String
+  let share: NetworkShare
+  var server: World.ServerPlace
+  /// The folder among the server's files.
+  var path: String
+  /// Its files when the node's copy was last in step.
+  var synced: FileTree
+}
+
+/// NFS and SMB volumes. A node works on a copy, which is exchanged with the server before and after each of its steps.
+///
+/// **Differs from Docker:** while the server is away nothing hangs: the node keeps its writes, and sends them later.
+extension World {
+  mutating func mount(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerFailure) {
+    let server = try find(share.server, from: host)
+    if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
+    let path = try folder(of: share, at: server)
+    let files = files(at: server).subtree(at: path)
+    shareMounts.append(ShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
+    sites[host].node.changeFiles { $0[mountedShare: volume] = files }
+  }
+
+  /// Sends a node's writes to its servers; with `fetching`, also fetches those of others.
+  mutating func syncShares(of host: HostID, fetching: Bool) {
+    for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
+      var mount = shareMounts[index]
+      let own = self[host].engine[mountedShare: mount.volume]
+      if let own, fetching || !own.isCopy(of: mount.synced), reconnect(&mount) {
+        var files = files(at: mount.server).subtree(at: mount.path)
+        if !own.isCopy(of: mount.synced) {
+          files.apply(FileChanges(from: mount.synced, to: own))
+          store(files, in: mount)
+        }
+        mount.synced = files
+        sites[host].node.changeFiles { $0[mountedShare: mount.volume] = files }
+        shareMounts[index] = mount
+      }
+      if own != nil, self[host].engine.isMounted(mount.volume) { continue }
+      shareMounts.remove(at: index)
+      sites[host].node.changeFiles { $0[mountedShare: mount.volume] = nil }
+    }
+  }
+
+  func reachesServer(_ mount: ShareMount) -> Bool {
+    switch mount.server {
+    case .outside: !faults.contains(.cut(mount.host))
+    case .node(let server): isOn(server) && canReach(mount.host, server)
+    case .container(let server, let id): self[server].engine.isAlive(id) && canReach(mount.host, server)
+    }
+  }
+
+  /// Whether the server answers; another container may have taken its place.
+  private mutating func reconnect(_ mount: inout ShareMount) -> Bool {
+    if reachesServer(mount) { return true }
+    guard case .container = mount.server, let server = try? find(mount.share.server, from: mount.host),
+      let path = try? folder(of: mount.share, at: server)
+    else { return false }
+    (mount.server, mount.path) = (server, path)
+    return true
+  }
+
+  private mutating func folder(of share: NetworkShare, at server: ServerPlace) throws(ServerFailure) -> String {
+    let asked = FileTree.normal(share.path)
+    var paths: [String]
+    switch server {
+    case .outside: return FileTree.normal("/\(share.server.host)\(asked)")
+    case .node(let host):
+      let exports = self[host].engine.exportedFolders
+      paths = exports.filter(\.isRoot).map { $0.path + asked }
+      if exports.contains(where: { $0.path == "/" || (asked + "/").hasPrefix($0.path + "/") }) { paths.append(asked) }
+      if paths.isEmpty { throw ServerFailure(reason: "permission denied") }
+    case .container(let host, let id):
+      // Images of file servers export what is mounted into them.
+      let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
+      paths = targets.map { $0 + asked } + [asked]
+    }
+    let files = files(at: server)
+    guard let path = paths.map(FileTree.normal).first(where: { $0 != "/" && files.isDirectory($0) }) else {
+      throw ServerFailure(reason: "no such file or directory")
+    }
+    return path
+  }
+
+  private mutating func files(at server: ServerPlace) -> FileTree {
+    let now = now
+    switch server {
+    case .outside: return outsideFiles
+    case .node(let host): return self[host].engine.machineFiles
+    case .container(let host, let id):
+      return sites[host].node.changeFiles { try? $0.files(of: .id(id), at: now) } ?? FileTree()
+    }
+  }
+
+  private mutating func store(_ tree: FileTree, in mount: ShareMount) {
+    let now = now
+    switch mount.server {
+    case .outside: outsideFiles.graft(tree, at: mount.path, at: now)
+    case .node(let host):
+      sites[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
+      exchangeFiles(after: host)
+    case .container(let host, let id):
+      sites[host].node.changeFiles {
+        try? $0.changeFiles(of: .id(id), at: now) { $0.graft(tree, at: mount.path, at: now) }
+      }
+      exchangeFiles(after: host)
+    }
+  }
+}

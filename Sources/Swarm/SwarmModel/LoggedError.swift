@@ -1,0 +1,11 @@
+/// A line that a part of the swarm writes to its engine's log at `level=error`.
+public struct LoggedError: Sendable, Equatable {
+  public let message: String
+  public let cause: String
+  /// What stands between the two, with its leading blank: ` backoff=8s`.
+  public let fields: String
+
+  public init(_ message: String, cause: String, fields: String = "") {
+    (self.message, self.cause, self.fields) = (message, cause, fields)
+  }
+}

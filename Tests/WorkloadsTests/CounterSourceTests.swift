@@ -1,0 +1,34 @@
+import Testing
+
+@testable import Workloads
+
+@Suite struct CounterSourceTests {
+  private func source(_ view: String, redis: String = "host='db'") -> String {
+    "import redis\r\nr = redis.Redis(\(redis))\r\n# it's a counter\r\n@app.route('/')\r\ndef f():\r\n  n = r.incr(\"seen\")\r\n  \(view)\r\n"
+  }
+
+  @Test(
+    "a counter's page is read from its source",
+    arguments: [
+      (#"return 'Hi! {} times.\n'.format(n)"#, "Hi! {visits} times.\n"),
+      (#"return f"It's 안녕 {n}""#, "It's 안녕 {visits}"),
+      (#"return '%s saw %d' % (socket.gethostname(), n)"#, "{hostname} saw {visits}"),
+      (
+        "html = \"<h3>Bye {name}!</h3>\" \\\n  \"{hostname} {visits}\"",
+        "<h3>Bye {env:NAME|World}!</h3>{hostname} {visits}"
+      ),
+    ])
+  func page(view: String, page: String) throws {
+    let counter = try #require(CounterSource(source(view)))
+    #expect([counter.page, counter.key, counter.host] == [page, "seen", "db"])
+  }
+
+  @Test("its redis may be named by a variable") func host() {
+    #expect(CounterSource(source("return f'{n}'", redis: "host=os.getenv('KV', 'kv')"))?.host == "{env:KV|kv}")
+  }
+
+  @Test("a program with more routes or more values is no counter") func others() {
+    #expect(CounterSource(source("return f'{n}'\n@app.route('/health')")) == nil)
+    #expect(CounterSource(source("return f'{n} of {total}'")) == nil)
+  }
+}
