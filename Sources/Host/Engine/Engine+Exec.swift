@@ -137,7 +137,10 @@ extension Engine {
         orderExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
-        let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
+        var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
+        if case .notOnPath(let name) = error, machineFlags(of: exec.host) != nil {
+          text += NodeTools.advice(for: name) + "\r\n"
+        }
         out.post(.execOutput(exec.id, .output, Array(text.utf8)))
         endExec(number, code: error.exitCode, at: now, into: &out)
         return

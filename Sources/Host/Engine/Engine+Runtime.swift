@@ -119,8 +119,7 @@ extension Engine {
       words = interpreter + [path] + words.dropFirst()
       if let launch = try? persona.launch(words, isMain: isMain) { return launch }
     }
-    // A node's shell has more to say of what it lacks.
-    if !isMain, machineFlags(of: number) != nil { return .command(words) }
+    if !isMain, machineFlags(of: number) != nil, NodeTools.command(words) != nil { return .command(words) }
     throw refusal
   }
 }

@@ -28,7 +28,7 @@ extension PersonaLibrary {
     persona.layers.append(Persona.Layer("docker engine 28.5.2", size: 210_000_000))
     // The real image lacks these; a node's prompt has them.
     persona.extraTools +=
-      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss"] + NodeTools.names
+      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss", "sudo"] + NodeTools.names
     persona.config.entrypoint = ["dockerd-entrypoint.sh"]
     persona.config.exposedPorts = [ContainerPort(2375), ContainerPort(2376)]
     persona.config.volumes = ["/var/lib/docker"]

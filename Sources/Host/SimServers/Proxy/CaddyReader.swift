@@ -21,6 +21,8 @@ struct CaddyReader {
   private var config: ProxyConfig = ProxyConfig(.caddy)
 
   static func configuration(in place: NetPlace) -> ProxyConfig {
+    var place = place
+    place.arguments = place.arguments(of: "caddy")
     // `CommandServer` has that one.
     if place.arguments.contains("file-server") { return ProxyConfig(.caddy) }
     var text = place.text(place.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""

@@ -26,7 +26,7 @@ struct HAProxyReader {
 
   static func configuration(in place: NetPlace) -> ProxyConfig {
     let path =
-      place.arguments.firstIndex(of: "-f").flatMap { place.arguments.dropFirst($0 + 1).first }
+      place.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"
     guard let text = place.text(path) ?? place.text("/etc/haproxy/haproxy.cfg") else {
       return ProxyConfig(

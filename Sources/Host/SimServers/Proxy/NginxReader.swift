@@ -30,13 +30,12 @@ struct NginxReader {
   private var http: [Directive] = []
 
   static func configuration(in place: NetPlace) -> ProxyConfig? {
-    let path =
-      place.arguments.firstIndex(of: "-c").flatMap { place.arguments.dropFirst($0 + 1).first }
-      ?? "/etc/nginx/nginx.conf"
-    let start = place.arguments + place.arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(place.text)
+    let given = place.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
+    let path = given ?? "/etc/nginx/nginx.conf"
+    let start = place.startTexts
     var reader = NginxReader(
       place: place, fillsTemplates: start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty)
-    guard reader.text(path) != nil else { return nil }
+    guard reader.text(path) != nil || given != nil else { return nil }
     for name in place.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && place.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")

@@ -204,3 +204,19 @@ func configurationWords(_ line: some StringProtocol) -> [String] {
     String($0.1 ?? $0.2 ?? $0.3 ?? $0.4 ?? "")
   }
 }
+
+extension NetPlace {
+  /// The text of the start script that the first process's words name, and those words.
+  var startTexts: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
+
+  /// The words that a program is last called with, also by a shell's line or a start script.
+  func arguments(of program: String) -> [String] {
+    let words = startTexts.flatMap {
+      $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap(configurationWords)
+    }
+    guard let call = words.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {
+      return arguments.contains { ["sh", "bash", "/bin/sh", "/bin/bash"].contains($0) } ? [] : arguments
+    }
+    return Array(words[call...].dropFirst().prefix { !["&&", "||", ";", "&", "|"].contains($0) })
+  }
+}
