@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real backend browser \
-  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage history proto docs
+  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
@@ -68,6 +68,7 @@ screenshots: build  ## take the pictures of the README anew
 
 kills: build  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
 	@python3 -B Tests/Clients/kills.py $(OPTIMISED) $(or $(ARGS),40)
+	@python3 -B Tests/Clients/rewind_kills.py $(OPTIMISED) $(or $(ARGS),100)
 
 clients: build  ## drive labs with docker-py, the docker CLI, buildx and fish
 	@sh scripts/clients
@@ -99,6 +100,9 @@ bench-build:  ## time the first build, `make test` and `make build` in fresh clo
 
 bench-storage: build  ## measure folder size, memory and resume time at 1x and 10x
 	@python3 -B Tests/Clients/storage.py $(OPTIMISED)
+
+bench-rewind: build  ## time a rewind beside a fresh `up`
+	@python3 -B Tests/Clients/rewind.py $(OPTIMISED)
 
 history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 	@sh scripts/history

@@ -89,6 +89,7 @@ let package = Package(
     module("Sim", "Invariants", ["World"]),
     module("Sim", "Timeline", ["World"]),
     module("Sim", "Simulation", ["Invariants", "Timeline"]),
+    module("Sim", "Explain", ["Simulation"]),
     module("Sim", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
@@ -124,12 +125,12 @@ let package = Package(
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
-    module("Server", "LabServer", ["Dashboard", "PortProxy"]),
+    module("Server", "LabServer", ["Dashboard", "Explain", "PortProxy"]),
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
     module(
       "Backends", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
-    module("Backends", "InProcessBackend", ["Experiment", "GuestCLI", "Simulation"]),
+    module("Backends", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
     module("Backends", "LiveBackend", ["InProcessBackend", "LabClient"]),
 
     .executableTarget(

@@ -46,6 +46,23 @@ class Failures(Stage):
         expect(self.page.locator("#services")).not_to_contain_text("answered")
         self.assertIn("inputs replayed", self.lab.verb("replay"))
 
+    def test_the_page_explains_a_dead_node_and_continues_from_before_its_death(self):
+        self.advance("10s")
+        self.click("Kill worker1")
+        self.advance("1m")
+        self.page.get_by_role("button", name="worker1", exact=True).click()
+        self.click("What would help?")
+        self.shows("#explanation", re.compile("worker1 is switched off.*swarmlab chaos restart worker1"))
+        scrub = self.page.locator("#scrub")
+        scrub.evaluate("own => { own.value = own.max - 65000; own.dispatchEvent(new Event('input')); }")
+        self.click("Continue from here")
+        self.shows("#rewind", "Undo rewind")
+        self.assertNotIn("worker1", self.lasting())
+        expect(self.page.locator("#truth .dead")).to_have_count(0)
+        self.click("Undo rewind")
+        self.shows("#truth [data-place=worker1]", "down")
+        self.assertIn("kill worker1", self.lasting())
+
     def test_a_drawn_line_partitions_and_a_cut_off_manager_believes_the_past(self):
         self.click("Partition…")
         self.shows("#faults", "Draw a line")

@@ -136,6 +136,6 @@ import Testing
     let live = LabRunner(try LabDocument(text), file: "a.lab.md", on: backend)
     let screen = try show("\n!docker own\n\n\(left)", of: text, on: live).screen
     #expect(backend.calls.map(\.words) == [["docker", "own"], ["docker", "x"]])
-    #expect(screen.count { $0.includes("lab goto --fresh") } == 2)
+    #expect(screen.count { $0.includes("lab goto --fresh") || $0.includes("cannot go back") } == 2)
   }
 }

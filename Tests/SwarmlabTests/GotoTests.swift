@@ -91,7 +91,8 @@ import Testing
     #expect(try succeed("lab", "goto", "end") == "two: done\nLab lab is at: end\n")
   }
 
-  @Test("only --fresh goes back or to other machines, and the dashboard stays where it was") func fresh() throws {
+  @Test("goto goes back by a rewind; only --fresh goes to other machines, and the dashboard stays where it was")
+  func fresh() throws {
     try GotoTests.lesson.write(toFile: file, atomically: true, encoding: .utf8)
     try succeed("up", "--workers", "0")
     let page = try succeed("dashboard")
@@ -99,6 +100,15 @@ import Testing
     #expect(try command.run("lab", "goto", file, "2").error.contains("but lab lab has manager1 in a swarm"))
     try succeed("lab", "goto", "--fresh", file, "2")
     #expect(try command.run("lab", "goto", "--fresh", "nowhere").code == 64)
+    #expect(try succeed("lab", "goto", "1").contains("rewound to"))
+    #expect(try command.run("exec", "node1", "docker", "node", "ls").code == 1)
+    try succeed("lab", "goto", "end")
+    try succeed("lab", "goto", "two")
+    #expect(try command.run("lab", "check").out == "two: Promote node2.\n0 of 1 done\n")
+    try succeed("clock", "rewind", "--undo")
+    #expect(try succeed("lab", "goto", "end") == "Lab lab is at: end\n")
+    try succeed("stop")
+    try succeed("up")
     #expect(try command.run("lab", "goto", "1").error.contains("cannot go back"))
     try succeed("lab", "goto", "--fresh", "1")
     #expect(try command.run("exec", "node1", "docker", "node", "ls").code == 1)

@@ -20,8 +20,8 @@ import Testing
     #expect(
       lab.rows(.obstacles).values.map { $0["reasons"] } == [
         [
-          "manager1, manager2 and manager3: the constraint node.hostname==worker1 does not hold.",
-          "worker1 and worker2: the status is down.",
+          "2 nodes are down: worker1 and worker2.",
+          "3 nodes fail the constraint node.hostname==worker1: manager1, manager2 and manager3.",
         ]
       ])
   }

@@ -2,6 +2,7 @@ import Control
 import DockerCLI
 import EngineTransport
 import EngineTypes
+import Explain
 import OSSupport
 import SimBase
 import Simulation
@@ -22,6 +23,9 @@ extension InProcessBackend {
       program.sleep(try checked(span))
       return .null
     case .experiment(let words): return ["code": .int(try SeedRunner.run(words, atPrompt: program))]
+    case .storm(let words): return ["code": .int(try StormCommand.run(words, atPrompt: program))]
+    case .explain(let name):
+      do { return try Explanation(of: name, in: simulation).json } catch { throw .refused(error.message) }
     case .tool(let words, let place): return ["code": .int(Int64(run(words, at: place, for: program)))]
     }
   }
@@ -36,6 +40,8 @@ extension InProcessBackend {
       jumpTarget = now + (try checked(span))
       program.sleep(span)
       jumpTarget = nil
+    case .rewind:
+      throw .refused("only a running lab keeps a history to rewind: make one with `swarmlab up --lab FILE`.")
     case .step(let events):
       isPaused = true
       simulation.step(events: Int(events))

@@ -1,6 +1,7 @@
 import Engine
 import EngineTypes
 import Experiment
+import Explain
 import SimBase
 import SimKernel
 import Simulation
@@ -20,6 +21,8 @@ extension InProcessBackend: Testbed {
   package var samplingInterval: Duration { .milliseconds(200) }
 
   package var unmodelled: [String] { simulation.world.unmodelled }
+
+  package func causes(of service: String) -> [String] { Explanation.causes(of: service, in: simulation.world) }
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0

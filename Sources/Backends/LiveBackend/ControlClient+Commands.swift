@@ -18,10 +18,24 @@ extension ControlClient {
     case .clock(.speed(let factor)): try post("/clock/speed", ["speed": .double(factor)])
     case .clock(.advance(let span)): try advance(by: span)
     case .clock(.step(let events)): try post("/clock/step", ["events": .int(events)])
+    case .clock(.rewind(let target)): try rewind(target)
+    case .explain(let name): try post("/explain", ["name": .string(name)])
     case .wait(let span): try post("/wait", ["for": .string("\(span.nanoseconds)ns")])
     case .experiment(let words): ["code": .int(try SeedRunner.run(words, atPrompt: host))]
+    case .storm(let words): ["code": .int(try StormCommand.run(words, atPrompt: host))]
     case .tool(let words, let place): try run(words, at: place, for: host)
     }
+  }
+
+  func rewind(_ target: ControlCommand.Rewind) throws(LabError) -> JSON {
+    let body: JSON =
+      switch target {
+      case .by(let span): ["by": .string("\(span.nanoseconds)ns")]
+      case .to(let instant): ["to": .string("\(instant.nanoseconds)ns")]
+      case .undo: ["undo": true]
+      case .lastCommand: [:]
+      }
+    return try post("/clock/rewind", body)
   }
 
   func advance(by span: Duration) throws(LabError) -> JSON {

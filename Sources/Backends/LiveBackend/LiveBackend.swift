@@ -77,6 +77,17 @@ package final class LiveBackend: ClusterBackend {
     return try ControlClient(folder, by: client).perform(command, for: program)
   }
 
+  func rewind(to instant: Instant) throws(LabError) {
+    defer { clock.readAt = .zero }
+    _ = try control.rewind(.to(instant))
+  }
+
+  /// The present instant, never one that was read a moment ago.
+  var exactNow: Instant {
+    clock.readAt = .zero
+    return now
+  }
+
   package func files(of node: String) -> FileTree? {
     let headers = [HTTPHeader("Swarmlab-Node", node), HTTPHeader("If-None-Match", knownFiles[node]?.mark ?? "")]
     guard let answer = try? control.send(EngineRequest("GET", "/files", headers: headers)) else { return nil }

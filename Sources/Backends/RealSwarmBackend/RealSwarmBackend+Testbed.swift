@@ -11,6 +11,8 @@ extension RealSwarmBackend: Testbed {
   package var haveFaultsHadEffect: Bool { true }
   package var unmodelled: [String] { [] }
 
+  package func causes(of service: String) -> [String] { [] }
+
   package func inject(_ order: FaultParser.Order) throws(LabError) { try faults.carryOut([order]) }
 
   package func checkpoint() -> (() -> Void)? { nil }

@@ -100,6 +100,9 @@ package final class RealSwarmBackend: ClusterBackend {
     case .tool(let words, _):
       throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
     case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)
+    case .storm: throw skip("`chaos storm` runs only on simulated swarms", changesCluster: false)
+    case .explain: throw skip("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
+    case .clock(.rewind): throw skip("a real swarm cannot go back", changesCluster: true)
     case .wait(let span), .clock(.advance(let span)):
       if span > Self.longestWait { throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true) }
       program.sleep(span)

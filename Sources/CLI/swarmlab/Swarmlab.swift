@@ -23,12 +23,14 @@ struct Swarmlab: ParsableCommand {
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
       CommandGroup(
         name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
+      CommandGroup(name: "Copies", subcommands: [Fork.self, Diff.self, Save.self]),
       CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
       CommandGroup(
         name: "Time and faults",
         subcommands: [
-          ExperimentVerb.self, WaitVerb.self, ClockVerb.self, Chaos.self, LoadVerb.self, Trace.self, ReplayVerb.self,
+          ExperimentVerb.self, WaitVerb.self, ClockVerb.self, Chaos.self, LoadVerb.self, ExplainVerb.self, Trace.self,
+          ReplayVerb.self,
         ]),
     ])
 

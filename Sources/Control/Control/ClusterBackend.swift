@@ -86,7 +86,7 @@ package struct RunSummary: Sendable, Equatable {
   }
 }
 
-/// What `swarmlab chaos`, `clock`, `wait`, `load` and `experiment` ask of a cluster.
+/// What `swarmlab chaos`, `clock`, `wait`, `load`, `explain` and `experiment` ask of a cluster.
 package enum ControlCommand: Equatable {
   /// Answers with `moot`, and the `reason` where nothing changed.
   case fault([String])
@@ -99,17 +99,28 @@ package enum ControlCommand: Equatable {
   case tool([String], at: LabPlace)
   /// Runs an experiment on swarms of its own, with the files of the program that asks. Answers with `code`.
   case experiment([String])
+  /// Raises storms over swarms of their own. Answers with `code`.
+  case storm([String])
+  /// Answers with the fields of an `Explanation`.
+  case explain(String)
+
+  package enum Rewind: Equatable {
+    case by(Duration)
+    case to(Instant)
+    case lastCommand, undo
+  }
 
   package enum Clock: Equatable {
     case status, pause, resume
     case speed(Double)
     case advance(Duration)
     case step(Int64)
+    case rewind(Rewind)
   }
 
   var onlyLooks: Bool {
     switch self {
-    case .listFaults, .clock(.status), .wait, .tool, .experiment: true
+    case .listFaults, .clock(.status), .wait, .tool, .experiment, .storm, .explain: true
     case .fault, .clock: false
     }
   }

@@ -21,6 +21,7 @@ extension Persona {
     persona.stranger = Shared(nothing)
     persona.isFurnished = knowsOwners
     persona.runsAnything = false
+    persona.isForBuilding = true
     persona.binaries = binaries.map { binary in
       var binary = binary
       if binary.arguments == nil { binary.program = Shared(nothing) }

@@ -92,6 +92,8 @@ public struct Persona: Equatable, Sendable {
   public var extraTools: [String] = []
   /// Whether any command at all runs, as the first program does: for images of which we know nothing.
   public var runsAnything = false
+  /// Whether it runs a step of a build.
+  var isForBuilding: Bool = false
   /// Whether a program of which nothing is known answers plainly on every port that its container declares.
   public var answersPlainly = false
   /// Files beyond the usual ones.

@@ -144,6 +144,10 @@ public struct Process: Sendable {
       if setting.isMachine {
         configuration.isMachine = true
         configuration.advice = { NodeTools.advice(for: $0) }
+      } else if persona.isForBuilding {
+        configuration.advice = {
+          "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
+        }
       }
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [Commands(shell: ShellProcess(command: words, configuration), persona: setting.persona)]

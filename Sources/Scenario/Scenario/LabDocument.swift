@@ -1,5 +1,6 @@
 import Control
 import Engine
+import OSSupport
 import Shell
 import SimBase
 

@@ -1,3 +1,4 @@
+import OSSupport
 import SimBase
 
 /// A place in a lab that people can name, a STEP: a `##` section, an exercise, or the end.
@@ -37,20 +38,5 @@ extension LabDocument {
       sections.enumerated().map { "\($0.offset + 1)  \($0.element.title)" } + checks.map { "\($0.name)  (exercise)" }
     let lines = ["\(trouble). Name one of these:"] + (steps + ["end"]).map { "  " + $0 }
     throw UnknownStep(message: lines.joined(separator: "\n").printable)
-  }
-}
-
-extension String {
-  /// The text with nothing in it that a terminal would obey: but for tabs and line feeds, control characters and the
-  /// marks that turn the direction of writing become `�`.
-  public var printable: String {
-    String(
-      UnicodeScalarView(
-        unicodeScalars.map { scalar in
-          switch scalar.value {
-          case 0..<9, 11..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069: "\u{fffd}"
-          default: scalar
-          }
-        }))
   }
 }

@@ -34,6 +34,13 @@ final class DashboardFeed {
     if timer == nil { beat() }
   }
 
+  /// Shows everybody the present in the place of all that they have seen.
+  func restart() {
+    guard !viewers.isEmpty, let timeline = server.world.timeline else { return }
+    let news = event("scene", timeline.scene().json) + event("clock", clock)
+    for viewer in viewers { viewer.send(news) }
+  }
+
   /// Somebody has gone.
   func dismiss(_ viewer: HTTPConnection) {
     viewers.removeAll { $0 === viewer }

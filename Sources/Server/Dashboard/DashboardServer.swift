@@ -20,7 +20,8 @@ package final class DashboardServer: HTTPService {
 
   /// What the page may ask of the control socket's API.
   private static let commands: Set<String> = [
-    "/chaos", "/run", "/clock/pause", "/clock/resume", "/clock/speed", "/clock/advance", "/clock/step",
+    "/chaos", "/run", "/clock/pause", "/clock/resume", "/clock/speed", "/clock/advance", "/clock/step", "/clock/rewind",
+    "/explain",
   ]
 
   /// Opens the listener.
@@ -80,6 +81,9 @@ package final class DashboardServer: HTTPService {
     default: connection.refuse(404, "page not found")
     }
   }
+
+  /// The world was replaced: those who watch begin again with its scene.
+  package func restartFeed() { feed.restart() }
 
   /// The lab stops, and leaves no process behind.
   package func stop() {

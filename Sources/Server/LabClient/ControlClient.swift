@@ -30,6 +30,13 @@ public struct ControlClient {
   /// Asks for a deed, and waits until it is done.
   public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try send("POST", path, body) }
 
+  /// The lab as one file, as it was at an instant or is now, and that instant.
+  package func save(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
+    let answer = try send(
+      Self.request("POST", "/save", ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
+    return (answer.body, answer.header("Swarmlab-At") ?? "?")
+  }
+
   /// Posts a request whose answer is a line of JSON after another.
   package func follow(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
     let request = Self.request("POST", path, body)

@@ -19,14 +19,18 @@ extension LabServer: HTTPService {
   }
 
   private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
+    let isChange = rewinder?.note(request) ?? false
     if takeForBuildKit(request, from: connection, on: node) { return }
     storing(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // It has hung up meanwhile.
+      // A rewind may have taken the machine away under an open connection.
+      if node >= machines.count { return connection.drop() }
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
       if connection.endpoint.pages == nil { showFiles(before: request, on: node) }
       let request = DateRewriting.rewrite(request, with: epoch)
       let id = number(.connection(connection), request)
       connection.request = id
+      if isChange { lastChange = (id, world.now()) }
       submit(.request(id, node: node, request))
     }
   }

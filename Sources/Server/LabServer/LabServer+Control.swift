@@ -15,6 +15,9 @@ import World
 /// | `GET /status`, `GET /clock`, `GET /ports`, `GET /trace` | facts about the lab |
 /// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | the pace |
 /// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | a jump, answered when it is done; hanging up ends it |
+/// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
+/// | `POST /save {"at":D}` | the lab as one file (`SavedLab`), by default as it is now |
+/// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
 /// | `POST /wait {"for":D}` | answers once so much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, with `moot` and a `reason` where it changes nothing; the faults that last now |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
@@ -42,6 +45,10 @@ extension LabServer: DashboardHost {
     case ("POST", "/clock/speed"): setSpeed(body["speed"].double, connection)
     case ("POST", "/clock/advance"): advance(body["for"].string, connection)
     case ("POST", "/clock/step"): step(body["events"].int ?? 1, connection)
+    case ("POST", "/clock/rewind"): rewind(body, connection)
+    case ("POST", "/save"): save(body, connection)
+    case ("GET", "/scene"): scene(connection)
+    case ("POST", "/explain"): explain(body["name"].string ?? "", connection)
     case ("POST", "/wait"): wait(body["for"].string, connection)
     case ("GET", "/chaos"): answer(connection, faultsJSON)
     case ("POST", "/chaos"): chaos(body["words"].array?.compactMap(\.string) ?? [], connection)
@@ -112,7 +119,7 @@ extension LabServer: DashboardHost {
     }
   }
 
-  private func clockFields(_ writer: inout JSONWriter) {
+  func clockFields(_ writer: inout JSONWriter) {
     writer.field("now", world.now().description)
     writer.field("date", epoch.date(world.now()).rfc3339)
     writer.field("speed", pace.speed)

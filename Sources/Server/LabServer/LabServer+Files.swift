@@ -28,6 +28,7 @@ extension LabServer {
     guard let changes = FileChanges(archived: body) else {
       return refuse(connection, 400, "these are no changes of files")
     }
+    rewinder?.note(change: "a change of files on \(machines[node].name)")
     acceptNow(.files(node: node, changes))
     if let error = keep(synced: true) { return refuse(connection, 500, "the files are changed, but \(error)") }
     answer(connection, json { _ in })

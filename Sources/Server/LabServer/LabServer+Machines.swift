@@ -17,10 +17,19 @@ extension LabServer {
     for (number, machine) in known.enumerated().dropFirst(machines.count) {
       // One that is gone already has its place too, so that places stay numbers.
       endpoints?.add(machine.name, number: number, plan)
-      ports?.add(plan.loopback(of: number))
+      ports?.add(plan.loopback(of: number), number: number)
       if machine.isThere { _ = endpoints?.openSecurely(number, machine, plan) }
     }
     if known.count > plan.nodes.count { machines = known }
     followNodes()
+  }
+
+  /// The same for a world that was replaced, and may have fewer machines, or others under the same numbers.
+  func followReplacedMachines() {
+    let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
+    for number in machines.indices.dropFirst(same) { _ = endpoints?.set(number, isOpen: false) }
+    machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
+    machinesMark = -1
+    followMachines()
   }
 }

@@ -67,6 +67,18 @@ extension LabServer {
       }
     }
 
+    /// Ends it, however far it has come.
+    func abort(_ reason: String) {
+      switch self {
+      case .connection(let connection) where connection.isWaiting: connection.refuse(503, reason)
+      case .connection, .local: fail(reason)
+      case .caller: drop()
+      case .command(let run):
+        run.write(Array("swarmlab: \(reason)\n".utf8), isError: true)
+        run.exit(1)
+      }
+    }
+
     /// The node has died under its client, or was dead already.
     func drop() {
       switch self {

@@ -11,6 +11,7 @@ import RealContainers
 import Shell
 import SimBase
 import SwarmNode
+import World
 
 /// Owns a lab's world, on one event loop: lets time pass in it, hands requests in and answers out.
 ///
@@ -42,6 +43,10 @@ package final class LabServer {
   package var ports: PublishedPorts?
   /// The dashboard; set with the listeners.
   var page: DashboardServer?
+  /// Brings back earlier states; nil where there are none to be had.
+  var rewinder: Rewinder?
+  /// The last request that the rewinder has taken for a change.
+  var lastChange: (id: RequestID, at: Instant)?
   /// Writes a line about a fault of swarmlab's into the server's log.
   var tellBug: (String) -> Void = { ProcessFacts.log($0) }
   /// Writes a line into the server's log.
@@ -70,7 +75,7 @@ package final class LabServer {
   package let store: LabStore?
   private var inbox: [JournalInput] = []
   private var lastRequest: UInt64
-  private var replies: [RequestID: Reply] = [:]
+  private(set) var replies: [RequestID: Reply] = [:]
   /// Requests that may have changed something, and whose answer has to wait for the disk.
   private var changes: Set<RequestID> = []
   /// How much word of them waits until the lab is written down.
@@ -189,7 +194,10 @@ package final class LabServer {
     acceptAll()
     while world.run(world.now(), LabServer.batch) == LabServer.batch {}
     let verdict = world.verdict(fault)
-    if case .possible = verdict { acceptNow(.fault(fault)) }
+    if case .possible(let outcome) = verdict {
+      if !outcome.isMoot { rewinder?.note(change: "chaos " + fault.joined(separator: " ")) }
+      acceptNow(.fault(fault))
+    }
     pump()
     return verdict
   }
@@ -200,7 +208,7 @@ package final class LabServer {
     acceptAll()
   }
 
-  private func acceptAll() {
+  func acceptAll() {
     let inputs = inbox
     inbox = []
     for input in inputs {
@@ -259,7 +267,7 @@ package final class LabServer {
     }
   }
 
-  private func deliver() {
+  func deliver() {
     let outputs = world.drainOutputs()
     followMachines()
     passRealOrders()
@@ -303,6 +311,10 @@ package final class LabServer {
     switch output {
     case .answer(let id, let head, let body):
       forget(id)
+      // A change that has timed out may still take effect.
+      if let lastChange, id == lastChange.id, head.status >= 300, world.now() - lastChange.at < .seconds(5) {
+        rewinder?.noteRefusal()
+      }
       if let trouble, head.status < 400 {
         reply.refuse(500, "it is done, but cannot be kept: \(trouble)")
       } else {
@@ -352,6 +364,7 @@ package final class LabServer {
     for wait in done { answer(wait.connection, clockJSON) }
     if !heldUp.isEmpty { letCallersGoOn() }
     ports?.lookAgain()
+    if inbox.isEmpty { rewinder?.follow() }
     let wall = clock.monotonic()
     if wall - keptAt >= 1_000_000_000 {
       onceKept(synced: false) { _ in }

@@ -53,6 +53,9 @@ final class LaptopFiles {
     if !hasPrompts { name(Set(binds.filter(LaptopFiles.isUsers))) }
   }
 
+  /// The world was replaced by one that may have seen other files.
+  func forgetShown() { shown = [:] }
+
   /// Once a desk has been at the lab, a stranger's lab file may have made containers, too.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 

@@ -153,7 +153,11 @@ package final class NodeListeners {
   package func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
     let tcp = "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
-    places.append(NodeEndpoints(socket: sockets.node(name), tcp: tcp))
+    let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
+    secure[number] = nil
+    // After a rewind a number is used again.
+    if number < places.count { return places[number] = place }
+    places.append(place)
     channels.append([])
     isOpen.append(false)
   }

@@ -54,14 +54,14 @@ public struct ServerProcess: Sendable {
     let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
     let bound = try bind(listeners, plan)
     try loop.submit {
-      try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
       // Whoever was connected when the last server died is gone.
-      for id in orphans { server.value.submit(.hangUp(id)) }
+      for id in orphans { server.value.acceptNow(.hangUp(id)) }
+      try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
     ProcessFacts.returnFreeMemory()
     try Files.remove(folder.beforeStartPath)
-    try Files.removeFile(folder.crashesPath)
+    for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)
     hold.note(.running)
     ready()
@@ -120,6 +120,7 @@ public struct ServerProcess: Sendable {
     }
     if let engine = plan.realEngine { server.open(engine) }
     server.page = try DashboardServer(server, folder)
+    server.keepHistory(in: folder)
     server.begin()
     // A folder of an earlier format is one of this build's from here on: its state is there.
     if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }

@@ -71,7 +71,7 @@ final class ProxyHandler: ChannelInboundHandler {
       machine.isThere && (machine.address == host || machine.name.lowercased() == host)
     }
     if let known { return known }
-    let addresses = lab.ports?.addresses ?? []
+    let addresses = (lab.ports?.addresses ?? []).prefix(lab.machines.count)
     return host == "127.0.0.1" ? nil : addresses.firstIndex(of: host)
   }
 

@@ -73,7 +73,8 @@ package final class PublishedPorts {
   }
 
   /// A machine has come to the lab, and this address leads to it.
-  package func add(_ address: String) {
+  package func add(_ address: String, number: Int) {
+    if number < addresses.count { return }  // After a rewind a number is used again.
     addresses.append(address)
     ports.append([])
   }
@@ -92,6 +93,12 @@ package final class PublishedPorts {
 
   /// Looks at all nodes that may have changed.
   package func look() { look(until: .distantFuture) }
+
+  /// Looks at all nodes of a world that was replaced.
+  package func lookAnew() {
+    mark = nil
+    look()
+  }
 
   /// Looks at one node.
   package func look(at node: Int) { set(node, lab.world.surveyPorts()(node)) }

@@ -52,6 +52,22 @@ public struct StormReport: Sendable, CustomStringConvertible {
     return lines.isEmpty ? [] : lines + ["again: \(plan.command)"]
   }
 
+  /// A lab file that repeats the storm, and fails for as long as that does. The steps themselves are only its prose: typed as
+  /// commands they would take other times, and so make another history.
+  public var labFile: String {
+    let lines =
+      [
+        "---", "title: Storm \(plan.seed)", "nodes: 1", "---", "", "# Storm \(plan.seed)", "", "\(plan).", "",
+        "```text",
+      ]
+      + diary + findings.dropLast() + ["```", "", "The swarm must keep its invariants, and recover.", "", "```console"]
+      + [
+        "$ \(plan.command) --no-shrink | grep -E '^(BROKEN|UNMET|FAILED|clean)' | sed 's/^clean .*/clean/'", "clean",
+        "```",
+      ]
+    return lines.joined(separator: "\n") + "\n"
+  }
+
   /// One line: how it ended, and how much there was of what.
   public var summary: String {
     "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "

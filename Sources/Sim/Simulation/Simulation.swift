@@ -48,6 +48,13 @@ public struct Simulation: Sendable {
   /// Invariants that did not hold, in words.
   public var violations: [String] { checker?.violations.map(\.description) ?? [] }
 
+  /// A copy to try something in: nobody observes it, and its requests have numbers that no client uses.
+  public var scratchCopy: Simulation {
+    var copy = Simulation(world, checker: nil)
+    copy.lastRequest = 1 << 61
+    return copy
+  }
+
   // MARK: Time
 
   /// The clock.

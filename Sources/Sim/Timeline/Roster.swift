@@ -47,5 +47,5 @@ struct Roster: Sendable {
 
 extension World {
   /// What the lab's verbs call a machine.
-  func name(of host: HostID) -> String { host == laptop ? "laptop" : plan.nodes[host.index].name }
+  package func name(of host: HostID) -> String { host == laptop ? "laptop" : plan.nodes[host.index].name }
 }

@@ -64,7 +64,7 @@ extension [TimelineEvent] {
 
 extension [String] {
   /// `a, b and c`; a long list ends in a count.
-  var inWords: String {
+  package var inWords: String {
     let named = count > 6 ? prefix(5) + ["\(count - 5) more"] : self
     guard let last = named.last, count > 1 else { return joined() }
     return named.dropLast().joined(separator: ", ") + " and " + last

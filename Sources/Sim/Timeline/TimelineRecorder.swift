@@ -55,6 +55,11 @@ public struct TimelineRecorder: Sendable {
   /// All rows as the last frame has left them.
   public func whole(at now: Instant) -> Frame { Frame(since: now, at: now, rows: scene.rows) }
 
+  /// What each swarm has agreed on.
+  package func swarms(in world: World) -> [SwarmRows] {
+    swarms.values.map { SwarmRows(store: $0.store, world: world, roster: roster) }
+  }
+
   /// Takes out the frames that are done.
   public mutating func takeFrames() -> [Frame] {
     defer { frames = [] }

@@ -11,16 +11,17 @@ extension LiveSession {
     if let misfit { throw refusal(misfit) }
   }
 
-  /// Does what lies between where the lab is and a step, and lets the clock jump wherever something waits.
+  /// Goes back to a step, or does what lies between where the lab is and the step, and lets the clock jump wherever something waits.
   ///
   /// What the student has done by hand no session knows. So a command that finds its work done is passed over, and an
   /// exercise is solved only if its check fails. `tell` hears a line for each thing that is done.
   package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
     guard let runner else { return }
-    let start = position
-    if start > step.firstItem {
-      throw refusal("Lab \(backend.plan.name) is past '\(step.title)', and cannot go back.")
+    if position > step.firstItem {
+      let instant = try goBack(before: step.firstItem)
+      tell("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
     }
+    let start = position
     var doubts: [String] = []
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
@@ -37,6 +38,29 @@ extension LiveSession {
     let head =
       "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
     throw .undecided(([head] + doubts + [LiveSession.wayOut]).joined(separator: "\n").printable)
+  }
+
+  /// Undoes the lesson from a line of its file on.
+  package func goBack(toLine line: Int) throws(LabError) {
+    catchUp()
+    _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
+  }
+
+  /// Rewinds the lab to the last instant at which an earlier item was done, and none from this one on.
+  private func goBack(before index: Int) throws(LabError) -> Instant {
+    var progress = progress
+    let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
+    guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
+      throw refusal("Lab \(backend.plan.name) cannot go back: it has no record of when that step began.")
+    }
+    do { try backend.rewind(to: min(instant, backend.exactNow)) } catch {
+      throw refusal("Lab \(backend.plan.name) cannot go back: \(error)")
+    }
+    catchUp()
+    progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
+    progress.done = progress.done.filter { progress.instants[$0] != nil }
+    keep(progress)
+    return instant
   }
 
   /// The command of the lesson that somebody has typed by hand, if it is the one that comes next.

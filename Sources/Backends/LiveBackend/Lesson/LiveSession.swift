@@ -20,6 +20,7 @@ package final class LiveSession: ProgressStore {
   package private(set) var runner: LabRunner?
   private var stored: StoredProgress = StoredProgress()
   private var stamp: FileStamp?
+  private var openedAt: Instant = .zero
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)
@@ -34,6 +35,7 @@ package final class LiveSession: ProgressStore {
 
   func open(_ lesson: Lesson) {
     (self.lesson, runner) = (lesson, LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self))
+    openedAt = backend.now
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
   }
 
@@ -106,11 +108,21 @@ package final class LiveSession: ProgressStore {
   /// Writes down what the prompts remember, and that an item is done.
   func keep(_ item: LabItem? = nil, printed: [String] = []) {
     catchUp()
-    var (next, progress) = (stored, progress)
-    if let index = item.flatMap(items.firstIndex) { progress.done.insert(index) }
+    var progress = progress
+    if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
+      let now = backend.exactNow
+      if progress.done.isEmpty { progress.instants = [StoredProgress.Progress.beginning: min(openedAt, now)] }
+      progress.done.insert(index)
+      progress.instants[index] = now
+    }
     if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
       progress.printed[index] = printed
     }
+    keep(progress)
+  }
+
+  func keep(_ progress: StoredProgress.Progress) {
+    var next = stored
     if progress != self.progress { next.progress = progress }
     for (place, session) in prompts.sessions { next.prompts[place] = session.state }
     if next == stored || backend.failure != nil { return }

@@ -21,6 +21,10 @@ struct StoredProgress: Equatable {
     var done: Set<Int> = []
     /// What commands that bind names have printed, by their index in `Lesson.commands`.
     var printed: [Int: [String]] = [:]
+    /// When each item was first done, by its index; at `beginning`, when the lesson began.
+    var instants: [Int: Instant] = [:]
+
+    static let beginning: Int = -1
   }
 
   var progress = Progress()
@@ -36,6 +40,9 @@ struct StoredProgress: Equatable {
     progress.lesson = kept["book"].string ?? ""
     progress.done = Set((kept["done"].array ?? []).compactMap { $0.int.map(Int.init) })
     for item in kept["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
+    for item in kept["instants"].array ?? [] {
+      progress.instants[Int(item[0].int ?? 0)] = Instant(nanoseconds: item[1].int ?? 0)
+    }
     for prompt in kept["seats"].array ?? [] {
       var files = FileTree()
       files.archive(&archive)
@@ -58,6 +65,7 @@ struct StoredProgress: Equatable {
     let kept: JSON = [
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
       "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
+      "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
     ]
     var (archive, text) = (Archive(), Array(kept.text.utf8))
     archive.field(&text)

@@ -69,6 +69,7 @@ extension LabVerb {
         LabRunner(
           document, file: file, on: try LabSources.simulation(document, seed: seed, shelf: shelf), options: settings)
       }
+      performance.rewindLive = session?.goBack(toLine:)
       if let start { performance.skip(to: start) }
       return (performance, session)
     }

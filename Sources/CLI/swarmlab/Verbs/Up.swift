@@ -43,6 +43,7 @@ struct Up: ParsableCommand {
       "What engines are started with: \"worker*=--label disk=ssd --node-generic-resource gpu=2\". May be given many times.",
       valueName: "nodes=flags"))
   var dockerd: [String] = []
+  @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
   @OptionGroup var images: ImageOptions
   @OptionGroup var real: RealOptions
   @Option(parsing: .unconditional, help: "What all chance comes from, 0 or more; drawn and printed if left out.")
@@ -53,7 +54,16 @@ struct Up: ParsableCommand {
   @Flag(help: "Let every user of this machine command the nodes on port 2375, until the lab stops.")
   var allowOtherUsers: Bool = false
 
+  /// Whether an option says what the lab is to be made of.
+  private var describesLab: Bool {
+    managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
+      || real.areGiven || lesson != nil || empty
+  }
+
   func validate() throws {
+    if from != nil, describesLab || seed != nil || speed != nil {
+      throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
+    }
     if let managers, managers < 1 {
       throw ValidationError(
         "--managers \(managers): a swarm has at least 1 manager; --bare makes nodes without a swarm.")
@@ -91,11 +101,13 @@ struct Up: ParsableCommand {
 
   func run() throws {
     if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimising() }
-    try start(then: welcome)
+    try start(saved: from.map(SavedLab.init(at:)), then: welcome)
   }
 
-  /// Starts the lab, and calls `ready` once it answers.
-  func start(then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void) throws {
+  /// Starts the lab, and calls `ready` once it answers. With `saved` it is a new one that goes on from there.
+  func start(
+    saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
+  ) throws {
     // In the foreground ^C is for the lab.
     if !foreground { Interrupt.watch() }
     let folder = try lab.folder()
@@ -108,12 +120,13 @@ struct Up: ParsableCommand {
       if Files.exists(folder.progressPath) { _ = try? LiveSession(folder, lesson: nil) }
       ready(folder, plan, isNew)
     }
-    let (hold, plan, isNew) = try take(folder, for: book)
+    let (hold, plan, isNew) = try take(folder, for: book, saved: saved)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil && book == nil { Terminal.complain("seed \(plan.seed)") }
+    if isNew && seed == nil && book == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
     do {
       do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
       try book?.remember(in: folder)
+      try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
@@ -128,7 +141,7 @@ struct Up: ParsableCommand {
       }
     } catch {
       Terminal.progress("")
-      if isNew && !isOthers(error) { removeUnmade(folder) }
+      if isNew && !isOthers(error) { removeUnmade(folder, isCopy: saved != nil) }
       throw error
     }
   }
@@ -146,14 +159,25 @@ struct Up: ParsableCommand {
   }
 
   /// Takes the lab, and makes its folder if there is none. One that is there must be of the same make.
-  private func take(_ folder: LabFolder, for book: Lesson?) throws -> (LabLock, LabPlan, isNew: Bool) {
+  private func take(_ folder: LabFolder, for book: Lesson?, saved: SavedLab?) throws -> (LabLock, LabPlan, isNew: Bool)
+  {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
+    var copy = saved?.plan
+    if copy != nil {
+      if folder.isThere {
+        throw LabError.refused(
+          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.typed)`."
+        )
+      }
+      copy?.name = folder.name
+      copy?.block = try folder.folders.freeBlock()
+    }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
     let kept = folder.hasContent ? try folder.plan() : nil
     if let kept { try checkMake(folder, kept, for: book) }
     let plan =
-      try kept
+      try kept ?? copy
       ?? newPlan(
         folder, for: book, block: folder.folders.freeBlock(),
         seed: seed ?? book.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
@@ -173,11 +197,8 @@ struct Up: ParsableCommand {
 
   /// Refuses to take a lab for another that is asked for.
   private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Lesson?) throws {
-    let asksForAnother =
-      managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
-      || real.areGiven || book != nil || empty
     let isSame =
-      try !asksForAnother || isLarger(than: plan)
+      try !describesLab || isLarger(than: plan)
       || sameMake(plan, try newPlan(folder, for: book, block: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
@@ -200,8 +221,8 @@ struct Up: ParsableCommand {
   }
 
   /// Removes a new lab whose start has failed: a lab that never was leaves nothing behind.
-  private func removeUnmade(_ folder: LabFolder) {
-    guard let lock = try? folder.folders.lock(), !Files.exists(folder.formedPath) else { return }
+  private func removeUnmade(_ folder: LabFolder, isCopy: Bool) {
+    guard let lock = try? folder.folders.lock(), isCopy || !Files.exists(folder.formedPath) else { return }
     _ = try? folder.remove(under: lock)
   }
 

@@ -6,8 +6,8 @@ import SimBase
 /// Shows and sets a cluster's clock.
 package struct ClockVerb: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "clock", abstract: "Show, pause, speed up or advance a lab's time.",
-    subcommands: [Show.self, Pause.self, Resume.self, Speed.self, Advance.self, Step.self],
+    commandName: "clock", abstract: "Show, pause, speed up, advance or rewind a lab's time.",
+    subcommands: [Show.self, Pause.self, Resume.self, Speed.self, Advance.self, Step.self, Rewind.self],
     defaultSubcommand: Show.self)
 
   package init() {}
@@ -82,6 +82,33 @@ package struct ClockVerb: ParsableCommand {
     var command: ControlCommand { .clock(.advance(span)) }
   }
 
+  struct Rewind: ControlVerb {
+    static let configuration: CommandConfiguration = .init(
+      commandName: "rewind", abstract: "Go back in time; by default to before the last command that changed something.",
+      discussion: "Open connections end. The history reaches back to the lab's last start.")
+
+    @OptionGroup var lab: LabOption
+    @Argument(help: "How far: 30s, 5m.", transform: Duration.init(argument:)) var span: Duration?
+    @Option(help: Instant.argumentHelp("To this instant"), transform: Instant.init(argument:)) var to: Instant?
+    @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
+
+    var command: ControlCommand {
+      .clock(.rewind(span.map { .by($0) } ?? to.map { .to($0) } ?? (undo ? .undo : .lastCommand)))
+    }
+
+    func validate() throws {
+      if [span != nil, to != nil, undo].count(where: { $0 }) > 1 {
+        throw ValidationError("give one of a span, --to and --undo.")
+      }
+    }
+
+    func text(of answer: JSON) -> String {
+      let undone = answer["undone"].string.map { " The first change that is undone: \($0.printable)." } ?? ""
+      return "\(undo ? "Returned" : "Rewound") from \(answer["from"].string ?? "?") s.\(undone)\n"
+        + "`swarmlab clock rewind\(lab.typed) --undo` goes back there.\n" + ClockVerb.text(of: answer)
+    }
+  }
+
   struct Step: ClockSubverb {
     static let configuration: CommandConfiguration = .init(
       commandName: "step", abstract: "Pause, and let the next event happen.")
@@ -94,6 +121,22 @@ package struct ClockVerb: ParsableCommand {
     func validate() throws {
       if !ClockLimits.steps.contains(events) { throw ValidationError("a step takes 1 to 1000000 events") }
     }
+  }
+}
+
+extension Instant {
+  package static func argumentHelp(_ purpose: String) -> ArgumentHelp {
+    ArgumentHelp(
+      "\(purpose) of virtual time: 75.5 as `clock` prints it, 1:15 as the page does, or 1m15s.", valueName: "instant")
+  }
+
+  package init(argument: String) throws {
+    let parts = argument.split(separator: ":", omittingEmptySubsequences: false)
+    let withUnits = parts.count > 3 ? "" : zip(parts, ["h", "m", "s"].suffix(parts.count)).map { $0 + $1 }.joined()
+    guard let span = Duration(span: argument) ?? Duration(span: withUnits), span >= .zero else {
+      throw ValidationError("'\(argument)' is no instant: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
+    }
+    self = .zero + span
   }
 }
 

@@ -9,6 +9,12 @@ package protocol ControlVerb: ParsableCommand {
 
   /// The text for standard output. Throws where the verb is to end with another status than 0.
   func text(of answer: JSON) throws -> String
+  /// The same at a prompt of a lab file or of the page.
+  func promptText(of answer: JSON) throws -> String
+}
+
+extension ControlVerb {
+  package func promptText(of answer: JSON) throws -> String { try text(of: answer) }
 }
 
 /// The option that picks a lab, the same for all verbs.

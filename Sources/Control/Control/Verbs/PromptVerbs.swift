@@ -8,8 +8,10 @@ import OSSupport
 package struct PromptVerbs: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "swarmlab",
-    abstract: "Act on this lab. `experiment` works here too; run the other verbs in your own terminal.",
-    discussion: ChaosVerb.faultTable, subcommands: [ChaosVerb.self, ClockVerb.self, LoadVerb.self, WaitVerb.self])
+    abstract:
+      "Act on this lab. `experiment` and `chaos storm` work here too; run the other verbs in your own terminal.",
+    discussion: ChaosVerb.faultTable,
+    subcommands: [ChaosVerb.self, ClockVerb.self, ExplainVerb.self, LoadVerb.self, WaitVerb.self])
 
   package init() {}
 
@@ -28,6 +30,9 @@ package struct PromptVerbs: ParsableCommand {
       if words.first == "experiment" {
         return Int(try backend.perform(.experiment(Array(words.dropFirst())), for: program)["code"].int ?? 2)
       }
+      if words.starts(with: ["chaos", "storm"]) {
+        return Int(try backend.perform(.storm(Array(words.dropFirst(2))), for: program)["code"].int ?? 2)
+      }
       var parsed = try parseVerbs(words)
       guard let verb = parsed as? any ControlVerb else {
         try parsed.run()
@@ -39,7 +44,7 @@ package struct PromptVerbs: ParsableCommand {
       if onlyLooking, !verb.command.onlyLooks {
         throw LabError.malformed("\(words.joined(separator: " ")): a check only looks; move this into its solution.")
       }
-      program.write(Array(try verb.text(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      program.write(Array(try verb.promptText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0
     } catch let error as LabError {
       program.write(Array("swarmlab: \(error)\n".utf8), to: .error)

@@ -18,13 +18,23 @@ struct CaddyReader {
     "root", "try_files", "encode", "log", "tls", "header", "request_body", "bind", "skip_log",
   ]
 
+  private static let toHTTPS: ProxyRoute.Action = .redirect(308, to: "https://$host$request_uri")
+
   private var config: ProxyConfig = ProxyConfig(.caddy)
+  /// Whether port 80 sends clients to the sites with TLS.
+  private let redirects: Bool
+  private var hasTLSSite: Bool = false
 
   static func configuration(in place: NetPlace) -> ProxyConfig {
     var place = place
     place.arguments = place.arguments(of: "caddy")
     // `CommandServer` has that one.
     if place.arguments.contains("file-server") { return ProxyConfig(.caddy) }
+    if let command = place.arguments.first, command.first?.isLetter == true,
+      !["run", "start", "reverse-proxy"].contains(command)
+    {
+      return ProxyConfig(.caddy, notModelling: "`caddy \(command)`")
+    }
     var text = place.text(place.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
     if place.arguments.contains("reverse-proxy") {
       text = "\(place.option("from") ?? "localhost")\nreverse_proxy \(place.option("to") ?? "")"
@@ -33,18 +43,21 @@ struct CaddyReader {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
     text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { place.variable(String($0.1)) ?? String($0.2 ?? "") }
-    var rest = text.split(separator: "\n").map(configurationWords).filter { !$0.isEmpty }[...]
+    var rest = text.split(separator: "\n").map { configurationWords($0) }.filter { !$0.isEmpty }[...]
+    let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
     var sites = parse(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
       sites = [Line(words: first.words, block: Array(sites.dropFirst()))]
     }
-    var reader = CaddyReader()
+    var reader = CaddyReader(redirects: redirects)
     let addresses = sites.flatMap { site in site.words.flatMap { $0.split(separator: ",") }.map { (String($0), site) } }
     let hasHost = { (address: String) in address.replacing("http://", with: "").first.map { $0 != ":" } ?? false }
     for (address, site) in addresses.filter({ hasHost($0.0) }) + addresses.filter({ !hasHost($0.0) }) {
       reader.read(site, at: address, hasHost: hasHost(address))
     }
+    // Also for hosts that it does not know.
+    if reader.hasTLSSite, redirects { reader.config.add(ProxyRoute(port: 80, action: toHTTPS)) }
     return reader.config
   }
 
@@ -64,7 +77,9 @@ struct CaddyReader {
     config.logsRequests = config.logsRequests || site.block.contains { $0.words.first == "log" }
     if server.port == 443 || hasHost && !isPlain && server.port != 80 {
       config.add(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
-      return config.add(ProxyRoute(port: 80, match: host, action: .redirect(308, to: "https://$host$request_uri")))
+      hasTLSSite = true
+      if redirects { config.add(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
+      return
     }
     for route in routes(site.block, outer: [], port: server.port) { config.add(ProxyRoute(route, onlyIf: host)) }
   }

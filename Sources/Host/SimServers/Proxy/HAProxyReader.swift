@@ -34,8 +34,8 @@ struct HAProxyReader {
       )
     }
     var reader = HAProxyReader()
-    for words in place.substitutingVariables(in: text).split(separator: "\n").map(configurationWords)
-    where !words.isEmpty {
+    let lines = place.substitutingVariables(in: text).split(separator: "\n")
+    for words in lines.map({ configurationWords($0, quotingWithinWords: true) }) where !words.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
         words[0])
       {

@@ -33,8 +33,10 @@ struct NginxReader {
     let given = place.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = place.startTexts
-    var reader = NginxReader(
-      place: place, fillsTemplates: start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty)
+    let hasOwnEntryPoint =
+      place.text("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
+    let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
+    var reader = NginxReader(place: place, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
     guard reader.text(path) != nil || given != nil else { return nil }
     for name in place.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && place.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {

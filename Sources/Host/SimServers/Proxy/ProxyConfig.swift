@@ -198,10 +198,11 @@ extension NetPlace {
 }
 
 /// The words of a line of HAProxy's or Caddy's: blanks part them, quotes hold them together, and `#` begins a comment.
-func configurationWords(_ line: some StringProtocol) -> [String] {
-  String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/).prefix { $0.4?.hasPrefix("#") != true }.map
-  {
-    String($0.1 ?? $0.2 ?? $0.3 ?? $0.4 ?? "")
+/// For HAProxy, quotes may also begin inside a word.
+func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
+  let words = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
+  return words.prefix { $0.4?.hasPrefix("#") != true }.map { word in
+    word.4.map { $0.filter { !quotingWithinWords || !"\"'".contains($0) } } ?? String(word.1 ?? word.2 ?? word.3 ?? "")
   }
 }
 
@@ -212,7 +213,7 @@ extension NetPlace {
   /// The words that a program is last called with, also by a shell's line or a start script.
   func arguments(of program: String) -> [String] {
     let words = startTexts.flatMap {
-      $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap(configurationWords)
+      $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { configurationWords($0) }
     }
     guard let call = words.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {
       return arguments.contains { ["sh", "bash", "/bin/sh", "/bin/bash"].contains($0) } ? [] : arguments

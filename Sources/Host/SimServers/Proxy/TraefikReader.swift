@@ -90,7 +90,7 @@ struct TraefikReader {
 
   /// A file comes before flags, and flags before variables; they are never mixed.
   private static func staticSettings(in place: NetPlace) -> TraefikSettings {
-    let words = place.arguments.flatMap(configurationWords)
+    let words = place.arguments.flatMap { configurationWords($0) }
     let flags = TraefikSettings(
       words.indices.filter { words[$0].hasPrefix("--") }.map { index in
         let parts = words[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)

@@ -1,5 +1,6 @@
 import Control
 import EngineTypes
+import OSSupport
 import Scenario
 import SimBase
 import SimServers

@@ -1,3 +1,4 @@
+import OSSupport
 import Scenario
 import SimBase
 import World

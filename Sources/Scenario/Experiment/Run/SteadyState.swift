@@ -105,7 +105,8 @@ struct SteadyState {
             || testbed.now - began > patience
         else { continue }
         throw .cannotTell(
-          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(reason(view, name))")
+          "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(reason(view, name))"
+            + testbed.causes(of: name).map { "\n  - " + $0 }.joined())
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
       if testbed.now - began > patience * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }

@@ -16,6 +16,8 @@ package protocol Testbed: ClusterBackend {
   /// What is in use there and not modelled, a line each.
   var unmodelled: [String] { get }
 
+  /// Why a service lacks replicas, as `explain` says it; nothing on real engines.
+  func causes(of service: String) -> [String]
   func inject(_ order: FaultParser.Order) throws(LabError)
   /// What works now, as far as a node can reach it.
   func census(of services: [String], from observer: HostID) -> Census

@@ -1,3 +1,4 @@
+import OSSupport
 import SimBase
 
 /// One thing that happens when a lab is played: a passage is read, a command runs, an exercise is set or ends.

@@ -1,11 +1,11 @@
 import Control
+import OSSupport
 import SimBase
 
 /// A lab that is being played: where it stands among its cues, and the way back onto its script.
 ///
 /// The same cues on the same seed give the same history. So going back is running a fresh cluster up to an earlier cue,
-/// and a performance that has strayed from its rehearsal is mended in the same way. A running lab has only one history:
-/// there nothing is undone.
+/// and a performance that has strayed from its rehearsal is mended in the same way. A running lab is rewound instead.
 public final class LabPerformance {
   /// What a cue came to.
   struct Outcome {
@@ -24,6 +24,8 @@ public final class LabPerformance {
   var isLive: Bool { live != nil }
   /// Gets the notes of each section as it begins.
   public var prompter: ([String]) -> Void = { _ in }
+  /// Undoes on the running lab what was done from a line of the file on.
+  public var rewindLive: ((_ line: Int) throws -> Void)?
   private let live: LabRunner?
   /// The simulated cluster; it stays at its beginning where there is a running lab.
   private var runner: LabRunner
@@ -80,10 +82,17 @@ public final class LabPerformance {
     return outcome
   }
 
-  /// Goes to the last command or exercise before a cue; false where there is none, or nothing can be undone.
+  /// Goes to the last command or exercise before a cue; false where there is none.
   func goBack(before index: Int) throws -> Bool {
-    guard !isLive, let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
-    try rewind(to: stop)
+    guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
+    guard isLive else {
+      try rewind(to: stop)
+      return true
+    }
+    guard let rewindLive else { throw LabError.refused("This lab cannot go back.") }
+    try rewindLive(cues[stop].line)
+    // The commands of a solution are undone together.
+    position = cues.firstIndex { $0.isStop && $0.line == cues[stop].line } ?? stop
     return true
   }
 

@@ -1,4 +1,5 @@
 import Control
+import OSSupport
 import SimBase
 
 /// Plays a lab line by line, where there is no terminal: each command stands typed until an empty line runs it.

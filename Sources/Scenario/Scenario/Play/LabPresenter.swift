@@ -1,4 +1,5 @@
 import Control
+import OSSupport
 import SimBase
 
 /// Plays a lab on a terminal, before an audience: whichever keys the presenter hits, the prepared command appears.
@@ -140,10 +141,13 @@ public struct LabPresenter {
     case .notes: stage.show(performance.notes, .remark)
     case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { improvise(line) }
     case .back:
-      let hasMoved = try performance.goBack(before: cue ?? performance.position)
-      let refusal = performance.isLive ? "A running lab cannot go back. \(Self.wayBack)" : "This is the first step."
-      stage.show([hasMoved ? "A step back." : refusal], .remark)
-      return hasMoved
+      do {
+        let hasMoved = try performance.goBack(before: cue ?? performance.position)
+        stage.show([hasMoved ? "A step back." : "This is the first step."], .remark)
+        return hasMoved
+      } catch let refusal as LabError where performance.isLive {
+        stage.show(refusal.description.split(separator: "\n").map(String.init), .remark)
+      }
     case .letter, .enter, .tab, .backspace, .forward, .recall, .clear, .cancel, .other: break
     }
     return ending != nil

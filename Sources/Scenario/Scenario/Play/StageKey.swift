@@ -1,3 +1,5 @@
+import OSSupport
+
 /// What a presenter means by a key.
 enum StageKey: Equatable {
   case letter(Character)

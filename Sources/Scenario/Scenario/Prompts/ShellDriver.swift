@@ -14,6 +14,7 @@ package final class ShellDriver {
   private var dice: Dice = Dice(seed: 1, label: "labbook")
   /// How far the shell's clock is ahead of the cluster's: it works on while that one is paused.
   private var lead: Duration = .zero
+  private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false
   private var isClosed: Bool = false
   /// When one of swarmlab's own verbs last ended, by the clock of time-outs.
@@ -34,7 +35,13 @@ package final class ShellDriver {
 
   private var backend: any ClusterBackend { prompts.backend }
   private var scheduler: Scheduler { prompts.scheduler }
-  private var now: Instant { backend.now + lead }
+  /// It never goes back, not even when the lab is rewound.
+  private var now: Instant {
+    let clusterTime = backend.now
+    lead += max(.zero, lastClusterTime - clusterTime)
+    lastClusterTime = clusterTime
+    return clusterTime + lead
+  }
 
   /// The status of its script, once that has ended and the programs that were interrupted have had their say.
   var status: Int? { programs.values.contains { $0.isInterrupted && !$0.isAbandoned } ? nil : process.exitStatus }

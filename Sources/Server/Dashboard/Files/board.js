@@ -102,6 +102,7 @@ export class Board {
     const [tone, words] = picture.standing;
     patch(byId('standing'),
       this.isPast && this.liveControls && [tag('warn', 'the past'), ' '], el('span', { class: tone }, words));
+    patch(byId('rewind'), this.liveControls?.onRewind());
     patch(byId('faults'), this.controls?.onStage(picture));
     const witness = byId('witness').value;
     const managers = picture.machines.filter(machine => machine.isManager || machine.id === witness);

@@ -12,6 +12,10 @@ export class Controls {
   // The requests that this page is sending: to which service, and how to stop them.
   #load = null;
 
+  #hasRewound = false;
+  // The last answer to "What would help?", and what it is about.
+  #explanation = null;
+
   constructor(board, desk) {
     [this.board, this.desk] = [board, desk];
     wireKnife(board, side => this.#split(side));
@@ -30,6 +34,35 @@ export class Controls {
         speeds.map(value => el('option', { value }, `${value}×`))),
       ['10s', '1m', '1h'].map(span => deed(`+${span}`, () => this.#clock('advance', { for: span }), 'ahead')));
     byId('pace').querySelector('select').value = speed;
+  }
+
+  onRewind() {
+    const rewind = async (body, ...words) => {
+      if (await this.#post('clock/rewind', body, ['clock', 'rewind', ...words])) this.#hasRewound = !body.undo;
+      this.#explanation = null;
+      this.board.redraw();
+    };
+    const here = () => {
+      const to = `${(this.board.at / 1000).toFixed(6)}s`;
+      rewind({ to }, '--to', to);
+    };
+    if (this.board.isPast) return deed('Continue from here', here);
+    return this.#hasRewound && deed('Undo rewind', () => rewind({ undo: true }, '--undo'));
+  }
+
+  onExplain(id) {
+    const ask = async () => {
+      const answer = await fetch(`${labPath}explain`, { method: 'POST', body: JSON.stringify({ name: id }) })
+        .then(own => own.json()).catch(() => ({ message: 'the lab does not answer' }));
+      this.#explanation = { id, ...answer };
+      this.board.redraw();
+    };
+    const { message, state, causes = [], outlook, steps = [] } = this.#explanation?.id === id ? this.#explanation : {};
+    const line = ({ node, words }) => `${node ? `${node}# ` : '$ swarmlab '}${words.map(shellWord).join(' ')}`;
+    return el('div', { id: 'explanation', role: 'status' },
+      deed(state ? 'Ask again' : 'What would help?', ask), message && el('p', { class: 'bad' }, message),
+      state && [[state, ...causes, outlook].map(text => el('p', {}, text)),
+        steps.map(step => el('p', {}, el('code', {}, line(step))))]);
   }
 
   onStage(picture) {

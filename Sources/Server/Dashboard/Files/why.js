@@ -25,7 +25,7 @@ export function whyView(board, picture) {
       el('h2', { id: 'why-title' }, name ? `Why: ${name}` : 'Not there at this time'),
       el('button', { onclick: () => board.choose(null) }, 'Close')),
     machine && machineFacts(board, picture, machine), service && serviceFacts(board, picture, service),
-    task && taskFacts(board, picture, task),
+    task && taskFacts(board, picture, task), name && board.controls?.onExplain(chosen),
     el('h3', {}, 'Its story'), sentences(board, film.story(chosen, at, mostSentences)),
     el('p', { class: 'muted' }, board.remarks.join(' ')),
   ];

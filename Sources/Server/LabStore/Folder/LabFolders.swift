@@ -139,6 +139,10 @@ public struct LabFolder: Sendable {
   var recoveryPath: String { path + "/recovery" }
   /// The same from before the start that is under way, in case that crashes.
   package var beforeStartPath: String { recoveryPath + ".new" }
+  /// There from the unpacking of a saved lab until its first start.
+  package var copiedPath: String { path + "/copied" }
+  /// Holds the parts of a saved lab while that is put together.
+  var draftPath: String { path + "/draft" }
   /// There once the lab has been made to its end.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
@@ -167,7 +171,7 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, lessonPath,
-      progressPath, mountsPath,
+      progressPath, mountsPath, copiedPath,
       socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath,
     ]
   }
@@ -265,7 +269,9 @@ public struct LabFolder: Sendable {
     let remainder = try sockets.clear(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
-    for folder in [bodiesPath, blobsPath, shellPath, recoveryPath, beforeStartPath] { try Files.remove(folder) }
+    for folder in [bodiesPath, blobsPath, shellPath, recoveryPath, beforeStartPath, draftPath] {
+      try Files.remove(folder)
+    }
     for file in files {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A draft that a kill left.

@@ -46,7 +46,9 @@ public struct LabPlan: Sendable, Equatable {
   /// The format of its folder when this was read.
   var format: Int = LabFormat.current
   /// What the keys of the TLS ports are derived from. Labs made before format 5 have none, and use their seed.
-  public var tlsSecret: String? = hexText((0..<32).map { _ in UInt8.random(in: 0...255) })
+  public var tlsSecret: String? = LabPlan.newSecret()
+
+  static func newSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
 
   package var authority: DockerAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
 

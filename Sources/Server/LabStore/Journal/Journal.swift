@@ -79,7 +79,7 @@ package final class Journal {
     let beginning = LabFormat.heading("journal") + Frames.framed(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
-    file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
+    file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
   }
 
@@ -133,6 +133,37 @@ package final class Journal {
       throw .system(doing: "write", path, failure)
     }
     length += gathered.count
+  }
+
+  /// A part of the file.
+  func bytes(in range: Range<Int>) throws(LabError) -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: range.count)
+    if pread(file, &bytes, range.count, off_t(range.lowerBound)) != range.count {
+      throw .system(doing: "read", path, errno)
+    }
+    return bytes
+  }
+
+  /// The records in a part of the file, up to and with those of an instant, and where the last of them ends.
+  func records(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
+    var (frames, records, end) = (Frames(try bytes(in: range), from: 0), [JournalRecord](), range.lowerBound)
+    while end < range.upperBound {
+      guard case .record(let content) = frames.next() else { throw .damaged(path, why: "a record cannot be read") }
+      let record = try Journal.record(content, bodies: bodies, path: path)
+      if record.instant > instant { break }
+      records.append(record)
+      end = range.lowerBound + frames.offset
+    }
+    return (records, end)
+  }
+
+  /// Puts other records in the place of those from an offset on.
+  func replace(from start: Int, by records: [UInt8]) throws(LabError) {
+    if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
+    (length, gathered) = (start, records)
+    try writeGathered()
+    // After a power cut, records that were cut off must not be back.
+    if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
   }
 
   /// Whether a record from a place on is damaged, be it only by a bit. It looks at no bodies.

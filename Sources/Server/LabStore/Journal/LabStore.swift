@@ -21,10 +21,10 @@ package final class LabStore {
   package var serverState: ServerState
 
   private let world: WorldHandle
-  private let journal: Journal
+  let journal: Journal
   private let state: StateFile
   /// What the present epoch's beginning needs of the state's bodies.
-  private let startBodies: Set<[UInt8]>
+  let startBodies: Set<[UInt8]>
   /// What the epoch had cost, and this thread had used, when the store was opened.
   private let workBefore: Int64
   private var threadBefore: Int64
@@ -33,7 +33,7 @@ package final class LabStore {
   /// What has been taken over from the world, and is yet to be written.
   private var parts: [Part] = []
   /// Whether other threads are writing large pieces of it.
-  private var isStoring = false
+  private(set) var isStoring = false
   /// Who waits until they have.
   private var waiting: [(synced: Bool, goOn: (LabError?) -> Void)] = []
 
@@ -105,6 +105,22 @@ package final class LabStore {
       keep(synced: others.contains(where: \.synced), on: loop) { trouble in for other in others { other.goOn(trouble) }
       }
     }
+  }
+
+  /// An estimate of the memory that the world's lasting state takes.
+  var stateSize: Int { state.size }
+
+  /// Writes down a world that has been replaced, with its journal from an offset on. Where it throws, the folder is as it was.
+  ///
+  /// A kill at any point leaves the old lab or the new one: until the journal fits the new state, that says it has a gap.
+  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) {
+    var marked = serverState
+    (marked.hasGap, marked.journalEnd) = (true, start)
+    hasFailed = true
+    try state.begin(marked, world.wholeState(), keeping: startBodies)
+    hasFailed = false
+    do { try journal.replace(from: start, by: records) } catch { noteGap() }
+    try? keep(synced: true)
   }
 
   private func trouble(synced: Bool) -> LabError? {

@@ -39,14 +39,14 @@ package struct Replay {
   }
 
   /// Brings the world to where the journal ends, or to `reached` if that is later. The answers go nowhere: they were
-  /// given.
+  /// given. `open` are the requests that are under way at the beginning.
   package func run(
-    _ records: [JournalRecord], to reached: Instant, parting: Parting = .refused
+    _ records: [JournalRecord], to reached: Instant, parting: Parting = .refused, open: [RequestID] = []
   ) throws(LabError) -> Outcome {
     let began = WallClock.system.monotonic()
     var reportedAt = began
     var outcome = Outcome()
-    var open: Set<RequestID> = []
+    var open = Set(open)
     for (index, record) in records.enumerated() {
       runAll(to: record.instant, &open)
       if outcome.partedAt == nil, world.traceHash() != record.traceHash {

@@ -82,6 +82,9 @@ package final class StateFile {
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
+  /// An estimate of the memory that what it holds takes: fields are about four times as large there.
+  var size: Int { 4 * length + blobBytes }
+
   /// Whether the next record had better be the whole state.
   package var wantsWhole: Bool { file < 0 || length > limit }
 

@@ -18,6 +18,7 @@ import World
 /// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
 /// | one whose server was killed, and that has not done much since its last start | its history is repeated, and it goes on as if nothing had happened |
 /// | one whose server was killed, and that has done more, has real containers, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
+/// | a fork or a saved lab, at its first start | as one that was killed, but a longer history is repeated |
 /// | one whose server crashed, or whose files are damaged | see `LabOpening+Recovery` |
 /// | a folder of format 1 | its history is repeated, to the byte or, where this build does otherwise, as requests |
 package struct LabOpening {
@@ -44,6 +45,8 @@ package struct LabOpening {
 
   /// What a history may have cost, in nanoseconds of processor time, to be repeated rather than left behind.
   private static let repeatLimit: Int64 = 500_000_000
+  /// The same at the first start of a fork or a saved lab, which is to go on exactly where the original was.
+  private static let repeatLimitOfCopy: Int64 = 60_000_000_000
 
   package init(
     _ folder: LabFolder, _ plan: LabPlan, progress: @escaping (String) -> Void, remark: @escaping (String) -> Void
@@ -66,16 +69,20 @@ package struct LabOpening {
     let state = try readState(folder.disksPath)
     if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
     let serverState = state.serverState
-    if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < LabOpening.repeatLimit,
-      folder.crashes.isEmpty
-    {
+    let isCopy = Files.exists(folder.copiedPath)
+    let limit = isCopy ? LabOpening.repeatLimitOfCopy : LabOpening.repeatLimit
+    if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty {
       // A quick build may have to repeat what an optimised one did.
       CrashReporter.watchForHang(cpuSeconds: 10)
       defer { CrashReporter.watchForHang(cpuSeconds: 0) }
       if let lab = try? repeatEpoch(state) { return lab }
     }
     compareWithJournal(serverState)
-    if !serverState.isStopped, folder.crashes.isEmpty {
+    if isCopy {
+      remark(
+        "the lab's history is too long, incomplete or of another build: its nodes have started from their disks, as "
+          + "after a power cut.")
+    } else if !serverState.isStopped, folder.crashes.isEmpty {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
@@ -114,8 +121,13 @@ package struct LabOpening {
     }
     (serverState.isStopped, serverState.hasGap) = (false, false)
     let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
-    let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
-      .run(past.journal.records, to: reached)
+    var watched = Instant.zero
+    let replay = Replay(world: past.world, build: past.journal.header.build, report: progress) {
+      if past.world.now() - watched < .seconds(1) { return }
+      watched = past.world.now()
+      CrashReporter.noteProgress()
+    }
+    let outcome = try replay.run(past.journal.records, to: reached)
     serverState.epoch = past.number
     let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
     return Opened(

@@ -105,7 +105,7 @@ extension WorldHandle {
       isUp: { node in
         let host = HostID(node)
         // The laptop's own Docker is there for whoever asks it.
-        return host == box.world.laptop && !box.world.hasLaptop ? true : box.world.node(host).isUp
+        return node < box.world.plan.nodes.count ? box.world.node(host).isUp : host == box.world.laptop
       },
       verdict: { words in
         do throws(FaultParser.ParseError) {
@@ -150,8 +150,11 @@ extension WorldHandle {
     return world.plan.nodes.enumerated().map { number, node in
       let host = HostID(number)
       let isLaptop = host == world.laptop
+      // The name becomes a socket's, and a saved lab may hold any.
+      let isPlain = !node.name.hasPrefix(".") && !node.name.utf8.contains { $0 == UInt8(ascii: "/") || $0 < 0x20 }
       return LabMachine(
-        name: isLaptop ? LabSockets.laptopName(besides: planned) : node.name, address: node.ip, isLaptop: isLaptop,
+        name: isLaptop ? LabSockets.laptopName(besides: planned) : isPlain ? node.name : "machine-\(number)",
+        address: node.ip, isLaptop: isLaptop,
         isThere: world.isThere(host))
     }
   }

@@ -8,9 +8,9 @@ import SwarmStore
 import World
 
 /// What a store says, as rows. Secrets, configs, tokens and environments stay out: rows end up on walls and in mails.
-struct SwarmRows {
-  let store: Store
-  let world: World
+package struct SwarmRows {
+  package let store: Store
+  package let world: World
   let roster: Roster
 
   /// Hands out the rows of what differs from another store; nil for what is only there.
@@ -39,7 +39,9 @@ struct SwarmRows {
     }
   }
 
-  func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
+  package func host(of member: NodeID) -> HostID? { roster.host(of: member, in: store, world) }
+
+  package func name(_ member: NodeID) -> String { roster.name(of: member, in: store, world) }
 
   private func row(_ node: Node) -> JSON? {
     [
@@ -97,7 +99,7 @@ struct SwarmRows {
 
 extension ServiceSpec {
   /// How many tasks are to run or to complete; nil where that is one on each node.
-  var replicas: UInt64? {
+  package var replicas: UInt64? {
     switch mode {
     case .replicated(let count), .replicatedJob(_, let count): count
     case .global, .globalJob: nil
@@ -107,7 +109,7 @@ extension ServiceSpec {
 
 extension TaskSpec {
   /// The image without its digest.
-  var image: String { String((container?.image ?? "").prefix { $0 != "@" }) }
+  package var image: String { String((container?.image ?? "").prefix { $0 != "@" }) }
 
   /// The same for two specs whose containers are alike. It is short, so that no password can be guessed from it.
   var fingerprint: String {
@@ -119,7 +121,7 @@ extension TaskSpec {
 
 extension SwarmTask {
   /// `web.2`; of a global service, `agent.worker1`.
-  func label(on node: String?) -> String {
+  package func label(on node: String?) -> String {
     "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
   }
 }

@@ -1,0 +1,16 @@
+import ArgumentParser
+import DockerCLI
+import OSSupport
+
+extension StormCommand {
+  /// `swarmlab chaos storm` at a prompt. Its swarms are its own, and it takes none of the lab's time.
+  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
+    do {
+      let command = try parse(words)
+      if command.count > 10 {
+        throw ValidationError("at a lab's prompt, 10 storms at most; type it in your own terminal.")
+      }
+      return Int64(try command.conduct(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
+    } catch { throw .malformed(message(for: error)) }
+  }
+}

@@ -1,0 +1,85 @@
+import ArgumentParser
+import Chaos
+import SimBase
+import Simulation
+
+/// The options of `chaos storm`, and what it does with them.
+package struct StormCommand: ParsableArguments {
+  @Option(parsing: .unconditional, help: "The first storm's seed; the others count up from it.") var seed: UInt64 = 1
+  @Option(parsing: .unconditional, help: "How many storms.") var count: UInt64 = 1
+  @Option(parsing: .unconditional, help: "How many managers each swarm has.") var managers = 3
+  @Option(parsing: .unconditional, help: "How many workers each swarm has.") var workers = 3
+  @Option(help: ArgumentHelp("Only these steps of a storm, as a failure prints them.", valueName: "steps"))
+  var only: String?
+  @Flag(
+    help: ArgumentHelp("What weather, whatever the seed says: all kinds, or dying nodes and broken cables alone."))
+  var breadth: Breadth?
+  @Flag(help: "Print what was done, step by step, also where nothing was found.") var verbose = false
+  @Flag(inversion: .prefixedNo, help: "Look for the smallest part of a failing storm that still fails.") var shrink =
+    true
+
+  /// How much of what there is befalls a swarm.
+  enum Breadth: EnumerableFlag {
+    case wide
+    case narrow
+  }
+
+  package init() {}
+
+  package func validate() throws {
+    if !(1...9).contains(managers) || !(0...100).contains(workers) {
+      throw ValidationError(
+        "--managers \(managers) --workers \(workers): a storm takes 1 to 9 managers and at most 100 workers.")
+    }
+    if count == 0 { throw ValidationError("--count 0: write how many storms, 1 or more.") }
+    if count > .max - seed { throw ValidationError("--seed \(seed) --count \(count): seeds end below \(UInt64.max).") }
+    if let only, steps == nil {
+      throw ValidationError("--only \(only): write the numbers of steps, up to 1000, with commas: 3,7,12.")
+    }
+  }
+
+  private var steps: [Int]? {
+    guard let only else { return nil }
+    let numbers = only.split(separator: ",").map { Int($0) }
+    let steps = numbers.compactMap { $0 }.sorted()
+    return steps.count == numbers.count && steps.allSatisfy((0...1_000).contains) ? steps : nil
+  }
+
+  /// Raises the storms, and returns the exit code. `keep` gets the report of each that fails, made as small as it can be.
+  package func conduct(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
+    var (failed, idle) = (0, 0)
+    for number in seed..<(seed + count) {
+      var plan = StormPlan(seed: number)
+      (plan.managers, plan.workers, plan.only) = (managers, workers, steps)
+      if let breadth { plan.isWide = breadth == .wide }
+      say("\(plan)")
+      var report = try raise(plan)
+      if verbose || !report.isClean { report.diary.forEach(say) }
+      report.findings.forEach(say)
+      say(report.summary)
+      if !report.isClean {
+        failed += 1
+        if shrink && only == nil, let smaller = try smallest(plan) {
+          say("smaller: \(smaller.command)")
+          report = try raise(smaller)
+        }
+        try keep(report)
+      } else if !report.hadEffect {
+        idle += 1
+        say("cannot tell: nothing was broken, or nobody wrote anything")
+      }
+    }
+    return failed > 0 ? 1 : idle > 0 ? 2 : 0
+  }
+
+  private func raise(_ plan: StormPlan) throws -> StormReport {
+    do throws(FormingFailure) {
+      var storm = try Storm(plan)
+      return storm.run()
+    } catch { throw ValidationError("the swarm could not be formed: \(error.reason)") }
+  }
+
+  private func smallest(_ plan: StormPlan) throws -> StormPlan? {
+    do throws(FormingFailure) { return try Storm.smallest(plan) } catch { return nil }
+  }
+}

@@ -1,0 +1,30 @@
+import ArgumentParser
+import Control
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import SimBase
+
+/// Makes a second lab with the same history.
+struct Fork: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "fork", abstract: "Make a second running lab from this one's history.",
+    discussion: "It has the same nodes, IDs, files, faults and pace, and goes its own way from there.")
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The new lab's name.") var new: String
+  @Option(help: Instant.argumentHelp("From this instant"), transform: Instant.init(argument:)) var at: Instant?
+
+  func run() throws {
+    try LabName.check(new, "lab")
+    let original = try lab.existing()
+    let (file, instant) = try ControlClient(original).save(at: at)
+    let up = try Up.parse(["--name", new])
+    try up.start(saved: SavedLab(file, from: "lab \(lab.name)"), original: original) { _, _, _ in
+      let program = Terminal.program
+      Terminal.say("Lab \(new) is up: a fork of \(lab.name) at \(instant) s.")
+      Terminal.say("Reach it with --name \(new); `\(program) diff \(lab.name) \(new)` compares the two.")
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import ArgumentParser
+import Control
+import LabClient
+import LabStore
+import OSSupport
+import SimBase
+
+/// Writes a lab into one file.
+struct Save: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "save", abstract: "Write a running lab into one file, for `up --from` on any machine.",
+    discussion: "The file holds the lab's secrets, tokens and files, and its history since its last start.")
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The file to write.") var file: String
+  @Flag(help: "Replace a file that is no saved lab.") var force: Bool = false
+
+  func run() throws {
+    let client = try lab.client()
+    if Files.exists(file), !Files.isPlain(file) {
+      throw LabError.refused("\(file) is no plain file: name one, such as \(lab.name).swarmlab.")
+    }
+    if Files.size(of: file) > 0, !force, (try? SavedLab(at: file)) == nil {
+      throw LabError.refused("\(file) exists, and is no saved lab: name another file, or add --force.")
+    }
+    let (bytes, instant) = try client.save(at: nil)
+    try Files.write(bytes, to: file)
+    Terminal.say("Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.")
+    Terminal.say("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
+  }
+}

@@ -1,0 +1,14 @@
+extension String {
+  /// The text with nothing in it that a terminal would obey: but for tabs and line feeds, control characters and the
+  /// marks that turn the direction of writing become `�`.
+  public var printable: String {
+    String(
+      UnicodeScalarView(
+        unicodeScalars.map { scalar in
+          switch scalar.value {
+          case 0..<9, 11..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069: "\u{fffd}"
+          default: scalar
+          }
+        }))
+  }
+}

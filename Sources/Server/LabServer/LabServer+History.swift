@@ -1,0 +1,116 @@
+import Dashboard
+import EngineTypes
+import Explain
+import HTTP
+import LabStore
+import OSSupport
+import PortProxy
+import SimBase
+import Simulation
+import Timeline
+import World
+
+/// The routes of the control API that work on copies of the world: rewind, save, scene and explain.
+extension LabServer {
+  /// Begins to keep snapshots. Real containers have no past that could be brought back.
+  func keepHistory(in folder: LabFolder) {
+    guard real == nil, let store, let box = world.timeline?.box else { return }
+    acceptAll()
+    rewinder = Rewinder(store, box, folder) { [unowned self] in Array(replies.keys) }
+  }
+
+  func rewind(_ body: JSON, _ connection: HTTPConnection) {
+    guard let rewinder = idleRewinder("go back", connection) else { return }
+    let outcome: (reached: Snapshot, undone: String?)
+    let before = world.now()
+    do throws(LabError) {
+      let target: Rewinder.Target =
+        if body["undo"].bool == true {
+          .undo
+        } else if let span = try Self.span(body["by"]) {
+          .instant(before - span)
+        } else {
+          try Self.span(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
+        }
+      outcome = try rewinder.rewind(to: target)
+    } catch { return refuse(connection, error) }
+    pace.anchor(at: world.now(), clock)
+    laptopFiles.forgetShown()
+    buildKits = [:]
+    followReplacedMachines()
+    ports?.lookAnew()
+    endClients()
+    // Whoever was connected at that instant is gone.
+    for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
+    page?.restartFeed()
+    let fields = json {
+      clockFields(&$0)
+      $0.field("from", before.description)
+      if let undone = outcome.undone { $0.field("undone", undone) }
+    }
+    pump()
+    onceListening { [self] in answer(connection, fields) }
+  }
+
+  func save(_ body: JSON, _ connection: HTTPConnection) {
+    guard let rewinder = idleRewinder("be copied", connection) else { return }
+    do throws(LabError) {
+      if let trouble = keep(synced: false) { throw trouble }
+      var snapshot = rewinder.present
+      if let at = try Self.span(body["at"]) { snapshot = try rewinder.snapshot(at: .zero + at) }
+      let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(snapshot.now)")]
+      let file = try SavedLab.pack(snapshot, of: rewinder, plan: plan)
+      connection.answer(EngineResponse(status: 200, headers: headers), file)
+    } catch { refuse(connection, error) }
+  }
+
+  func scene(_ connection: HTTPConnection) {
+    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
+  }
+
+  func explain(_ name: String, _ connection: HTTPConnection) {
+    guard let box = world.timeline?.box else { return refuse(connection, 404, "this lab has nothing to explain") }
+    do throws(UnknownSubject) {
+      answer(connection, Array(try Explanation(of: name, in: box.simulation).json.text.utf8))
+    } catch { refuse(connection, 404, error.message) }
+  }
+
+  /// The rewinder, once no input waits and no jump is under way; nil, with a refusal, where there is none.
+  private func idleRewinder(_ wish: String, _ connection: HTTPConnection) -> Rewinder? {
+    if refuseForRealTime(wish, connection) { return nil }
+    guard let rewinder else {
+      refuse(connection, 409, "this lab keeps no history, so it cannot \(wish)")
+      return nil
+    }
+    if jump != nil {
+      refuse(connection, 409, "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
+      return nil
+    }
+    acceptAll()
+    deliver()
+    return rewinder
+  }
+
+  private static func span(_ value: JSON) throws(LabError) -> Duration? {
+    if value == .null { return nil }
+    guard let span = value.string.flatMap(Duration.init(span:)), span >= .zero else {
+      throw .malformed("\(value.text) is no span of time: write \"500ms\", \"30s\" or \"5m\"")
+    }
+    return span
+  }
+
+  private func refuse(_ connection: HTTPConnection, _ error: LabError) {
+    if case .malformed = error { return refuse(connection, 400, error.description) }
+    refuse(connection, 409, error.description)
+  }
+
+  /// Ends what clients have asked of the world that is gone.
+  private func endClients() {
+    let (open, sleepers, reason) = (replies, waiting, "the lab was rewound")
+    (waiting, heldUp) = ([], [:])
+    for id in open.keys { forget(id) }
+    for sleeper in sleepers { refuse(sleeper.connection, 409, reason) }
+    for reply in open.values { reply.abort(reason) }
+  }
+}

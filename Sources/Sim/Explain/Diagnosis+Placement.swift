@@ -1,0 +1,85 @@
+import SimBase
+import SwarmManager
+import SwarmModel
+import SwarmStore
+import Timeline
+import World
+
+/// Tasks that no node takes.
+extension Diagnosis {
+  mutating func examinePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+    var stuck = tally.wanted.first(where: \.isStuck)
+    // A global service gets no task at all where a node will not do.
+    if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
+      var sample = SwarmTask()
+      (sample.serviceSpec, sample.serviceID) = (service.spec, service.id)
+      stuck = sample
+    }
+    guard let stuck else { return }
+    let obstacles = swarm.obstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
+    for obstacle in obstacles { note(obstacle.sentence) }
+    let placement = stuck.spec.placement
+    for obstacle in obstacles {
+      let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
+      switch obstacle.filter {
+      case .ready:
+        let fitting = nodes.filter(Constraint.of(placement).allow)
+        examineMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isThere))
+        for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
+          suggestUpdate(of: node, "--availability", "active", in: swarm)
+        }
+      case .constraint:
+        for text in placement?.constraints ?? [] {
+          guard let constraint = try? Constraint(text), !constraint.allows(nodes[0]) else { continue }
+          let prefix = "node.labels."
+          if constraint.key.hasPrefix(prefix), constraint.op == .equal {
+            let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
+            suggestUpdate(of: nodes[0], "--label-add", label, in: swarm)
+          }
+          suggestUpdate(of: service, "--constraint-rm", text)
+        }
+      case .resource: suggestSmallerReservation(for: service, tally, in: swarm)
+      case .maxReplicas:
+        suggestUpdate(of: service, "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
+      case .plugin:
+        if stuck.spec.logDriver != nil { suggestUpdate(of: service, "--log-driver", "json-file") }
+        for mount in stuck.spec.container?.mounts ?? [] where mount.volumeOptions?.driver != nil {
+          suggestUpdate(of: service, "--mount-rm", mount.target)
+        }
+      case .hostPort, .platform, .volumes: break
+      }
+    }
+  }
+
+  /// Halves what each task reserves until all fit.
+  private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+    let task = service.spec.value.task
+    guard let reserved = task.resources?.reservations else { return }
+    let free = swarm.store.nodes.values.map(\.value)
+      .filter { !$0.isInvalid && $0.spec.availability == .active && Constraint.of(task.placement).allow($0) }
+      .map { swarm.unreserved(on: $0, besides: service.id) }
+    func fitting(_ field: KeyPath<Resources, Int64>, least: Int64) -> Int64? {
+      var amount = reserved[keyPath: field]
+      while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired
+      {
+        amount /= 2
+      }
+      return amount == reserved[keyPath: field] ? nil : amount < least ? 0 : amount
+    }
+    var flags: [String] = []
+    if let memory = fitting(\.memoryBytes, least: 8 << 20) {
+      note(
+        "No node has more than \((free.map(\.memoryBytes).max() ?? 0) >> 20) MiB that other services have not reserved."
+      )
+      flags += ["--reserve-memory", "\(memory >> 20)M"]
+    }
+    if let cpus = fitting(\.nanoCPUs, least: 10_000_000) {
+      note(
+        "No node has more than \(Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9) CPUs that other services have not reserved."
+      )
+      flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
+    }
+    if flags.isEmpty { flags = reserved.generic.flatMap { ["--generic-resource-rm", $0.kind] } }
+    if !flags.isEmpty { suggestDocker(["service", "update", "--detach"] + flags + [service.name]) }
+  }
+}

@@ -1,0 +1,142 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SwarmManager
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import Timeline
+import World
+
+/// Services whose tasks fail, wait or are being replaced.
+extension Diagnosis {
+  mutating func examine(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
+    let tally = TaskTally(of: service, in: swarm.store)
+    let verb = service.spec.value.mode.isJob ? "completed" : "running"
+    (kind, name) = ("service", service.name)
+    state = "Service \(name) has \(tally.good.count) of \(tally.desired) tasks \(verb)."
+    if let task {
+      let node = task.nodeID.map(swarm.name)
+      (kind, name) = ("task", task.label(on: node))
+      let error = task.status.error.isEmpty ? "" : ": \(task.status.error)"
+      state =
+        "Task \(name) is \(task.status.state.word)\(node.map { " on \($0)" } ?? ""), and its desired state is "
+        + "\(task.desiredState.word)\(error). \(state)"
+    }
+    if tally.desired == 0 { note("It is scaled to 0 replicas.") }
+    let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isThere).sorted()
+    let isShort = !tally.isFull || service.isUpdating
+    examineMachines(hosts.filter { isShort || !world[$0].isUp })
+    examineUpdate(of: service, tally)
+    if !tally.isFull { examinePlacement(of: service, tally, in: swarm) }
+    examineFailures(of: service, tally, in: swarm)
+    if !tally.isFull { examineWaits(of: service, tally) }
+  }
+
+  mutating func suggestUpdate(of service: Service, _ flags: String...) {
+    suggestDocker(["service", "update", "--detach"] + flags + [service.name])
+  }
+
+  private mutating func suggestRollback(of service: Service) {
+    if service.previousSpec != nil { suggestDocker(["service", "rollback", "--detach", service.name]) }
+  }
+
+  private mutating func examineUpdate(of service: Service, _ tally: TaskTally) {
+    guard service.isUpdating, let status = service.updateStatus else { return }
+    let spec = service.spec.value
+    let isRollback = status.state == .rollbackStarted || status.state == .rollbackPaused
+    let (word, config) = (
+      isRollback ? "rollback" : "update", (isRollback ? spec.rollback : spec.update) ?? UpdateConfig()
+    )
+    let done = tally.good.count { $0.spec == spec.task }
+    let progress = "\(done) of \(tally.desired) tasks are new"
+    if status.state == .paused || status.state == .rollbackPaused {
+      note("Its \(word) is paused, and goes on only with another update; \(progress): \(status.message).")
+    } else if let next = tally.wanted.first(where: { $0.spec == spec.task && $0.status.state < .running }) {
+      note("Its \(word) waits for a new task to run, which is \(next.status.state.word); \(progress).")
+    } else if config.delay > .zero, done < tally.desired {
+      note("Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress).")
+      suggestUpdate(of: service, "--update-delay", "0s")
+    } else {
+      note("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
+      suggestUpdate(of: service, "--update-monitor", "5s")
+    }
+    examineFaults { if case .registry = $0 { true } else { false } }
+    suggestRollback(of: service)
+  }
+
+  /// The tasks of the present spec that have ended by themselves: of a service that is whole, only recent ones.
+  private mutating func examineFailures(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+    let spec = service.spec.value
+    let ended = tally.all.filter { task in
+      let state = task.status.state
+      return task.spec == spec.task
+        && (state == .failed || state == .rejected || state == .complete && !spec.mode.isJob)
+        && (!tally.isFull || world.now - task.timestamp < .minutes(1))
+    }
+    var groups = Table<String, [SwarmTask]>()
+    for task in ended { groups[error(of: task, in: swarm), default: []].append(task) }
+    for (error, tasks) in groups.prefix(5) {
+      let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.name) }).sorted()
+      let what = error.isEmpty ? "the program ended with exit code 0, and a service's must keep running" : error
+      note("\(tasks.count) of its last tasks ended on \(nodes.inWords): \(what).")
+      suggest(forError: error, of: service, in: swarm)
+    }
+    if ended.isEmpty || tally.wanted.count(where: { !$0.status.state.isTerminal }) >= tally.desired { return }
+    if let policy = spec.task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0 {
+      let limit = policy.maxAttempts.flatMap { $0 > 0 ? ", at most \($0) attempts" : nil } ?? ""
+      note("Its restart policy (\(policy.condition.word)\(limit)) makes no new task.")
+      suggestUpdate(of: service, "--force")
+    }
+  }
+
+  /// A program that is stopped for its failed health check may exit with 0; then only its container tells.
+  private func error(of task: SwarmTask, in swarm: SwarmRows) -> String {
+    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isThere(host),
+      let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
+    else { return task.status.error }
+    return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""
+  }
+
+  private mutating func suggest(forError error: String, of service: Service, in swarm: SwarmRows) {
+    let task = service.spec.value.task
+    if error.includes("No such image") { examineFaults { if case .registry = $0 { true } else { false } } }
+    if error.includes("no space left") { examineFaults { if case .fullDisk = $0 { true } else { false } } }
+    if error.includes("bind source path does not exist") {
+      let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
+      let nodes = swarm.store.nodes.values.map(\.value)
+        .filter { !$0.isInvalid && Constraint.of(task.placement).allow($0) }.map { swarm.name($0.id) }.sorted()
+      if nodes.count <= 10 { suggest(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
+      for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
+    }
+    suggestRollback(of: service)
+    if error.includes("unhealthy") { suggestUpdate(of: service, "--no-healthcheck") }
+    if error.includes("logging driver") { suggestUpdate(of: service, "--log-driver", "json-file") }
+    if error.includes("(137)"), let limit = task.resources?.limits?.memoryBytes, limit > 0 {
+      note("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
+      suggestUpdate(of: service, "--limit-memory", "0")
+    }
+  }
+
+  private mutating func examineWaits(of service: Service, _ tally: TaskTally) {
+    let waits: [(TaskState, String)] = [
+      (.new, "for an address: one of its networks has none left"), (.preparing, "for the image, volumes and networks"),
+      (.ready, "for the restart delay, or for the task that it replaces to stop"),
+      (.starting, "for the container to start and to pass its health check"),
+    ]
+    for (state, reason) in waits {
+      let count = tally.wanted.count { $0.status.state == state }
+      if count > 0 { note("\(count) \(count == 1 ? "task waits" : "tasks wait") \(reason).") }
+    }
+    if tally.wanted.contains(where: { $0.status.state == .ready }), service.spec.value.task.restartDelay > .minutes(1) {
+      note("Its restart delay is \(service.spec.value.task.restartDelay).")
+      suggestUpdate(of: service, "--restart-delay", "5s")
+    }
+    if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, "--no-healthcheck") }
+    let hasNoRoom = tally.wanted.contains { $0.isStuck || $0.status.state == .new }
+    if hasNoRoom, !tally.good.isEmpty, !service.spec.value.mode.isGlobal {
+      suggestDocker(["service", "scale", "--detach", "\(service.name)=\(tally.good.count)"])
+    }
+  }
+}

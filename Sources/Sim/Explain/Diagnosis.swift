@@ -1,0 +1,150 @@
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import Timeline
+import World
+
+/// What can be read from a world about a subject: its state, the causes, and remedies worth a trial, the mildest first.
+///
+/// This file has what concerns machines and the quorum; `+Service` and `+Placement` have the rest.
+struct Diagnosis {
+  var kind: String = "node"
+  var name: String = ""
+  var state: String = ""
+  private(set) var causes: [String] = []
+  private(set) var remedies: [[Step]] = []
+  let world: World
+  /// The node on which docker commands are to run.
+  private var manager: String?
+
+  init(of subject: Subject, in world: World) {
+    self.world = world
+    let swarms = TimelineRecorder(world).swarms(in: world)
+    switch subject {
+    case .service(let id, let task):
+      guard let swarm = swarms.first(where: { $0.store.services.contains(id) }),
+        let service = swarm.store.services[id]?.value
+      else { return }
+      examineQuorum(of: swarm)
+      examine(service, task: task.flatMap { swarm.store.tasks[$0]?.value }, in: swarm)
+    case .node(let host):
+      examine(host, in: swarms.first { Self.member(host, in: $0) != nil } ?? swarms.first)
+    }
+  }
+
+  mutating func note(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
+  mutating func suggest(_ steps: [Step]) { if !remedies.contains(steps) { remedies.append(steps) } }
+
+  /// Suggests a docker command on the leader, if there is one.
+  mutating func suggestDocker(_ words: [String]) {
+    if let manager { suggest([.command(on: manager, ["docker"] + words)]) }
+  }
+
+  mutating func suggestUpdate(of node: Node, _ flags: String..., in swarm: SwarmRows) {
+    let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
+    suggestDocker(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
+  }
+
+  // MARK: Nodes
+
+  /// A machine may have been in a swarm before; its newest member counts.
+  private static func member(_ host: HostID, in swarm: SwarmRows) -> Node? {
+    let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
+    let hostname = swarm.world[host].hostname
+    return own
+      ?? swarm.store.nodes.values.map(\.value).filter { $0.hostname == hostname }.max {
+        $0.meta.createdAt < $1.meta.createdAt
+      }
+  }
+
+  private mutating func examine(_ host: HostID, in swarm: SwarmRows?) {
+    name = world.name(of: host)
+    state = "Node \(name) is in no swarm."
+    examineMachines([host])
+    if let swarm { examineQuorum(of: swarm) }
+    if world[host].isUp, world[host].localState == .inactive { suggestJoining(host, swarm) }
+    guard let swarm, let node = Self.member(host, in: swarm) else { return }
+    state = "Node \(name) is a \(node.role.word): \(node.status.state.word), \(node.spec.availability.word)."
+    if node.status.state != .ready {
+      note("The leader has it as \(node.status.state.word): \(node.status.message).")
+      // What keeps its heartbeats away may be at the managers' end.
+      examineMachines(managers(of: swarm))
+    }
+    if node.spec.availability != .active {
+      note("Its availability is \(node.spec.availability.word), so it gets no new tasks.")
+      suggestUpdate(of: node, "--availability", "active", in: swarm)
+    }
+  }
+
+  private mutating func suggestJoining(_ host: HostID, _ swarm: SwarmRows?) {
+    note("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
+    let leader = manager.flatMap(world.host(named:))
+    guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
+      if swarm == nil {
+        suggest([.command(on: name, ["docker", "swarm", "init", "--advertise-addr", world[host].ip])])
+      }
+      return
+    }
+    let address = "\(world[leader].ip):\(SwarmNode.managerPort)"
+    suggest([.command(on: name, ["docker", "swarm", "join", "--token", token, address])])
+  }
+
+  /// Notes which of these machines are off, stand still or are hit by a fault.
+  mutating func examineMachines(_ hosts: [HostID]) {
+    let off = hosts.filter { !world.isOn($0) }.map(world.name)
+    if !off.isEmpty {
+      note("\(off.inWords) \(off.count == 1 ? "is" : "are") switched off.")
+      suggest([.chaos(["restart"] + off)])
+    }
+    for host in hosts where world.isOn(host) {
+      let name = world.name(of: host)
+      if !world[host].isUp {
+        note("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
+        suggest([.command(on: name, ["systemctl", "start", "docker"])])
+      } else if world[host].localState == .locked {
+        note("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
+      } else if case .error(let reason) = world[host].localState {
+        note("\(name) cannot get into its swarm: \(reason).")
+      }
+    }
+    let involved = Set(hosts)
+    examineFaults { $0.downedHost == nil && $0.hosts.contains(where: involved.contains) }
+  }
+
+  mutating func examineFaults(where isRelevant: (Fault) -> Bool) {
+    let faults = world.faults.active.filter { isRelevant($0.fault) }
+    for active in faults.prefix(5) {
+      let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
+      let words = FaultParser.words(for: active.fault, in: world)
+      note("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
+      suggest([.chaos(["heal", active.id.description])])
+    }
+    if faults.count > 5 { note("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
+    if faults.count > 1 { suggest([.chaos(["heal", "all"])]) }
+  }
+
+  // MARK: The quorum
+
+  private func managers(of swarm: SwarmRows) -> [HostID] {
+    swarm.store.nodes.values.filter { $0.value.role == .manager }.compactMap { swarm.host(of: $0.value.id) }
+      .filter(world.isThere).sorted()
+  }
+
+  private mutating func examineQuorum(of swarm: SwarmRows) {
+    let hosts = managers(of: swarm)
+    let running = hosts.filter { world[$0].isManager && !world.isFrozen($0) }
+    let count = swarm.store.nodes.values.count { $0.value.role == .manager }
+    if running.count > count / 2, let leader = running.first(where: { world[$0].isLeading }) {
+      return manager = world.name(of: leader)
+    }
+    note(
+      "The swarm has no leader, so nothing is scheduled or changed: a quorum is \(count / 2 + 1) of \(count) managers "
+        + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
+    examineMachines(hosts)
+    guard let survivor = running.first else { return }
+    let words = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
+    suggest([.command(on: world.name(of: survivor), words)])
+  }
+}

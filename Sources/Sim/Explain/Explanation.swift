@@ -1,0 +1,48 @@
+import Engine
+import EngineTypes
+import SimBase
+import Simulation
+import World
+
+/// Why a service, a task or a node is as it is, and what has helped in a copy of the world.
+public struct Explanation {
+  private let diagnosis: Diagnosis
+  private var isHealthy: Bool = false
+  private var outlook: String
+  private var steps: [Step] = []
+
+  /// Looks at something by its name or ID. The simulation is not changed.
+  public init(of name: String, in simulation: Simulation) throws(UnknownSubject) {
+    let subject = try Subject(name, in: simulation.world)
+    diagnosis = Diagnosis(of: subject, in: simulation.world)
+    outlook = "No command was tried: real containers do not run in a copy of the lab."
+    if simulation.world.plan.engine.real != nil { return }
+    var trials = Trials(of: subject, from: simulation.scratchCopy)
+    let goal = diagnosis.kind == "node" ? "the node is Ready and active" : "the service has all its tasks"
+    if let wait = trials.run([]).recovery {
+      isHealthy = wait == .zero
+      outlook = isHealthy ? "Nothing needs doing." : "It needs no help: left alone, \(goal) after \(wait.seconds) s."
+    } else if let (found, wait) = trials.search(diagnosis.remedies) {
+      steps = found
+      outlook = "This helps. In a copy of the lab, \(goal) \(wait.seconds) s later:"
+    } else if trials.isExhausted {
+      outlook = "The lab is too busy to try every remedy in a copy; none that was tried has helped."
+    } else {
+      outlook = "In a copy of the lab, neither waiting \(Trials.patience.seconds) s nor a known command has helped."
+    }
+  }
+
+  /// The causes alone, without any trial.
+  public static func causes(of name: String, in world: World) -> [String] {
+    (try? Subject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
+  }
+
+  /// As docs/REWIND.md describes it.
+  public var json: JSON {
+    [
+      "kind": .string(diagnosis.kind), "name": .string(diagnosis.name), "healthy": .bool(isHealthy),
+      "state": .string(diagnosis.state), "causes": .array(diagnosis.causes.map(JSON.string)),
+      "outlook": .string(outlook), "steps": .array(steps.map(\.json)),
+    ]
+  }
+}

@@ -1,0 +1,101 @@
+import Raft
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import Timeline
+import World
+
+/// A name that means no service, task or node, or several.
+public struct UnknownSubject: Error {
+  /// Says what there is.
+  public let message: String
+}
+
+/// What is explained.
+enum Subject {
+  /// A service, perhaps for the sake of one of its tasks.
+  case service(ServiceID, task: TaskID? = nil)
+  case node(HostID)
+
+  /// Finds it by its name, or else by the beginning of its ID.
+  init(_ name: String, in world: World) throws(UnknownSubject) {
+    let swarms = TimelineRecorder(world).swarms(in: world)
+    let services = swarms.flatMap { $0.store.services.values.map(\.value) }
+    // Of the tasks in one slot, the one that is wanted, or else the newest.
+    let tasks = swarms.flatMap { swarm in
+      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.name))) }
+    }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
+    func subject(_ task: SwarmTask) -> Subject? { task.serviceID.map { .service($0, task: task.id) } }
+    let named =
+      services.first { $0.name == name }.map { Subject.service($0.id) }
+      ?? world.machines.first { world.name(of: $0) == name || world[$0].hostname == name }.map(Subject.node)
+      ?? tasks.first { $0.label == name || $0.task.name == name }.flatMap { subject($0.task) }
+    let byID: [Subject] =
+      services.filter { $0.id.description.hasPrefix(name) }.map { .service($0.id) }
+      + tasks.filter { $0.task.id.description.hasPrefix(name) }.compactMap { subject($0.task) }
+      + swarms.flatMap { swarm in
+        swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(Subject.node)
+      }
+    guard let found = named ?? (byID.count == 1 && name.count >= 3 ? byID[0] : nil) else {
+      let known = services.isEmpty ? "There is no service" : "Services: \(services.map(\.name).sorted().inWords)"
+      let nodes = world.machines.map(world.name)
+      throw UnknownSubject(
+        message:
+          "'\(name)' is no service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.inWords)."
+      )
+    }
+    self = found
+  }
+
+  /// Nil unless it is as it should be; then the tasks that run, by which a restart shows.
+  func health(in world: World) -> [TaskID]? {
+    let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
+    switch self {
+    case .node(let host):
+      guard world.isThere(host), world[host].isUp, !world.isFrozen(host), let id = world[host].nodeID,
+        let node = stores.lazy.compactMap({ $0.nodes[id]?.value }).first
+      else { return nil }
+      let hasLeader = !world[host].isManager || world[host].raftStatus?.leader != nil
+      return node.status.state == .ready && node.spec.availability == .active && hasLeader ? [] : nil
+    case .service(let id, _):
+      guard let store = stores.first(where: { $0.services.contains(id) }), let service = store.services[id]?.value,
+        !service.isUpdating
+      else { return nil }
+      let alive = Set(world.machines.filter { world[$0].isUp }.compactMap { world[$0].nodeID })
+      let tally = TaskTally(of: service, in: store)
+      let areAlive = service.spec.value.mode.isJob || tally.good.allSatisfy { $0.nodeID.map(alive.contains) ?? false }
+      return tally.isFull && areAlive ? tally.good.map(\.id) : nil
+    }
+  }
+}
+
+/// A service's tasks against what it should have.
+struct TaskTally {
+  /// Newest first.
+  let all: [SwarmTask]
+  let wanted: [SwarmTask]
+  /// Those that run; of a job, those that have completed.
+  let good: [SwarmTask]
+  let desired: Int
+
+  var isFull: Bool { good.count >= desired }
+
+  init(of service: Service, in store: Store) {
+    let spec = service.spec.value
+    all = store.tasks(of: service.id).map(\.value).sorted { ($0.meta.createdAt, $0.id) > ($1.meta.createdAt, $1.id) }
+    wanted = all.filter { $0.isWanted && $0.jobIteration == service.jobStatus?.iteration }
+    good = wanted.filter { $0.status.state == (spec.mode.isJob ? .complete : .running) }
+    desired = spec.replicas.map(Int.init(clamping:)) ?? max(1, Set(wanted.map(\.nodeID)).count)
+  }
+}
+
+extension SwarmTask {
+  var isWanted: Bool { desiredState <= .complete }
+}
+
+extension Service {
+  /// Whether an update or a rollback has begun and not come to its end.
+  var isUpdating: Bool { [.updating, .paused, .rollbackStarted, .rollbackPaused].contains(updateStatus?.state) }
+}

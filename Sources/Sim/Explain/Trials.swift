@@ -1,0 +1,91 @@
+import EngineTypes
+import SimBase
+import Simulation
+import World
+
+/// One command of a remedy.
+enum Step: Equatable {
+  case chaos([String])
+  case command(on: String, [String])
+  case wait(Duration)
+
+  /// The words of a command on a node, or with no node those of a verb of swarmlab's.
+  var json: JSON {
+    let (node, words): (JSON, [String]) =
+      switch self {
+      case .chaos(let words): (.null, ["chaos"] + words)
+      case .command(let node, let words): (.string(node), words)
+      case .wait(let span): (.null, ["wait", "\(span.seconds)s"])
+      }
+    return ["node": node, "words": .array(words.map(JSON.string))]
+  }
+}
+
+/// Tries remedies, each in a copy of the world. A remedy has helped if its subject becomes healthy and stays so.
+struct Trials {
+  private let subject: Subject
+  private let start: Simulation
+  /// A lab answers nobody while trials run, so they have a budget of events.
+  private var eventsLeft: Int = 1_500_000
+  private var trialsLeft: Int = 16
+
+  static let patience: Duration = .minutes(3)
+  private static let steadyTime: Duration = .minutes(1)
+
+  init(of subject: Subject, from start: Simulation) { (self.subject, self.start) = (subject, start) }
+
+  var isExhausted: Bool { eventsLeft <= 0 }
+
+  /// The first remedy that helps. Where one only uncovers another cause, that one's remedies are tried after it.
+  mutating func search(_ remedies: [[Step]]) -> (steps: [Step], recovery: Duration)? {
+    var (queue, seen) = (remedies, remedies)
+    while !queue.isEmpty, trialsLeft > 0, !isExhausted {
+      let steps = queue.removeFirst()
+      trialsLeft -= 1
+      let (recovery, world) = run(steps)
+      if let recovery { return (steps, recovery) }
+      guard let world else { continue }
+      let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
+      seen += uncovered
+      // Managers that come back need time to elect a leader.
+      let pause: [Step] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
+      queue += uncovered.map { steps + pause + $0 }
+    }
+    return nil
+  }
+
+  /// How long the subject took to become healthy, if it did; and the world afterwards, unless a step failed.
+  mutating func run(_ steps: [Step]) -> (recovery: Duration?, world: World?) {
+    var copy = start
+    func spent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
+    defer { eventsLeft -= spent() }
+    for step in steps where !copy.perform(step) { return (nil, nil) }
+    let began = copy.now
+    var (health, since) = (subject.health(in: copy.world), began)
+    while spent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.patience {
+      if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
+      copy.advance(by: .seconds(1))
+      let present = subject.health(in: copy.world)
+      if present != health { (health, since) = (present, copy.now) }
+    }
+    return (nil, copy.world)
+  }
+}
+
+extension Simulation {
+  /// Whether it succeeded. A command runs as `docker exec` on the laptop runs it in the node's container.
+  fileprivate mutating func perform(_ step: Step) -> Bool {
+    switch step {
+    case .chaos(let words): return (try? inject(words)) != nil
+    case .wait(let span):
+      advance(by: span)
+      return true
+    case .command(let node, let words):
+      let (laptop, config) = (world.laptop, ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON)
+      guard let id = (try? call("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
+        (try? call("POST", "/exec/\(id)/start", [:], at: laptop, patience: .minutes(1))) != nil
+      else { return false }
+      return (try? call("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
+    }
+  }
+}
