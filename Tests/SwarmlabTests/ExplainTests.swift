@@ -62,7 +62,8 @@ import Testing
       script: "web nginx; pass 20s; swarmlab chaos kill manager2 manager3", cause: "a quorum is 2 of 3 managers",
       remedy: "chaos restart manager2 manager3", managers: 3),
     Stuck(
-      script: "web nginx; pass 20s; swarmlab chaos wipe manager2 manager3; swarmlab chaos restart all",
+      script:
+        "web --constraint node.role==worker nginx; pass 20s; swarmlab chaos wipe manager2 manager3; swarmlab chaos restart all",
       cause: "and 1 runs", remedy: "--force-new-cluster", managers: 3),
     Stuck(script: "swarmlab chaos cut worker1", subject: "worker1", cause: "`cut worker1`", remedy: "chaos heal f1"),
     Stuck(

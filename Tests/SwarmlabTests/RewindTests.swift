@@ -125,7 +125,7 @@ import Testing
       sed -i 's/save 1/save 99/' swarmlab-save; pack; refuse 'newer swarmlab'
       sed -i 's|"worker1"|"../worker1"|' lab.json; pack; refuse 'missing or wrong'
       sed -i 's|"block"|"real":{"engine":"unix:///nowhere","owner":"x"},&|' lab.json; pack; refuse 'real containers'
-      pack -P --transform 's|^journal|../journal|'; refuse 'it holds'
+      pack -P --transform 's|^journal|../mounts|'; refuse 'it holds'
       echo junk >disks; echo junk >journal; pack; refuse 'nothing was changed'
       ls "$SWARMLAB_HOME"
       """)

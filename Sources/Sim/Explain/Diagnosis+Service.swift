@@ -135,8 +135,10 @@ extension Diagnosis {
     }
     if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, "--no-healthcheck") }
     let hasNoRoom = tally.wanted.contains { $0.isStuck || $0.status.state == .new }
-    if hasNoRoom, !tally.good.isEmpty, !service.spec.value.mode.isGlobal {
-      suggestDocker(["service", "scale", "--detach", "\(service.name)=\(tally.good.count)"])
+    if !hasNoRoom || service.spec.value.mode.isGlobal { return }
+    // Tasks may hold the addresses that their nodes need, so that none of them runs.
+    for count in [tally.good.count, tally.wanted.count { $0.status.state > .pending } / 2] where count > 0 {
+      suggestDocker(["service", "scale", "--detach", "\(service.name)=\(count)"])
     }
   }
 }
