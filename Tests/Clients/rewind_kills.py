@@ -28,7 +28,7 @@ def configs(name):
 
 
 class User(threading.Thread):
-    """Acts until the server dies. `known` is what was acknowledged, `pending` what the request under way would make of it."""
+    """Acts until the server dies. `known` was acknowledged; `pending` is what the open request would make of it."""
 
     def __init__(self, number, known):
         super().__init__()

@@ -50,6 +50,8 @@ struct Analysis {
   let result: RunResult
   let observation: Observation
   let causes: Causes
+  /// Why a service lacks replicas at the end, as `explain` says it.
+  let explain: (_ service: String) -> [String]
 
   var findings: [Finding] {
     let rules = [singleReplica, sharedFate, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update]
@@ -114,6 +116,10 @@ struct Analysis {
       Finding(kind: kind, service: name, evidence: evidence, remedy: remedy)
     }
     let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
+    func noCapacity(_ error: String, _ remedy: String) -> Finding {
+      let sentences = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
+      return finding("no-capacity", sentences.joined(separator: " "), remedy)
+    }
     let shortages = [
       (
         "insufficient resources",
@@ -123,7 +129,7 @@ struct Analysis {
       ("host-mode port", "Add a node, or publish the port through the routing mesh (`mode: ingress`)."),
     ]
     if let pending, let shortage = shortages.first(where: { pending.includes($0.0) }) {
-      return finding("no-capacity", "There was no capacity to reschedule \(name): \(pending).", shortage.1)
+      return noCapacity(pending, shortage.1)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
     if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.nodes(of: name).isEmpty {
@@ -133,9 +139,7 @@ struct Analysis {
         "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
       )
     }
-    if let pending {
-      return finding("no-capacity", "There was no capacity to reschedule \(name): \(pending).", "Add a node.")
-    }
+    if let pending { return noCapacity(pending, "Add a node.") }
     if causes.hungServices.contains(name), after.lastError(of: name) == nil {
       return finding(
         "hang-unnoticed", "A task of \(name) hung, and nothing noticed.", "Add a `healthcheck` that asks the server.")

@@ -61,8 +61,10 @@ final class ScenarioRun {
     )
     let after = observation.census.leader.flatMap { try? SwarmView(on: testbed, at: $0, nodeNames: steady.nodeNames) }
     result.findings =
-      Analysis(plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes)
-      .findings
+      Analysis(
+        plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
+        explain: testbed.causes
+      ).findings
     return result
   }
 
