@@ -29,7 +29,7 @@ struct Snapshots {
 
   /// Whether enough has happened for the next. A snapshot costs by the number of nodes, and so does the interval.
   func isDue(in world: World) -> Bool {
-    world.handledEvents - all[all.count - 1].events >= max(5_000, 50 * world.plan.nodes.count)
+    world.handledEvents - all[all.count - 1].events >= max(5_000, 150 * world.plan.nodes.count)
   }
 
   mutating func add(_ snapshot: Snapshot) {
