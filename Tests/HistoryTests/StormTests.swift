@@ -9,6 +9,14 @@ import World
 @Suite struct StormTests {
   static let seeds = Seeds.sweep(debug: 8, release: 2_000)
 
+  @Test("a storm over a single node, which cannot be partitioned, takes all its steps") func singleNode() throws {
+    var plan = StormPlan(seed: 1_000)
+    (plan.managers, plan.workers) = (1, 0)
+    var (storm, steps) = (try Storm(plan), 0)
+    while storm.step() { steps += 1 }
+    #expect(steps == plan.steps)
+  }
+
   @Test("no storm breaks a law, and after it the swarm is what its users wish") func storms() throws {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {

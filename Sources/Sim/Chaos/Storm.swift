@@ -149,6 +149,7 @@ public struct Storm: Sendable {
       guard let a = dice.pick(hosts), let b = dice.pick(hosts.filter { $0 != a }) else { return }
       part([a], [b])
     case 5:
+      if hosts.count < 2 { return }
       var sides = hosts
       dice.shuffle(&sides)
       let border = dice.int(in: 1..<sides.count)
