@@ -27,9 +27,10 @@ import Testing
       """
       ask() { curl -s -o /dev/null -w '%{http_code}\\n' 127.0.0.1:28431 || true; }
       quiet docker service create -q --name web --replicas 3 -p 28431:80 nginx; docker service ps -q web >before
-      docker events >events & watcher=$!
-      swarmlab wait 1d 2>&1 & sleeper=$!
-      quiet docker service rm web; until grep -q remove events; do sleep 0.05; done; quiet swarmlab clock advance 1h; ask
+      timeout 300 docker events --since 1h >events & watcher=$!
+      timeout 300 swarmlab wait 1d 2>&1 & sleeper=$!
+      for _ in $(seq 600); do [ -s events ] || sleep 0.1; done
+      quiet docker service rm web; quiet swarmlab clock advance 1h; ask
       quiet docker service ls; quiet fails docker service rm other; quiet swarmlab exec worker1 hostname
       swarmlab clock rewind >rewound; wait $watcher; wait $sleeper || true; grep -o 'DELETE.*' rewound | sed 's|/v1...||'
       docker service ps -q web | cmp - before; ask
