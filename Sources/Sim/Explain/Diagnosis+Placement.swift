@@ -68,15 +68,14 @@ extension Diagnosis {
     }
     var flags: [String] = []
     if let memory = fitting(\.memoryBytes, least: 8 << 20) {
+      let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
       note(
-        "No node has more than \((free.map(\.memoryBytes).max() ?? 0) >> 20) MiB that other services have not reserved."
-      )
+        "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
     if let cpus = fitting(\.nanoCPUs, least: 10_000_000) {
-      note(
-        "No node has more than \(Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9) CPUs that other services have not reserved."
-      )
+      let (each, most) = (Double(reserved.nanoCPUs) / 1e9, Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9)
+      note("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
       flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
     }
     if flags.isEmpty { flags = reserved.generic.flatMap { ["--generic-resource-rm", $0.kind] } }
