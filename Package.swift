@@ -93,7 +93,7 @@ let package = Package(
     module("Sim", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
-    module("Platform", "EmbeddedFiles", ["CEmbeddedFiles"]),
+    module("Platform", "EmbeddedFiles", ["CEmbeddedFiles", "OSSupport"]),
     module(
       "Platform", "OSSupport", ["SimBase", nio("NIOConcurrencyHelpers"), library("SystemPackage", "swift-system")]),
     module("Platform", "TLS", ["EngineTypes"]),
@@ -131,13 +131,16 @@ let package = Package(
     module(
       "Backends", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
     module("Backends", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
-    module("Backends", "LiveBackend", ["InProcessBackend", "LabClient"]),
+    module("Backends", "LiveBackend", ["EmbeddedFiles", "InProcessBackend", "LabClient"]),
+
+    module("Class", "Classroom", ["Dashboard", "LiveBackend"]),
 
     .executableTarget(
       name: "swarmlab-bench", dependencies: ["Chaos", "InProcessBackend"],
       path: "Sources/CLI/Bench", swiftSettings: standard),
     .executableTarget(
-      name: "swarmlab", dependencies: ["Chaos", "Dockerd", "InProcessBackend", "LiveBackend", "RealSwarmBackend"],
+      name: "swarmlab",
+      dependencies: ["Chaos", "Classroom", "Dockerd", "InProcessBackend", "LiveBackend", "RealSwarmBackend"],
       path: "Sources/CLI/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 

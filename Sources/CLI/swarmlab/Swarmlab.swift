@@ -17,7 +17,7 @@ struct Swarmlab: ParsableCommand {
       `swarmlab env NODE` points your docker at one of them. `swarmlab lab ls` lists the lessons.
       """,
     version: Build.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
-    subcommands: [Serve.self, TerminalsVerb.self, ShardVerb.self, Manual.self],
+    subcommands: [Serve.self, TerminalsVerb.self, Renew.self, ShardVerb.self, Manual.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Labs", subcommands: [Up.self, Down.self, Stop.self, List.self, Status.self, Ports.self]),
@@ -26,6 +26,7 @@ struct Swarmlab: ParsableCommand {
       CommandGroup(name: "Copies", subcommands: [Fork.self, Diff.self, Save.self]),
       CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
       CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
+      CommandGroup(name: "Teaching", subcommands: [ClassVerb.self]),
       CommandGroup(
         name: "Time and faults",
         subcommands: [

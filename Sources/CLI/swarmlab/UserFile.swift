@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import OSSupport
 import SimBase
 

@@ -60,6 +60,7 @@ extension Engine {
     let isLeftOpen = asksToBeReal(spec.config.value) && !image.isReal
     let filled = isLeftOpen ? spec.config : fill(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !isLeftOpen { throw .noCommand }
+    try checkMachineLimit(for: spec)
     let id: ContainerID = drawID()
     try checkDiskSpace(for: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)

@@ -46,6 +46,14 @@ extension Engine {
     return knownPersona(of: number).engineFlags(of: container.config.value.commandLine)
   }
 
+  /// Only privileged containers can become machines, so those count.
+  func checkMachineLimit(for spec: ContainerSpec) throws(EngineError) {
+    guard config.hostsMachines, spec.host.value.isPrivileged, disk.containers.count >= config.machineLimit,
+      disk.containers.values.count(where: \.host.value.isPrivileged) >= config.machineLimit
+    else { return }
+    throw .system("too many machines: a lab's limit is \(config.machineLimit). Remove one first")
+  }
+
   /// The machine has died by itself, and its container's process with it.
   public mutating func machineDied(_ id: ContainerID, at now: Instant) {
     guard let number = disk.numbers[id], case .running? = memory.running[number]?.phase else { return }

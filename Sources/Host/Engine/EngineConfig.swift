@@ -26,6 +26,10 @@ public struct EngineConfig: Sendable {
   public var outsideServers: [String] = []
   /// Whether containers of the image `docker:dind` are machines of the lab: so it is on the laptop's own Docker.
   public var hostsMachines = false
+  /// How many of those it takes.
+  public var machineLimit: Int = InputLimits.nodes
+  /// How many replicas the services of its swarm may have together.
+  public var taskLimit: Int = InputLimits.tasks
   /// The source of the certificates that such machines have made for their clients; nil if they have none.
   public var machineAuthority: DockerAuthority.KeySource?
   /// Programs that machines have beside their own: `docker`.

@@ -50,6 +50,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var isListening = true
   private let isAdmitted: Bool
   private var streamsJSON: Bool = false
+  private var idleTimer: Scheduled<Void>?
 
   private static let queueLimit = 64
 
@@ -73,8 +74,24 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   // MARK: In
 
-  package func handlerAdded(context: ChannelHandlerContext) { (self.context, output.origin) = (context, context) }
-  package func handlerRemoved(context: ChannelHandlerContext) { (self.context, output.origin) = (nil, nil) }
+  /// The client's IP address; empty on a unix socket.
+  package var peerAddress: String { context?.remoteAddress?.ipAddress ?? "" }
+
+  package func handlerAdded(context: ChannelHandlerContext) {
+    (self.context, output.origin) = (context, context)
+    startIdleTimer()
+  }
+
+  package func handlerRemoved(context: ChannelHandlerContext) {
+    (self.context, output.origin) = (nil, nil)
+    idleTimer.take()?.cancel()
+  }
+
+  private func startIdleTimer() {
+    guard let limit = endpoint.idleLimit, let channel = context?.channel else { return }
+    idleTimer?.cancel()
+    idleTimer = channel.eventLoop.scheduleTask(in: limit) { channel.close(promise: nil) }
+  }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     // Once the decoder is on its way out, what comes is bytes: they are the next handler's. A client may well go on
@@ -121,6 +138,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   private var bodyLimit: Int {
+    if let limit = endpoint.bodyLimit { return limit }
     let path = head.uri.prefix { $0 != "?" }
     if path.hasSuffix("/build") { return InputLimits.buildContextBytes }
     let takesArchive = ["/archive", "/files", "/images/load", "/images/create", "/plugins/create"].contains {
@@ -136,6 +154,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private func dispatch() {
     state = .waiting
+    idleTimer.take()?.cancel()
     if isUpgrade { gate.hold() }
     var request = EngineRequest(head.method.rawValue, head.uri)
     request.headers = head.headers.map { HTTPHeader($0.name, $0.value) }
@@ -305,6 +324,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private func finish(isLast: Bool) {
     // The client may have been hung up on in the middle of it.
     if case .closing = state { return }
+    startIdleTimer()
     if isLast {
       state = .closing
       closeAfterFlush()

@@ -1,3 +1,5 @@
+import NIOCore
+
 /// A listener that connections come in by.
 package struct ListenerPolicy: Sendable {
   /// The number of the node behind it; nil for the control socket.
@@ -8,6 +10,9 @@ package struct ListenerPolicy: Sendable {
   package let folder: String
   /// Whether connections of other users of this machine are refused.
   package var isOwnerOnly: Bool = false
+  /// For a listener that strangers reach: the largest body, and how long a client may take to make a request.
+  package var bodyLimit: Int?
+  package var idleLimit: TimeAmount?
 
   package init(node: Int?, pages: OriginGuard?, folder: String, isOwnerOnly: Bool = false) {
     self.node = node

@@ -26,7 +26,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   private var handshake: EventLoopPromise<Void>?
 
   /// A handler of one connection; one that has no session tells its client why, in plain text.
-  init(_ session: Result<TLSSession, TLSError>) { self.session = session }
+  package init(_ session: Result<TLSSession, TLSError>) { self.session = session }
 
   /// The client's side. Nothing may be written before the handshake's promise has succeeded.
   package init(client session: TLSSession, handshake: EventLoopPromise<Void>) {

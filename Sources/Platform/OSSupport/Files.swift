@@ -172,6 +172,11 @@ public enum Files {
     if unlink(path) != 0 && errno != ENOENT { throw .system(doing: "remove", path, errno) }
   }
 
+  /// The bytes of a file, or of all files in a folder.
+  package static func totalSize(of path: String) -> Int {
+    isFolder(path) ? allNames(in: path).reduce(0) { $0 + totalSize(of: path + "/" + $1) } : max(0, size(of: path))
+  }
+
   /// Removes a file, or a folder with all that is in it. Nothing at the path is no error.
   public static func remove(_ path: String) throws(LabError) {
     var facts = stat()

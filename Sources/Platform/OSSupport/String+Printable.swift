@@ -11,4 +11,11 @@ extension String {
           }
         }))
   }
+
+  /// As a cell that a spreadsheet takes for text, never for a formula.
+  package var csvCell: String {
+    let isFormula = unicodeScalars.first.map("=+-@\t\n".unicodeScalars.contains) ?? false
+    return "\"" + (isFormula ? "'" : "") + printable.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined()
+      + "\""
+  }
 }

@@ -6,6 +6,8 @@ package final class TLSContext {
   package enum Role: Equatable {
     /// Demands a certificate of its own authority from everybody.
     case server
+    /// Asks its clients, which are browsers, for no certificate.
+    case webServer
     /// Takes any server if it does not verify.
     case client(verifies: Bool)
   }
@@ -32,6 +34,7 @@ package final class TLSContext {
     try trust(credentials.authority)
     switch role {
     case .server: library.setVerify(handle, 3, nil)  // SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
+    case .webServer: library.setVerify(handle, 0, nil)
     case .client(let verifies): library.setVerify(handle, verifies ? 1 : 0, nil)
     }
   }

@@ -35,7 +35,7 @@ package final class TLSSession {
     (self.handle, self.incoming, self.outgoing) = (handle, incoming, outgoing)
     library.setPipes(handle, incoming, outgoing)
     switch context.role {
-    case .server: library.accept(handle)
+    case .server, .webServer: library.accept(handle)
     case .client:
       // SSL_CTRL_SET_TLSEXT_HOSTNAME, which is for names only.
       if IPv4Address(peer) == nil {

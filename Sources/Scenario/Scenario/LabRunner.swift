@@ -136,13 +136,7 @@ package final class LabRunner {
     let (path, text) = (
       FileTree.absolute(file.path, from: session.directory), bindings(for: file.text).substituted(file.text)
     )
-    session.files.sync()
-    do {
-      try session.files.tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
-      try session.files.tree.write(path, Array(text.utf8), at: backend.now)
-    } catch { return "\(file.path): \(error.sentence)" }
-    session.files.push()
-    if let error = session.files.error.take() { return "\(file.path): \(error)" }
+    if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
     progress?.note(.file(file), nil)
     return nil
   }

@@ -13,7 +13,10 @@ final class DashboardFeed {
   private var viewers: [HTTPConnection] = []
   private var timer: Scheduled<Void>?
   private var toldClock = JSON.null
+  private var sentAt: NIODeadline = .now()
 
+  /// Reverse proxies close connections that are silent for a minute.
+  static let keepAliveInterval: TimeAmount = .seconds(25)
   private static let beat = TimeAmount.milliseconds(100)
   /// A jump of the clock makes frames faster than a browser takes them.
   private static let framesPerBeat = 100
@@ -27,7 +30,9 @@ final class DashboardFeed {
     sendNews()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
     viewers.append(viewer)
-    viewer.begin(.page("text/event-stream"))
+    var head = EngineResponse.page("text/event-stream")
+    head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
+    viewer.begin(head)
     viewer.send(
       Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", timeline.scene().json) + event("clock", clock)
     )
@@ -65,7 +70,9 @@ final class DashboardFeed {
       toldClock = clock
       news += event("clock", toldClock)
     }
-    for viewer in viewers { viewer.send(news) }
+    if news.isEmpty, .now() - sentAt < Self.keepAliveInterval { return }
+    sentAt = .now()
+    for viewer in viewers { viewer.send(news.isEmpty ? Array(":\n\n".utf8) : news) }
   }
 
   private var clock: JSON {

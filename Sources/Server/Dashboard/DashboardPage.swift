@@ -11,8 +11,15 @@ public enum DashboardPage {
   /// The live page.
   public static let dashboard = document(
     styles: styles + ["desk.css"],
-    scripts: ["address.js"] + views + desk + ["controls.js", "partition.js", "live.js"],
+    scripts: ["address.js", "request.js"] + views + desk + [
+      "controls.js", "partition.js", "lesson-picker.js", "live.js",
+    ],
     connecting: "'self'", data: [])
+
+  /// Where a student joins a class.
+  package static let join: [UInt8] = classPage(scripts: ["join.js"])
+  /// The teacher's view of a class.
+  package static let teacher: [UInt8] = classPage(scripts: ["address.js", "teacher.js"])
 
   /// A page with this history in it: JSON in which `<` is escaped.
   public static func report(_ history: [UInt8]) -> [UInt8] {
@@ -23,20 +30,28 @@ public enum DashboardPage {
   private static let styles = ["page.css", "stage.css"]
   private static let desk = [
     "desk-link.js", "desk-screen.js", "desk-terminal.js", "desk-markdown.js", "desk-book.js",
-    "desk.js",
+    "file-editor.js", "splitter.js", "terminal-pane.js", "desk.js",
   ]
   private static let views = [
     "dom.js", "film.js", "picture.js", "machines.js", "wires.js", "services.js", "why.js",
     "timeline.js", "board.js",
   ]
 
-  private static func document(styles: [String], scripts: [String], connecting: String, data: [UInt8]) -> [UInt8] {
+  private static func classPage(scripts: [String]) -> [UInt8] {
+    document(
+      "class.html", styles: ["page.css", "class.css"], scripts: ["dom.js", "request.js"] + scripts,
+      connecting: "'self'", data: [])
+  }
+
+  private static func document(
+    _ template: String = "page.html", styles: [String], scripts: [String], connecting: String, data: [UInt8]
+  ) -> [UInt8] {
     let (style, script) = (join(styles), join(scripts))
     let policy =
       "default-src 'none'; style-src \(hash(style)); script-src \(hash(script)); connect-src \(connecting); "
       + "img-src data:; base-uri 'none'; form-action 'none'"
     let parts = ["policy": Array(policy.utf8), "style": style, "script": script, "history": data]
-    return file("page.html").split(separator: UInt8(ascii: "@")).flatMap {
+    return file(template).split(separator: UInt8(ascii: "@")).flatMap {
       parts[String(decoding: $0, as: UTF8.self)] ?? Array($0)
     }
   }

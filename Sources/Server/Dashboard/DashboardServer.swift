@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import EngineTypes
 import HTTP
 import LabStore
@@ -10,13 +11,18 @@ import SimBase
 ///
 /// It belongs to no node, so it goes on whichever of them dies. Beyond what `OriginGuard` asks at every listener, a request needs the
 /// key, and may come from no other page than this one: what a container serves on `localhost:8080` is another site, too.
+/// A confined lab listens on a unix socket instead, for the class server, which has made these checks.
 package final class DashboardServer: HTTPService {
-  package let address: DashboardAddress
+  /// Nil in a confined lab.
+  package let address: DashboardAddress?
+  /// Whether the page may have the lab replaced, which ends this process.
+  package var canRenew: Bool = false
   private unowned let server: any DashboardHost
   private let feed: DashboardFeed
   private let past: HistoryEndpoint
   private let lessonPath: String
   private var relays: [TerminalRelay] = []
+  private let renewal: LessonRenewal
 
   /// What the page may ask of the control socket's API.
   private static let commands: Set<String> = [
@@ -27,14 +33,15 @@ package final class DashboardServer: HTTPService {
   /// Opens the listener.
   package init(_ server: any DashboardHost, _ folder: LabFolder) throws(LabError) {
     self.server = server
-    address = try DashboardAddress(of: folder)
+    address = server.plan.isConfined ? nil : try DashboardAddress(of: folder)
+    renewal = LessonRenewal(loop: server.loop)
     feed = DashboardFeed(server)
     past = HistoryEndpoint(folder: folder.path, loop: server.loop)
     lessonPath = folder.lessonPath
     let endpoint = ListenerPolicy(node: nil, pages: OriginGuard(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
     // No half-closure: a browser that closes its side has gone, and what it asked for ends.
-    _ = ServerBootstrap(group: server.loop)
+    let bootstrap = ServerBootstrap(group: server.loop)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try channel.pipeline.syncOperations.addHandler(AcceptCounter(service.value.server.limiter, staysOpen: false))
@@ -45,15 +52,19 @@ package final class DashboardServer: HTTPService {
           try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
         }
       }
-      .withBoundSocket(address.socket.file)
+    _ =
+      address.map { bootstrap.withBoundSocket($0.socket.file) }
+      ?? bootstrap.bind(unixDomainSocketPath: folder.sockets.page)
   }
 
   package func received(_ request: EngineRequest, from connection: HTTPConnection) {
+    let target = request.target.prefix { $0 != "?" }
+    guard let address else { return serve(request, String(target), connection) }
     // Where the page moves once it has stored the key. The document itself tells nothing about the lab.
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
-      return connection.answer(.page("text/html; charset=utf-8"), DashboardPage.dashboard)
+      return connection.answer(html: DashboardPage.dashboard)
     }
-    guard let path = address.rest(of: request.target.prefix { $0 != "?" }) else {
+    guard let path = address.rest(of: target) else {
       return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }
     if !request.isFromOwnPage {
@@ -62,9 +73,22 @@ package final class DashboardServer: HTTPService {
     }
     switch (request.method, path) {
     case ("GET", ""):
-      let folder = HTTPHeader("Location", request.target.prefix { $0 != "?" } + "/")
-      connection.answer(EngineResponse(status: 307, headers: [folder]), [])
-    case ("GET", "/"), ("HEAD", "/"): connection.answer(.page("text/html; charset=utf-8"), DashboardPage.dashboard)
+      connection.answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", target + "/")]), [])
+    case ("GET", "/about"):
+      let lessons = BuiltInLabs.lessons.map {
+        ["id": .string($0), "title": .string(BuiltInLabs.title(of: $0))] as JSON
+      }
+      connection.answer(json: ["lessons": .array(lessons)])
+    case ("POST", "/lesson") where canRenew: renewal.start(request, connection)
+    case ("POST", "/lesson"):
+      connection.refuse(409, "this lab runs in the foreground: end it there, and start a new one with `up --lab`")
+    default: serve(request, path, connection)
+    }
+  }
+
+  private func serve(_ request: EngineRequest, _ path: String, _ connection: HTTPConnection) {
+    switch (request.method, path) {
+    case ("GET", "/"), ("HEAD", "/"): connection.answer(html: DashboardPage.dashboard)
     case ("GET", "/events"): feed.admit(connection)
     case ("GET", "/history"): past.tell(connection, until: server.world.now())
     case ("GET", "/desk"):
@@ -73,9 +97,8 @@ package final class DashboardServer: HTTPService {
       relays.append(relay)
       connection.upgrade(toWebSocket: relay, orRefuse: "the desk is a web socket, for the dashboard's terminals")
     case ("GET", "/next"):
-      let events = server.world.timeline?.eventsUntilNews ?? 0
-      connection.answer(.page("application/json"), Array("{\"events\":\(events)}\n".utf8))
-    case ("GET", "/unmodelled"): server.control(EngineRequest("GET", path), connection)
+      connection.answer(json: ["events": .int(Int64(server.world.timeline?.eventsUntilNews ?? 0))])
+    case ("GET", "/unmodelled"), ("GET", "/links"): server.control(EngineRequest("GET", path), connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
       server.control(EngineRequest("POST", path, body: request.body), connection)
     default: connection.refuse(404, "page not found")
@@ -87,6 +110,7 @@ package final class DashboardServer: HTTPService {
 
   /// The lab stops, and leaves no process behind.
   package func stop() {
+    renewal.confirm()
     past.stop()
     for desk in relays { desk.close() }
   }
@@ -102,7 +126,7 @@ package final class DashboardServer: HTTPService {
   package func closedWriting(_ connection: HTTPConnection) {}
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
   /// Who reads slowly is hung up on; a browser then comes back by itself, and begins with a fresh scene.
-  package var unreadLimit: Int { 64 << 20 }
+  package var unreadLimit: Int { address == nil ? StudentLimits.unreadBytes : 64 << 20 }
   package var log: (String) -> Void { server.log }
   package var date: Timestamp { server.date }
 }
@@ -127,4 +151,9 @@ extension EngineResponse {
         HTTPHeader("Content-Security-Policy", "frame-ancestors 'none'"),
       ])
   }
+}
+
+extension HTTPConnection {
+  package func answer(html: [UInt8]) { answer(.page("text/html; charset=utf-8"), html) }
+  package func answer(json: JSON) { answer(.page("application/json"), Array((json.text + "\n").utf8)) }
 }

@@ -27,6 +27,14 @@ final class TerminalRelay: ChannelInboundHandler {
   func handlerAdded(context: ChannelHandlerContext) {
     page = context.channel
     awaitBook(at: lessonPath)
+    keepAlive()
+  }
+
+  private func keepAlive() {
+    loop.assumeIsolated().scheduleTask(in: DashboardFeed.keepAliveInterval) { [weak self] in
+      self?.send(.ping, ByteBuffer())
+      if self?.isClosed == false { self?.keepAlive() }
+    }
   }
 
   func handlerRemoved(context: ChannelHandlerContext) { close() }

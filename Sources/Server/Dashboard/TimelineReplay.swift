@@ -16,6 +16,7 @@ public struct TimelineReplay {
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
     let folder = try PastEpoch.folder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
+    StudentLimits.limitProcess(for: plan)
     // Before the journal is read: in a lab that runs, the journal then has all inputs up to that instant.
     let reached = instant ?? TimelineReplay.reached(in: folder, plan)
     let past = try PastEpoch(folder, plan)

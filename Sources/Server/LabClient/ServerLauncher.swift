@@ -15,30 +15,39 @@ import SimBase
 /// `progress TEXT` and `remark TEXT`, then `ready` or `failed TEXT`. It inherits the hold on the lab (descriptor 4).
 public struct ServerLauncher {
   private let folder: LabFolder
-  private let flags: [String]
+  /// The child's arguments.
+  private let words: [String]
 
   /// The descriptor over which a server reports to whoever started it.
   public static let reportDescriptor: Int32 = 3
 
   /// A launcher of this lab's server.
   public init(_ folder: LabFolder, allowingOtherUsers: Bool = false) {
-    (self.folder, flags) = (folder, allowingOtherUsers ? ["--allow-other-users"] : [])
+    self.init(folder, words: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
+
+  /// A launcher of another server that has a folder, a log and a lock as a lab has.
+  package init(_ folder: LabFolder, words: [String]) { (self.folder, self.words) = (folder, words) }
 
   /// Starts the server and waits until clients can come. `progress` gets what a long start has to say, `remark` what a person
   /// should know of how the lab came back. After ^C the server goes on by itself.
   public func launch(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
+    func start() throws(LabError) {
+      try launchOnce(hold, progress: progress, remark: remark)
+      _ = try ControlClient(folder).get("/clock")
+    }
     // Each crash makes the next start more careful (`LabOpening.recoverFromCrashes`).
     for _ in 0...LabOpening.rollbackSteps.count {
       let crashesBefore = folder.crashes
-      do { return try launchOnce(hold, progress: progress, remark: remark) } catch {
+      do { return try start() } catch {
         if folder.crashes == crashesBefore || !Files.exists(folder.formedPath) { throw error }
       }
     }
-    try launchOnce(hold, progress: progress, remark: remark)
+    try start()
   }
 
-  private func launchOnce(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
+  /// Starts the server once, and waits until it says that it is ready.
+  package func launchOnce(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
     let child = try spawn(report: writing, hold)
@@ -48,10 +57,7 @@ public struct ServerLauncher {
       while let end = pending.firstIndex(of: 0x0A) {
         let line = String(decoding: pending[..<end], as: UTF8.self)
         pending.removeSubrange(...end)
-        if line == "ready" {
-          _ = try ControlClient(folder).get("/clock")
-          return
-        }
+        if line == "ready" { return }
         if line.hasPrefix("progress ") { progress(String(line.dropFirst(9))) }
         if line.hasPrefix("remark ") { remark(String(line.dropFirst(7))) }
         if line.hasPrefix("failed ") { throw .serverEnded(lab: folder.name, words: String(line.dropFirst(7))) }
@@ -108,7 +114,7 @@ public struct ServerLauncher {
     defer { close(log) }
     let program = ProcessFacts.executable
     return try ChildProcess.start(
-      program, [program, "serve", "--name", folder.name] + flags, files: [nil, log, log, report, hold.file])
+      program, [program] + words, files: [nil, log, log, report, hold.file])
   }
 
   /// The end of the log, for a server that died without a word over the pipe.

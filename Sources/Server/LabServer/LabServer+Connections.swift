@@ -26,7 +26,7 @@ extension LabServer: HTTPService {
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.drop() }
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
-      if connection.endpoint.pages == nil { showFiles(before: request, on: node) }
+      if connection.endpoint.pages == nil, !plan.isConfined { showFiles(before: request, on: node) }
       let request = DateRewriting.rewrite(request, with: epoch)
       let id = number(.connection(connection), request)
       connection.request = id

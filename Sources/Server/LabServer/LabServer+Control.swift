@@ -12,7 +12,7 @@ import World
 ///
 /// | Request | Does |
 /// |---|---|
-/// | `GET /status`, `GET /clock`, `GET /ports`, `GET /trace` | facts about the lab |
+/// | `GET /status`, `GET /clock`, `GET /ports`, `GET /links`, `GET /trace` | facts about the lab |
 /// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | the pace |
 /// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | a jump, answered when it is done; hanging up ends it |
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
@@ -39,6 +39,7 @@ extension LabServer: DashboardHost {
     case ("GET", "/unmodelled"): answer(connection, json { $0.field("notModelled", world.unmodelled()) })
     case ("GET", "/clock"): answer(connection, clockJSON)
     case ("GET", "/ports"): answer(connection, portsJSON)
+    case ("GET", "/links"): answer(connection, linksJSON)
     case ("GET", "/trace"): answer(connection, traceJSON)
     case ("POST", "/clock/pause"): pause(connection)
     case ("POST", "/clock/resume"): resume(connection)
@@ -86,7 +87,7 @@ extension LabServer: DashboardHost {
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
       clockFields(&$0)
-      if let page { $0.field("dashboard", page.address.url) }
+      if let address = page?.address { $0.field("dashboard", address.url) }
       $0.field("heldUp", isHeldUp)
       $0.field("bugs") { $0.array(bugs) { $0.string($1) } }
       $0.field("trace", TraceText.hex(world.traceHash()))
@@ -99,6 +100,21 @@ extension LabServer: DashboardHost {
     return json {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
       nodeFields(&$0, withPorts: true)
+    }
+  }
+
+  private var linksJSON: [UInt8] {
+    json {
+      $0.field("links") {
+        $0.array(Array((ports?.firstHolders ?? []).prefix(20))) { writer, entry in
+          writer.object {
+            $0.field("port", Int(entry.port.number))
+            $0.field("node", machines[entry.port.node].name)
+            if let place = entry.place { $0.field("answersOn", place) }
+            if let name = world.destination(entry.port) { $0.field("leadsTo", name) }
+          }
+        }
+      }
     }
   }
 

@@ -60,7 +60,8 @@ package struct Listeners: Sendable {
     do {
       for (index, machine) in machines.enumerated() {
         // The laptop's files can be seen by its Docker, and ports are open to all users of a machine.
-        let endpoint = machine.isLaptop ? nil : try bindTCP(plan.loopback(of: index), policies.port(of: index))
+        let hasPort = !machine.isLaptop && !plan.isConfined
+        let endpoint = !hasPort ? nil : try bindTCP(plan.loopback(of: index), policies.port(of: index))
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
         bound.endpoints.append(NodeEndpoints(socket: sockets.node(machine.name), tcp: endpoint?.1 ?? ""))
       }
@@ -152,7 +153,7 @@ package final class NodeListeners {
   /// Gives a machine that has come to the lab its listeners; they open with the next `set`.
   package func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
-    let tcp = "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
+    let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
     let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
     secure[number] = nil
     // After a rewind a number is used again.
@@ -165,7 +166,7 @@ package final class NodeListeners {
   /// Opens a node's port 2376, for whoever shows a certificate of the lab's.
   func openSecurely(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
     let loopback = plan.loopback(of: node)
-    if secure[node] != nil || machine.isLaptop { return nil }
+    if secure[node] != nil || machine.isLaptop || plan.isConfined { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
     let source = plan.authority
     hasGuessableKeys = plan.tlsSecret == nil

@@ -31,9 +31,10 @@ public struct ServerProcess: Sendable {
 
   /// Serves the lab that this process has, until SIGTERM, SIGINT or a `stop`. `ready` is called once clients can come.
   /// Blocks the calling thread, which must be the process's first and only one so far.
-  public func run(_ hold: LabLock, allowingOtherUsers: Bool, ready: () -> Void) throws {
+  public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     hold.note(.starting)
     let plan = try folder.plan()
+    StudentLimits.limitProcess(for: plan)
     ProcessFacts.raiseDescriptorLimit()
     var signals = sigset_t()
     sigemptyset(&signals)
@@ -57,6 +58,7 @@ public struct ServerProcess: Sendable {
       // Whoever was connected when the last server died is gone.
       for id in orphans { server.value.acceptNow(.hangUp(id)) }
       try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
+      server.value.page?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
     ProcessFacts.returnFreeMemory()
@@ -102,6 +104,7 @@ public struct ServerProcess: Sendable {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
     server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
+    if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
     server.end = { kill(getpid(), SIGTERM) }
     return server
   }
@@ -110,7 +113,7 @@ public struct ServerProcess: Sendable {
     server.plan.block = try folder.plan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.places.map(\.tcp), folder: folder.path)
-    server.ports?.openProxy()
+    if plan.isConfined { server.ports?.openProxy(at: folder.sockets.proxy) } else { server.ports?.openProxy() }
     if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.form(plan)

@@ -152,7 +152,7 @@ package final class PublishedPorts {
   // MARK: Listening
 
   private func open(_ spot: Spot, on address: String) {
-    if listeners[spot] != nil { return }
+    if listeners[spot] != nil || lab.plan.isConfined { return }
     // The lab needs files for its clients, too.
     if listeners.count >= lab.limiter.fileLimit / 2 {
       return tell(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
@@ -257,7 +257,21 @@ package final class PublishedPorts {
     lab.value.log("the lab has no proxy: no port of its loopback addresses could be had")
   }
 
+  /// Opens the proxy on a unix socket.
+  package func openProxy(at path: String) {
+    let (folder, lab) = (folder, NIOLoopBound(lab, eventLoop: lab.loop))
+    bootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
+      .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
+  }
+
   // MARK: Telling
+
+  /// Each TCP port once, in order, with the first node that has it. `place` is where it answers on this machine.
+  package var firstHolders: [(port: LabPort, place: String?)] {
+    holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.compactMap { spot in
+      destination(of: spot).map { ($0, listeners[spot]?.place) }
+    }
+  }
 
   /// Whether a port is open for whoever is not on its node.
   func isOpen(_ port: LabPort) -> Bool {

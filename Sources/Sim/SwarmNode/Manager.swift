@@ -59,6 +59,7 @@ public struct Manager: Sendable {
   public internal(set) var isRemoved = false
   /// How it updates services when it leads.
   var updateManner = UpdateManner.lifelike
+  var taskLimit: Int = InputLimits.tasks
 
   /// How many refused writes are kept, about.
   static let refusedMovesLimit = 100
@@ -251,6 +252,7 @@ public struct Manager: Sendable {
     var fresh = LeaderParts(leader: node, updating: updateManner)
     fresh.roles.view = view
     fresh.control.showsInbuiltPool = !bootstrap.hasEmptyPools
+    fresh.control.taskLimit = taskLimit
     fresh.dispatcher.managersChanged(members, at: now)
     var visitor = StartVisitor(store: store, now: now, dice: dice)
     fresh.visitAll(&visitor)

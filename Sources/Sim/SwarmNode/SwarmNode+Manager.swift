@@ -59,6 +59,8 @@ extension SwarmNode {
   mutating func beginManager(at now: Instant) {
     var out = Outbox<ManagerOrder>()
     if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateManner = .plain }
+    let taskLimit = engine.config.taskLimit
+    swarm?.manager?.value.taskLimit = taskLimit
     swarm?.manager?.value.begin(at: now, dice: &dice, into: &out)
     obey(&out, at: now)
   }

@@ -32,13 +32,25 @@ struct Route: Sendable, Comparable {
   }
 }
 
-/// Counts requests by their route, and tells when they begin to fail.
+/// Counts requests by their route, and tells when they begin to fail and when they are answered again.
 struct RequestTally: Sendable {
+  private struct Outage: Sendable {
+    var lastFailure: Instant
+    /// The service, if it is one.
+    var about: [String]
+    var isAnsweredSince: Bool = false
+  }
+
   private var counts: [Route: Int] = [:]
-  private var lastFailures = Table<String, Instant>()
+  /// By who is asked.
+  private var outages: Table<String, Outage> = Table()
+  /// No recovery is due before this.
+  private var nextRecovery: Instant = .distantFuture
 
   /// Failures that follow each other more closely than this are one piece of news.
   private static let spell = Duration.seconds(30)
+  /// An outage is over once a request was answered, and none has failed for so long.
+  private static let recoveryDelay: Duration = .seconds(5)
 
   /// The counts since this was last asked.
   mutating func take() -> Table<Route, Int> {
@@ -50,14 +62,39 @@ struct RequestTally: Sendable {
   mutating func count(_ exchange: Exchange, in world: World, stores: [Store]) -> [TimelineEvent] {
     let route = Route(exchange, in: world, stores)
     counts[route, default: 0] += 1
-    guard let words = exchange.outcome.complaint else { return [] }
-    defer { lastFailures[route.to] = world.now }
-    if let last = lastFailures[route.to], world.now - last < RequestTally.spell { return [] }
+    guard let words = exchange.outcome.complaint else {
+      guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
+      outages[route.to]?.isAnsweredSince = true
+      nextRecovery = min(nextRecovery, outage.lastFailure + Self.recoveryDelay)
+      return []
+    }
+    if let outage = outages[route.to], world.now - outage.lastFailure < Self.spell {
+      outages[route.to] = Outage(lastFailure: world.now, about: outage.about)
+      return []
+    }
     let node = route.toNode.isEmpty ? route.via : route.toNode
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
+    outages[route.to] = Outage(lastFailure: world.now, about: service)
     let causes = world.host(named: node).map { world.troubles(of: $0, on: [4789, exchange.target.port]) }
     let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(words)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
+  }
+
+  /// Ends the outages that are over.
+  mutating func takeRecoveries(at now: Instant) -> [TimelineEvent] {
+    if now < nextRecovery { return [] }
+    nextRecovery = .distantFuture
+    var events: [TimelineEvent] = []
+    for (name, outage) in outages where outage.isAnsweredSince {
+      let due = outage.lastFailure + Self.recoveryDelay
+      if due > now {
+        nextRecovery = min(nextRecovery, due)
+      } else {
+        outages[name] = nil
+        events.append(TimelineEvent(.repair, "Requests to \(name) are answered again.", about: outage.about))
+      }
+    }
+    return events
   }
 }
 

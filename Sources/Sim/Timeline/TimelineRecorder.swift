@@ -114,6 +114,8 @@ public struct TimelineRecorder: Sendable {
     for case .exchanged(let exchange) in world.sightings {
       note(tally.count(exchange, in: world, stores: swarms.values.map(\.store)), at: world.now)
     }
+    let recoveries = tally.takeRecoveries(at: world.now)
+    if !recoveries.isEmpty { note(recoveries, at: world.now) }
   }
 
   private mutating func lookAtAll(in world: World) {

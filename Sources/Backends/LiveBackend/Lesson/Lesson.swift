@@ -1,7 +1,9 @@
 import Control
 import Crypto
+import EmbeddedFiles
 import Engine
 import EngineTypes
+import LabClient
 import LabStore
 import OSSupport
 import Personas
@@ -9,7 +11,7 @@ import Scenario
 import SimBase
 
 /// The lab file that is worked through in a running lab.
-package struct Lesson: Equatable {
+package struct Lesson: Equatable, Sendable {
   /// What it says.
   package let document: LabDocument
   /// Where it lies; only its name if it came through the page.
@@ -34,6 +36,13 @@ package struct Lesson: Equatable {
     mark = Base64.text(SHA256.digest(text.utf8))
   }
 
+  /// The built-in lesson of this file name.
+  package init?(builtIn name: String) {
+    guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(SavedText(BuiltInLabs.bytes(of: name)))
+    else { return nil }
+    self.init(document, at: name)
+  }
+
   /// The lesson that a lab knows: the file as it is now, or the lab's copy where the file is gone or broken.
   package init?(of folder: LabFolder) {
     guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
@@ -47,6 +56,34 @@ package struct Lesson: Equatable {
   package func remember(in folder: LabFolder) throws(LabError) {
     let kept: JSON = ["path": .string(path), "text": .string(document.source.text)]
     try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
+  }
+
+  /// Replaces a lab, there or not, by a new one for this lesson. `prepare` runs when the old one is gone.
+  package func startAfresh(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
+    _ = try folder.clear()
+    guard let hold = try folder.take(under: folder.folders.lock()) else {
+      throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+    }
+    try folder.create(plan)
+    try remember(in: folder)
+    try prepare()
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: ProcessFacts.log)
+  }
+
+  /// The name of its file.
+  package var id: String { String(path.split(separator: "/").last ?? "") }
+
+  /// The same without language and extension, so that translations share it.
+  package var name: String {
+    [".md", ".lab", ".ko"].reduce(id) { $0.hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
+  }
+
+  package var isKorean: Bool { id.hasSuffix(".ko.lab.md") }
+
+  /// The built-in lesson that has the same commands in the other language.
+  var translation: Lesson? {
+    let other = path == id ? Lesson(builtIn: name + (isKorean ? ".lab.md" : ".ko.lab.md")) : nil
+    return other?.mark == mark ? other : nil
   }
 
   package var managers: Int { document.nodes.managers }

@@ -74,7 +74,7 @@ extension LiveSession {
 
   /// The index of the item that comes next. Students skip a block, and try one far ahead: it is the place before
   /// which most is done and after which least.
-  private var position: Int {
+  var position: Int {
     var (best, lead) = ((place: 0, lead: 0), 0)
     for (index, item) in items.enumerated() {
       switch item {

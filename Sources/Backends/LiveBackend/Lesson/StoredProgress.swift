@@ -78,6 +78,8 @@ struct StoredProgress: Equatable {
 struct FileStamp: Equatable {
   private let numbers: [Int]
 
+  var description: String { numbers.description }
+
   init?(_ path: String) {
     var facts = stat()
     guard stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else { return nil }

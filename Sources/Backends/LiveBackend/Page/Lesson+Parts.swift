@@ -23,6 +23,11 @@ extension Lesson {
     return commands?.map(LabItem.command) ?? document.items.filter { $0.firstLine == line }
   }
 
+  /// The exercise whose solution begins on a line.
+  func exercise(solvedAt line: Int) -> String? {
+    document.checks.first { document.solution(of: $0)?.commands.first?.line == line }?.name
+  }
+
   /// Prose, blocks, files and exercises in the order of the file. Notes and wrong answers stay behind.
   var parts: JSON {
     var parts = blocks.map { (line: $0[0].line, part: ["commands": Lesson.shown($0)] as JSON) }

@@ -7,7 +7,14 @@ import SimBase
 
 /// A terminal of the page: it decides whom a typed line is for, and keeps what the page has yet to be shown.
 final class PageTerminal {
+  /// Each of the page's two panes has its own shell at a place. The lesson's commands run in the first.
+  struct ID: Hashable {
+    var place: LabPlace
+    var pane: Int = 0
+  }
+
   let promptSession: PromptSession
+  private let pane: Int
   /// Whether the page has to hear of it.
   private(set) var hasNews = true
   private let session: LiveSession
@@ -24,8 +31,9 @@ final class PageTerminal {
   /// Of a flood the page gets the end, which is all that its screen would keep.
   private static let mostUnsent = 128 << 10
 
-  init(_ place: LabPlace, at session: LiveSession) {
-    (self.session, promptSession) = (session, session.prompts.session(at: place))
+  init(_ id: ID, at session: LiveSession) {
+    let first = session.prompts.session(at: id.place)
+    (self.session, pane, promptSession) = (session, id.pane, id.pane == 0 ? first : first.sibling())
     promptSession.console.size = (120, 24)
     promptSession.console.show = { [unowned self] in show($0) }
   }
@@ -46,7 +54,9 @@ final class PageTerminal {
   func takeNews() -> JSON {
     defer { (output, hasNews) = ([], false) }
     return [
-      "place": .string(promptSession.place.name), "output": .string(Base64.text(output)),
+      "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.text(output)),
+      "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
+        ?? .null,
       "prompt": isTaken || isWorkingOff ? .null : .string(prompt),
     ]
   }
@@ -104,7 +114,7 @@ final class PageTerminal {
     scheduler.wait { [self] in !isTaken && !isWorkingOff }
     begun = []
     show(prompt + script.printable + "\n")
-    occupy(isScripted: true) {
+    occupy(script, isScripted: true) {
       _ = session.runner?.run(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
@@ -117,18 +127,20 @@ final class PageTerminal {
     let script = begun.joined(separator: "\n")
     if !ShellText.isWhole(script) { return }
     begun = []
-    occupy(isScripted: false) {
-      if let command = session.nextCommand(typedAs: script, at: promptSession.place) {
+    occupy(script, isScripted: false) {
+      let command = session.nextCommand(typedAs: script, at: promptSession.place)
+      if let command, pane == 0 {
         _ = session.runner?.run(command, as: script, limit: nil)
       } else {
-        _ = promptSession.run(script, limit: nil)
-        session.keep()
+        let status = promptSession.run(script, limit: nil).status
+        session.keep(command.flatMap { $0.ends(with: status) ? .command($0) : nil })
       }
     }
   }
 
-  private func occupy(isScripted: Bool, by work: () -> Void) {
+  private func occupy(_ script: String, isScripted: Bool, by work: () -> Void) {
     (isTaken, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
+    if !script.isEmpty { session.report { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable } }
     work()
     // A record separator: the screen knows whether the last line is ended.
     show([0x1E])

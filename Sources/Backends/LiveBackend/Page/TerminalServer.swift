@@ -3,6 +3,7 @@ import EngineTypes
 import LabStore
 import OSSupport
 import Scenario
+import Shell
 import SimBase
 
 /// The session of one open page, which speaks lines of JSON with it.
@@ -14,13 +15,17 @@ import SimBase
 /// | `interrupt`, `end`, `complete` | `place`, `text` | ^C, ^D, Tab |
 /// | `click` | `line` | a block, a file or a check of the lesson |
 /// | `open` | `name`, `bytes` in base 64 | another lesson |
+/// | `translate` | | the same lesson in the other language |
+/// | `read`, `write` | `id`, `place`, `path` | the editor's requests (`LiveSession.readFile`), answered by a `reply` with that `id` |
+/// | `close` | `place` | the editor that a terminal waits for is closed |
 /// | `more` | | it has drawn the last `terminals`; no others come before, so a flood cannot swamp it |
 ///
-/// The session says, in `is`: `terminals`, `choices`, `lesson`, `progress`, `turn` (to a place), `clicked` and `trouble`.
+/// A `pane` of 1 means the place's second terminal.
+/// The session says, in `is`: `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (to a place), `clicked` and `trouble`.
 package final class TerminalServer {
   private let session: LiveSession
   private let write: ([UInt8]) -> Void
-  private var terminals: [LabPlace: PageTerminal] = [:]
+  private var terminals: [PageTerminal.ID: PageTerminal] = [:]
   private var wantsMore = true
   /// The lines that were clicked and are not finished, in order.
   private var clicks: [Int] = []
@@ -32,6 +37,7 @@ package final class TerminalServer {
   /// A session at a running lab, with the way to its page.
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
     (session, self.write) = (try LiveSession(folder, lesson: nil), write)
+    StudentLimits.limitProcess(for: session.backend.plan)
   }
 
   private var scheduler: Scheduler { session.backend.scheduler }
@@ -49,25 +55,33 @@ package final class TerminalServer {
   private func obey(_ wish: JSON) {
     let (name, text) = (wish["place"].string ?? "laptop", wish["text"].string ?? "")
     let place = name == "laptop" ? LabPlace.laptop : .node(name)
+    let id = PageTerminal.ID(place: place, pane: wish["pane"] == 1 ? 1 : 0)
     switch wish["do"].string {
     case "look":
       func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
-      // On a narrower terminal docker leaves its bars out, and this one scrolls sideways.
-      terminal(at: place).promptSession.console.size = (max(112, count("columns")), count("rows"))
-    case "type": terminal(at: place).type(text)
-    case "enter": terminal(at: place).enter(text)
-    case "interrupt": terminal(at: place).interrupt(text)
-    case "end": terminal(at: place).endInput()
+      // On a narrower terminal docker leaves its bars out.
+      terminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
+    case "type": terminal(id).type(text)
+    case "enter": terminal(id).enter(text)
+    case "interrupt": terminal(id).interrupt(text)
+    case "end": terminal(id).endInput()
     case "complete":
       scheduler.start { [self] in
         let (word, choices) = session.complete(text, at: place)
         say([
-          "is": "choices", "place": .string(name), "text": .string(text), "word": .string(word),
+          "is": "choices", "place": .string(name), "pane": .int(Int64(id.pane)), "text": .string(text),
+          "word": .string(word),
           "choices": .strings(choices),
         ])
       }
     case "click": click(Int(wish["line"].int ?? 0))
     case "open": open(Base64.bytes(wish["bytes"].string ?? "") ?? [], named: wish["name"].string ?? "")
+    case "translate": if let other = session.lesson?.translation { show(other) }
+    case "read", "write":
+      let path = FileTree.absolute(wish["path"].string ?? ".", from: terminal(id).promptSession.directory)
+      let result = wish["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, wish)
+      say(["is": "reply", "id": wish["id"], "result": result])
+    case "close": terminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
     default: complain("The lab does not understand this page. Load the page again.")
     }
@@ -78,9 +92,9 @@ package final class TerminalServer {
 
   // MARK: Terminals
 
-  private func terminal(at place: LabPlace) -> PageTerminal {
-    let terminal = terminals[place] ?? PageTerminal(place, at: session)
-    terminals[place] = terminal
+  private func terminal(_ id: PageTerminal.ID) -> PageTerminal {
+    let terminal = terminals[id] ?? PageTerminal(id, at: session)
+    terminals[id] = terminal
     return terminal
   }
 
@@ -105,16 +119,22 @@ package final class TerminalServer {
       if let lesson = Lesson(of: session.backend.folder), lesson != session.lesson {
         session.open(lesson)
         shownProgress = nil
-        say(["is": "book", "parts": lesson.parts])
+        say([
+          "is": "book", "id": .string(lesson.id), "parts": lesson.parts,
+          "hasTranslation": .bool(lesson.translation != nil),
+          // By this the page knows a lab that was made anew.
+          "labStamp": .string(FileStamp(session.backend.folder.formedPath)?.description ?? ""),
+        ])
       }
     }
     session.catchUp()
     guard let lesson = session.lesson, shownProgress != session.progress else { return }
+    if shownProgress != nil { session.report { _ in } }
     shownProgress = session.progress
     for terminal in terminals.values { terminal.renewPrompt() }
     let bound = session.bound
     say([
-      "is": "progress", "misfit": session.misfit.map(JSON.string) ?? .null, "lab": .string(session.backend.plan.name),
+      "is": "progress", "misfit": session.misfit.map(JSON.string) ?? .null,
       "done": .array(
         session.items.indices.filter(session.done.contains).map { .int(Int64(session.items[$0].firstLine)) }),
       "scripts": .array(
@@ -125,15 +145,19 @@ package final class TerminalServer {
   }
 
   private func open(_ bytes: [UInt8], named name: String) {
+    if session.backend.plan.isConfined { return complain("In a class, choose among the lessons under Lessons.") }
     let document: LabDocument
     do { document = try LabDocument(SavedText(bytes)) } catch {
       return complain("\(name):\(error.line): \(error.message)")
     }
     if document.commands.isEmpty { return complain("\(name) is no lab: it has no block that begins with ```console.") }
     // A name, never a path: the lab would read the file that lies there.
-    do { try Lesson(document, at: name.filter { $0 != "/" }).remember(in: session.backend.folder) } catch {
-      complain("\(error)")
-    }
+    show(Lesson(document, at: name.filter { $0 != "/" }))
+  }
+
+  private func show(_ lesson: Lesson) {
+    do { try lesson.remember(in: session.backend.folder) } catch { complain("\(error)") }
+    session.report { $0.lessonID = lesson.id }
     followFolder()
   }
 
@@ -145,6 +169,7 @@ package final class TerminalServer {
       var goesOn = true
       while let line = clicks.first {
         var sentences: [String] = []
+        if let name = session.lesson?.exercise(solvedAt: line) { session.report { $0.noteSolution(of: name) } }
         for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &sentences) }
         followFolder()
         say(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(sentences)])
@@ -160,10 +185,12 @@ package final class TerminalServer {
     case .command(let command):
       let script = LabCommand.withoutRemark(runner.script(of: command))
       say(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
-      return terminal(at: command.place).run(command, as: script)
+      return terminal(PageTerminal.ID(place: command.place)).run(command, as: script)
     case .file(let file): sentences += [runner.write(file)].compactMap { $0 }
     case .check(let check):
-      let missing = runner.judge(check).failures.map(\.sentence)
+      let finding = runner.judge(check)
+      session.report { $0.note(finding) }
+      let missing = finding.failures.map(\.sentence)
       if missing.isEmpty { session.keep(item) } else { sentences += missing + [session.hindrance].compactMap { $0 } }
     case .solution, .wrong: break
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import EmbeddedFiles
 import OSSupport
 
 extension LabVerb {

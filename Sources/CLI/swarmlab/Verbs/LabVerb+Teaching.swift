@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import EmbeddedFiles
 import LabClient
 import LabStore
 import LiveBackend
@@ -108,33 +109,9 @@ extension LabVerb {
       do { step = try lesson.document.section(words[words.count - 1]) } catch {
         throw LabError.malformed(error.message)
       }
-      if fresh { try renew(folder, for: lesson) }
+      if fresh { try Renew.renew(folder, for: lesson) }
       try LiveOption.session(in: folder, for: lesson).go(to: step) { Terminal.say($0.printable) }
       Terminal.say("Lab \(folder.name) is at: \(step.title.printable)")
-    }
-
-    /// Replaces the lab by a new one with the lesson's machines. The dashboard keeps its address.
-    private func renew(_ folder: LabFolder, for lesson: Lesson) throws {
-      try folder.folders.prepare()
-      let old = try? folder.plan()
-      // Before anything is lost: the lesson's machines or images may be refused.
-      var plan = try Up.parse([]).newPlan(
-        folder, for: lesson, block: old?.block ?? folder.folders.freeBlock(), seed: LabSources.seed(of: lesson.document)
-      )
-      plan.real = old?.real
-      plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
-      let page = try? Files.read(folder.pagePath)
-      let hadShell = Files.exists(folder.shellPath)
-      _ = try folder.clear()
-      try old?.realEngine?.clear()
-      guard let hold = try folder.take(under: folder.folders.lock()) else {
-        throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
-      }
-      try folder.create(plan)
-      try lesson.remember(in: folder)
-      if hadShell { try ShellPrograms.link(in: folder) }
-      if let page { try Files.write(page, to: folder.pagePath) }
-      try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: { Terminal.complain($0) })
     }
   }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import EmbeddedFiles
 import InProcessBackend
 import LiveBackend
 import OSSupport

@@ -21,9 +21,7 @@ struct Serve: ParsableCommand {
   @Flag var allowOtherUsers: Bool = false
 
   func run() throws {
-    ServerLauncher.detach()
-    var isReady = false
-    do {
+    try Serve.detached { ready in
       let folder = try lab.existing()
       guard let hold = try LabLock.inherited(folder) ?? folder.take(under: folder.folders.lock()) else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
@@ -34,7 +32,16 @@ struct Serve: ParsableCommand {
           ProcessFacts.log($0)
           Serve.tell("remark \($0)")
         })
-      try process.run(hold, allowingOtherUsers: allowOtherUsers) {
+      try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
+    }
+  }
+
+  /// Runs a server as the child of a `ServerLauncher`, and reports its start to that.
+  static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
+    ServerLauncher.detach()
+    var isReady = false
+    do {
+      try serve {
         Serve.tell("ready")
         close(ServerLauncher.reportDescriptor)
         isReady = true

@@ -1,6 +1,7 @@
 import ArgumentParser
 import LabStore
 import LiveBackend
+import OSSupport
 
 /// What a lab's server starts for the terminals of a page. It inherits the lab's folder as its working directory.
 struct TerminalsVerb: ParsableCommand {
@@ -8,10 +9,15 @@ struct TerminalsVerb: ParsableCommand {
     commandName: "desk", abstract: "Serve the terminals of a page; the lab starts this.", shouldDisplay: false)
 
   func run() throws {
-    // Not by the environment: a relative SWARMLAB_HOME means another folder from here.
-    let path = Terminal.resolved(".").split(separator: "/").map(String.init)
-    let folders = LabFolders(
-      state: "/" + path.dropLast().joined(separator: "/"), runtime: try LabFolders.current().runtime)
-    try TerminalServer(folders.lab(path.last ?? "")) { Terminal.put($0, 1) }.serve { readLine() }
+    try TerminalServer(.ofWorkingDirectory()) { Terminal.put($0, 1) }.serve { readLine() }
+  }
+}
+
+extension LabFolder {
+  /// The lab of a process that its server has started. A relative SWARMLAB_HOME would mean another folder from here.
+  static func ofWorkingDirectory() throws -> LabFolder {
+    let path = Terminal.resolved(".")
+    let folders = LabFolders(state: Files.folder(of: path), runtime: try LabFolders.current().runtime)
+    return folders.lab(String(path.split(separator: "/").last ?? ""))
   }
 }

@@ -130,7 +130,7 @@ struct Up: ParsableCommand {
       if foreground {
         let process = ServerProcess(
           try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
-        try process.run(hold, allowingOtherUsers: allowOtherUsers) { opened(plan, isNew) }
+        try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })

@@ -114,10 +114,4 @@ extension String {
   /// As text in XML or HTML, also inside an attribute.
   var markupEscaped: String { String(decoding: FormText.html(Array(printable.utf8)), as: UTF8.self) }
 
-  /// As a cell that a spreadsheet takes for text, never for a formula.
-  fileprivate var csvCell: String {
-    let isFormula = unicodeScalars.first.map("=+-@\t\n".unicodeScalars.contains) ?? false
-    return "\"" + (isFormula ? "'" : "") + printable.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined()
-      + "\""
-  }
 }

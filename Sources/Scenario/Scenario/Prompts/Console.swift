@@ -1,3 +1,4 @@
+import Control
 import EngineTypes
 
 /// Where the output of a prompt goes, and what its programs know of whoever sits there.
@@ -10,6 +11,8 @@ package final class Console {
   package var isScripted: Bool = false
   /// The program with a terminal of its own, which has the keys for now: `docker exec -it`.
   package internal(set) var partner: (any EngineStream)?
+  /// The file that `vi` or `nano` has open. The program waits until this is nil again.
+  package var editedFile: (place: LabPlace, path: String)? { didSet { show([]) } }
   /// Whether its commands are the questions of a check, which leave faults and the clock alone.
   var onlyLooks: Bool = false
   /// Whether a program has written as to a terminal, moving the cursor.

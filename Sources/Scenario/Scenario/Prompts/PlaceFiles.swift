@@ -31,6 +31,23 @@ package final class PlaceFiles {
     return files
   }
 
+  /// Takes the files that another process has stored.
+  func replace(with stored: FileTree) {
+    tree = stored
+    tree.room = Self.sizeLimit - stored.size()
+  }
+
+  /// Writes a file, with the folders above it. Returns the error, if there is one.
+  package func write(_ bytes: [UInt8], to path: String) -> String? {
+    sync()
+    do {
+      try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
+      try tree.write(path, bytes, at: backend.now)
+    } catch { return error.sentence }
+    push()
+    return error.take()?.description
+  }
+
   /// Hands the backend what was changed here.
   func push() {
     guard let base, !tree.isCopy(of: base) else { return }

@@ -55,6 +55,7 @@ final class Program {
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: Prompts.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
     shell.files.sync()
+    if shell.console.size != nil, LabPlace.pagePrograms.contains(name) { return runPageProgram(name, rest) }
     if !place.programs.contains(name), !isOnNode(name) { return nil }
     defer { shell.files.push() }
     if backend.runsItself(words) { return runTool() }
@@ -108,7 +109,7 @@ final class Program {
     return inner.status ?? 130
   }
 
-  private func say(_ text: String, status: Int = 0) -> Int {
+  func say(_ text: String, status: Int = 0) -> Int {
     write(Array(text.utf8), to: status == 0 ? .output : .error)
     return status
   }

@@ -46,8 +46,15 @@ package final class PromptSession {
     set {
       if !isBusy { close() }
       stored = newValue
-      if place == .laptop, let tree = newValue.files { files = PlaceFiles(at: place, on: prompts.backend, tree) }
+      if place == .laptop, let tree = newValue.files { files.replace(with: tree) }
     }
+  }
+
+  /// A second shell on the same files. Its variables and directory are not stored.
+  package func sibling() -> PromptSession {
+    let sibling = PromptSession(at: place, state, among: prompts)
+    sibling.files = files
+    return sibling
   }
 
   /// A prompt like this one, for questions whose variables are not to stay.

@@ -1,16 +1,17 @@
-// Moves the lab's key from the address bar into this tab's storage, so that it does not show on a projector.
-const keylessPath = '/dashboard';
+// Moves the key from the address bar into this tab's storage, so that it does not show on a projector.
+// The key is the path's last part, whatever a class or a reverse proxy puts before it.
+const keylessPath = location.pathname.replace(/[^/]+\/?$/, 'dashboard');
 
 function takeKey() {
   const given = location.pathname === keylessPath ? null : location.pathname;
-  history.replaceState(null, '', keylessPath + location.hash);
   try {
-    if (given) sessionStorage.setItem('key', given);
-    return sessionStorage.getItem('key');
+    if (given) sessionStorage.setItem(keylessPath, given);
+    history.replaceState(null, '', keylessPath + location.hash);
+    return sessionStorage.getItem(keylessPath);
   } catch {
     return given;
   }
 }
 
-// The path that the lab's routes begin with; null in a tab that was never given the key.
+// The path that the routes begin with; null in a tab that was never given the key.
 export const labPath = takeKey();

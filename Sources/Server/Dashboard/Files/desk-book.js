@@ -4,33 +4,41 @@ import { proseBlocks, proseSpans } from './desk-markdown.js';
 
 export class DeskBook {
   element = el('article', { class: 'desk-book', tabindex: '0', 'aria-label': 'Text of the lab' });
+  // The name of the lesson's file.
+  id = null;
   #misfit = el('p', { class: 'desk-misfit' });
   #blocks = new Map();
   #scripts = new Map();
   #isNew = false;
   #send;
+  #restart;
 
-  constructor(send) {
-    this.#send = send;
+  constructor(send, restart) {
+    [this.#send, this.#restart] = [send, restart];
     this.element.hidden = true;
   }
 
-  open({ parts }) {
+  open({ id, parts, hasTranslation }, isNewLab) {
     const title = () => this.element.querySelector('h2')?.textContent;
     const [before, scrolled] = [title(), this.element.scrollTop];
     this.#blocks.clear();
     this.#scripts.clear();
+    const isKorean = id.endsWith('.ko.lab.md');
+    [this.id, this.element.lang] = [id, isKorean ? 'ko' : ''];
     this.element.replaceChildren(this.#misfit);
+    if (hasTranslation) {
+      const [lang, label] = isKorean ? ['en', 'English'] : ['ko', '한국어'];
+      this.element.append(el('button', { class: 'translate', lang, onclick: () => this.#send({ do: 'translate' }) }, label));
+    }
     for (const part of parts) this.element.append(this.#part(part));
     this.element.hidden = false;
-    this.#isNew = title() !== before;
+    this.#isNew = isNewLab || title() !== before;
     this.element.scrollTop = this.#isNew ? 0 : scrolled;
   }
 
-  showProgress({ misfit, lab, done, scripts }) {
-    const name = lab === 'lab' ? '' : ` --name ${lab}`;
-    const cure = [' To make the lab anew for it, run ', el('code', {}, `swarmlab lab goto${name} --fresh 1`), '.'];
-    this.#misfit.replaceChildren(...(misfit ? [misfit, ...cure] : []));
+  showProgress({ misfit, done, scripts }) {
+    const remedy = el('button', { onclick: this.#restart }, 'Make the lab anew for it');
+    this.#misfit.replaceChildren(...(misfit ? [misfit, ' ', remedy] : []));
     for (const [line, script] of scripts) this.#scripts.get(line)?.replaceChildren(script);
     const finished = new Set(done);
     for (const block of this.#blocks.values()) {

@@ -84,7 +84,7 @@ export class DeskScreen {
       const row = rows[index] ?? this.element.appendChild(el('div'));
       if (row.textContent === line) return;
       row.textContent = line;
-      // Sentences wrap, tables scroll sideways.
+      // The rest of a table's row is indented, so that its rows can be told apart.
       row.classList.toggle('desk-columns', /\S {3}/.test(line));
     });
   }

@@ -1,6 +1,7 @@
 // The terminal of one place: a screen, and a field of the browser's own in which the line is edited.
 import { el } from './dom.js';
 import { DeskScreen } from './desk-screen.js';
+import { fromBase64 } from './file-editor.js';
 
 const DESK_HISTORY_LINES = 200;
 
@@ -47,7 +48,7 @@ export class DeskTerminal {
 
   hear({ output, prompt }) {
     const { scrollHeight, scrollTop, clientHeight } = this.element;
-    const bytes = Uint8Array.from(atob(output), (letter) => letter.charCodeAt(0));
+    const bytes = fromBase64(output);
     this.#screen.write(this.#decoder.decode(bytes, { stream: true }));
     this.isBusy = prompt === null;
     this.#prompt.textContent = this.#screen.openLine + (prompt ?? '');
@@ -126,7 +127,6 @@ export class DeskTerminal {
     this.remember(text);
     this.#back = 0;
     this.#set('');
-    this.element.scrollLeft = 0;
   }
 
   #set(text) {

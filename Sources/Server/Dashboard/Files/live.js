@@ -3,31 +3,38 @@ import { labPath } from './address.js';
 import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, el, patch } from './dom.js';
-import { openDesk } from './desk.js';
+import { Desk } from './desk.js';
 import { Film, isMark } from './film.js';
+import { LessonPicker } from './lesson-picker.js';
+import { delay, requestJSON } from './request.js';
 
 // A tab that has been hidden for so long lets go of the lab, which then does nothing for it.
 const hiddenPatience = 60_000;
-// What is not modelled is asked for at most so often.
-const unmodelledPause = 3_000;
+// How often the ports, and what is not modelled, are asked for.
+const pollInterval = 2_000;
 
 class Dashboard {
   board = new Board();
-  desk = openDesk(byId('desk'));
+  desk = new Desk(byId('desk'), () => this.lessons.restart());
+  lessons = new LessonPicker(this.desk);
   controls = new Controls(this.board, this.desk);
   #nodes = new Map();
   #feed = null;
   #past = null;
   #pace = '';
   #timer = null;
-  #unmodelledAt = -Infinity;
+  // In a class: the student's name, and the path of the published ports.
+  #about = {};
 
   constructor() {
     this.board.liveControls = this.controls;
-    patch(byId('extras'), el('button', { onclick: () => this.#toggleDesk() }, 'Terminals'));
+    patch(byId('extras'),
+      el('button', { onclick: () => this.lessons.open() }, 'Lessons'),
+      el('button', { onclick: () => this.#toggleDesk() }, 'Terminals'));
     document.addEventListener('visibilitychange', () => this.#heedVisibility());
     this.#connect();
     this.#heedVisibility();
+    this.#poll();
   }
 
   #connect() {
@@ -36,15 +43,30 @@ class Dashboard {
       take(JSON.parse(event.data));
       this.board.refresh();
     });
-    on('lab', lab => {
+    on('lab', async lab => {
       this.board.name(lab);
       this.controls.labName = lab.name;
+      this.#about = await requestJSON(`${labPath}about`);
+      if (!this.#about.student) return;
+      this.controls.labName = 'lab';
+      document.title = `${this.#about.student} · swarmlab`;
+      patch(byId('lab'), el('bdi', {}, this.#about.student));
     });
     on('scene', scene => this.#begin(scene));
     on('frame', frame => this.#add(frame));
     on('clock', clock => this.#tick(clock));
-    this.#feed.onerror = () => patch(byId('notice'),
-      'The lab does not answer. This page goes on after `swarmlab up`; a new lab has a new address.');
+    this.#feed.onerror = () => this.#explainSilence();
+  }
+
+  async #explainSilence() {
+    const feed = this.#feed;
+    const { problem, status, message } = await requestJSON(`${labPath}about`);
+    if (feed !== this.#feed || feed.readyState === EventSource.OPEN) return;
+    const waitsFor = this.#about.student ? 'when the class is back' : 'after `swarmlab up`; a new lab has a new address';
+    patch(byId('notice'), problem ?? (status === 403 ? message : `The lab does not answer. This page goes on ${waitsFor}.`));
+    // After an error status, such as a reverse proxy's 502, the browser does not try again by itself.
+    await delay(pollInterval);
+    if (!document.hidden) this.#heedVisibility();
   }
 
   async #begin(scene) {
@@ -78,16 +100,29 @@ class Dashboard {
     const pace = `${clock.speed} ${clock.paused}`;
     if (pace !== this.#pace) this.controls.onClock(clock);
     this.#pace = pace;
-    this.#showUnmodelled();
+  }
+
+  async #poll() {
+    for (;;) {
+      const isWatched = !document.hidden && this.#feed.readyState === EventSource.OPEN;
+      if (isWatched) await Promise.all([this.#showUnmodelled(), this.#showPorts()]);
+      await delay(isWatched ? pollInterval : 200);
+    }
   }
 
   async #showUnmodelled() {
-    if (performance.now() < this.#unmodelledAt + unmodelledPause) return;
-    this.#unmodelledAt = performance.now();
-    const answer = await fetch(`${labPath}unmodelled`).then(response => response.json()).catch(() => ({}));
-    const lines = answer.notModelled ?? [];
-    byId('unmodelled').hidden = lines.length === 0;
-    patch(byId('unmodelled-list'), lines.map(line => el('li', null, line)));
+    const { notModelled = [] } = await requestJSON(`${labPath}unmodelled`);
+    byId('unmodelled').hidden = notModelled.length === 0;
+    patch(byId('unmodelled-list'), notModelled.map(line => el('li', null, line)));
+  }
+
+  async #showPorts() {
+    const { links = [] } = await requestJSON(`${labPath}links`);
+    const { sites } = this.#about;
+    patch(byId('ports'), links.filter(link => sites || link.answersOn).map(({ port, node, answersOn, leadsTo }) => el('a', {
+      class: 'tag', href: sites ? `${labPath}${sites}${node}/${port}/` : `http://${answersOn}/`,
+      target: '_blank', rel: 'noopener noreferrer', title: `Open port ${port} of ${node}`,
+    }, `${leadsTo ?? ''} :${port} ↗`)));
   }
 
   #tellDesk(frame) {
@@ -102,7 +137,7 @@ class Dashboard {
 
   #toggleDesk() {
     if (byId('desk').hidden) this.desk.show(this.#nodes.keys().next().value ?? 'laptop');
-    else byId('desk').hidden = true;
+    else this.desk.hide();
   }
 
   #heedVisibility() {
@@ -112,5 +147,9 @@ class Dashboard {
   }
 }
 
-if (labPath) new Dashboard();
-else document.body.textContent = 'This tab lacks the key of the lab. Open the address that `swarmlab dashboard` prints.';
+if (labPath) {
+  new Dashboard();
+} else {
+  document.body.textContent =
+    'This tab lacks the key of the lab. Open your class’s join link again, or the address that `swarmlab dashboard` prints.';
+}

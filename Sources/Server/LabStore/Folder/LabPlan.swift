@@ -41,6 +41,8 @@ public struct LabPlan: Sendable, Equatable {
   public var shelf: PersonaShelf
   /// Which containers are real; nil if none.
   public var real: RealSettings?
+  /// Whether a stranger uses it: it opens no port on this machine, reads none of its files, and has `StudentLimits`.
+  package var isConfined: Bool = false
   /// The format of its folder when it was made.
   var firstFormat = LabFormat.current
   /// The format of its folder when this was read.
@@ -108,6 +110,7 @@ extension LabPlan {
       $0.field("speed", speed)
       $0.field("block", block)
       if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
+      if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if shelf.isStrict { $0.field("strictImages", true) }
       if !shelf.preloaded.isEmpty { $0.field("preloadedImages", shelf.preloaded) }
@@ -183,6 +186,7 @@ extension LabPlan {
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
     tlsSecret = document["tlsSecret"].string
+    isConfined = document["confined"].bool ?? false
     format = Int(document["format"].int ?? 1)
     real = RealSettings(document["real"])
     firstFormat = Int(document["firstFormat"].int ?? document["format"].int ?? 1)

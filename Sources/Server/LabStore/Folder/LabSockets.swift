@@ -17,6 +17,9 @@ public struct LabSockets: Sendable {
 
   /// The socket for the lab's own verbs. No node's name begins with a dot.
   public var control: String { folder + "/" + LabSockets.controlName }
+  /// The dashboard and the proxy of a confined lab, which has no ports.
+  package var page: String { folder + "/" + LabSockets.pageName }
+  package var proxy: String { folder + "/" + LabSockets.proxyName }
   /// The socket of a node's Engine API.
   public func node(_ name: String) -> String { folder + "/" + name + ".sock" }
   /// The socket of a node's Engine API, as `DOCKER_HOST` names it.
@@ -28,6 +31,8 @@ public struct LabSockets: Sendable {
   }
 
   private static let controlName = ".control.sock"
+  private static let pageName: String = ".page.sock"
+  private static let proxyName: String = ".proxy.sock"
   private var markPath: String { folder + "/.lab" }
 
   /// Refuses paths that clients would choke on: the system takes 107 bytes, the real CLI panics on one.
@@ -70,7 +75,9 @@ public struct LabSockets: Sendable {
     var isKept: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
-  private static func names(_ plan: LabPlan) -> [String] { plan.machines.map { $0.name + ".sock" } + [controlName] }
+  private static func names(_ plan: LabPlan) -> [String] {
+    plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
+  }
 
   /// Takes a name for a machine that has come to the lab.
   package func add(_ name: String, for lab: LabFolder) throws(LabError) {

@@ -169,6 +169,7 @@ extension WorldHandle {
     whole.engine = plan.shelf.engine
     whole.engine.behavesAsInFormat1 = isFormat1
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
+    if plan.isConfined { StudentLimits.limit(&whole.engine) }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
     // A sweep takes time by the size of the swarm, and would double the cost of an idle one if it came every second.

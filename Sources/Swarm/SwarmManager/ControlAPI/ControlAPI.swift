@@ -35,6 +35,8 @@ public struct ControlAPI: LeaderComponent {
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
   public var showsInbuiltPool = true
+  /// How many replicas all services may have together.
+  public var taskLimit: Int = InputLimits.tasks
 
   /// An API without calls.
   public init() {}
@@ -47,7 +49,8 @@ public struct ControlAPI: LeaderComponent {
       if let reply = try ControlRead(store: store, raft: raft, showsInbuiltPool: showsInbuiltPool).reply(to: request) {
         answers.append(ControlAnswer(id, .success(reply)))
       } else {
-        queue.append(QueuedCall(id: id, write: try ControlWrite(request, in: store, dice: &dice), raft: raft))
+        let write = try ControlWrite(request, in: store, taskLimit: taskLimit, dice: &dice)
+        queue.append(QueuedCall(id: id, write: write, raft: raft))
       }
     } catch {
       answers.append(ControlAnswer(id, .failure(error)))

@@ -30,15 +30,16 @@ enum ControlWrite: Sendable {
   case removeAttachment(TaskID, node: NodeID)
 
   /// Checks a request as far as that needs no transaction. Traps for a request that only reads.
-  init(_ request: ControlRequest, in store: Store, dice: inout Dice) throws(APIError) {
+  init(_ request: ControlRequest, in store: Store, taskLimit: Int, dice: inout Dice) throws(APIError) {
     let lookup = Lookup(store: store)
     switch request {
     case .updateNode(let text, let version, let spec):
       self = .updateNode(try lookup.node(text).value.id, version: version, spec)
     case .removeNode(let text, let force): self = .removeNode(try lookup.node(text).value.id, force: force)
-    case .createService(let submission): self = try ServiceWrites.creation(of: submission, in: store, dice: &dice)
+    case .createService(let submission):
+      self = try ServiceWrites.creation(of: submission, in: store, taskLimit: taskLimit, dice: &dice)
     case .updateService(let text, let update):
-      self = try ServiceWrites.update(of: text, update, in: store, dice: &dice)
+      self = try ServiceWrites.update(of: text, update, in: store, taskLimit: taskLimit, dice: &dice)
     case .removeService(let text): self = .removeService(try lookup.service(text).value.id)
     case .removeTask(let text): self = .removeTask(try lookup.task(text).value.id)
     case .createNetwork(let spec): self = try NetworkWrites.creation(of: spec, in: store, dice: &dice)

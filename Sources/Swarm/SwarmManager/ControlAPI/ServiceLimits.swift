@@ -6,7 +6,8 @@ import SwarmStore
 /// Refuses the services that Docker would accept, but that are beyond `InputLimits`.
 enum ServiceLimits {
   /// `replaced` is the service that the spec is an update of.
-  static func check(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store) throws(APIError) {
+  static func check(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)
+  {
     func require(_ count: Int, atMost limit: Int, _ what: String) throws(APIError) {
       if count > limit { throw APIError(.invalidParameter, "too many \(what): a lab's limit is \(limit)") }
     }
@@ -16,7 +17,7 @@ enum ServiceLimits {
     // A service from before this limit gets no tasks if it is beyond it, and so does not count.
     let others = store.services.lazy.filter { $0.key != replaced?.id }.map { tasks(of: $0.value.value.spec.value) }
     let total = others.filter { $0 <= InputLimits.tasks }.reduce(0, +).saturatingAdd(tasks(of: spec))
-    try require(total, atMost: InputLimits.tasks, "replicas in all services together")
+    try require(total, atMost: taskLimit, "replicas in all services together")
   }
 
   private static func tasks(of spec: ServiceSpec) -> Int {

@@ -8,7 +8,7 @@ enum ServiceWrites {
   // MARK: Before the transaction
 
   static func creation(
-    of submission: ServiceSubmission, in store: Store, dice: inout Dice
+    of submission: ServiceSubmission, in store: Store, taskLimit: Int, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
     let spec = try completed(submission, in: store, dice: &dice)
     try relayed { () throws(ControlError) in
@@ -17,7 +17,7 @@ enum ServiceWrites {
       try checkPorts(of: spec, except: nil, in: store)
       try checkIngress(of: spec, in: store)
     }
-    try ServiceLimits.check(spec, replacing: nil, in: store)
+    try ServiceLimits.check(spec, replacing: nil, in: store, taskLimit: taskLimit)
     var service = Service()
     service.id = ServiceID(drawnFrom: &dice)
     service.spec = Shared(spec)
@@ -26,7 +26,7 @@ enum ServiceWrites {
   }
 
   static func update(
-    of text: String, _ update: ServiceUpdate, in store: Store, dice: inout Dice
+    of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
     var spec = try completed(update.submission, in: store, dice: &dice)
     let service = try Lookup(store: store).service(text).value
@@ -41,7 +41,7 @@ enum ServiceWrites {
         try checkPorts(of: spec, except: service.id, in: store)
       }
     }
-    try ServiceLimits.check(spec, replacing: service, in: store)
+    try ServiceLimits.check(spec, replacing: service, in: store, taskLimit: taskLimit)
     return .updateService(
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }

@@ -1,0 +1,57 @@
+import Control
+import Crypto
+import EngineTypes
+import Scenario
+import Shell
+import SimBase
+
+/// The files of a place, for the page's editor. A refusal is `{"error":"…"}`.
+extension LiveSession {
+  private static let largestFile: Int = 4 << 20
+
+  /// A folder's `names`, or a file's `bytes` in base 64 and its `version`, which is empty if it is not there yet.
+  func readFile(_ path: String, at place: LabPlace) -> JSON {
+    if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
+    let tree = presentFiles(at: place).tree
+    do {
+      if tree.isDirectory(path) {
+        let names = try tree.list(path).map { $0 + (tree.isDirectory(FileTree.absolute($0, from: path)) ? "/" : "") }
+        return ["path": .string(path), "names": .strings(names)]
+      }
+      let bytes = tree.exists(path) ? try tree.read(path) : []
+      if bytes.count > Self.largestFile { return Self.tooLarge(path) }
+      return ["path": .string(path), "bytes": .string(Base64.text(bytes)), "version": Self.version(of: path, in: tree)]
+    } catch { return ["error": .string("\(path): \(error.sentence)")] }
+  }
+
+  /// Writes the request's `bytes`. If it has a `version` and the file another, the answer is a `conflict`.
+  func writeFile(_ path: String, at place: LabPlace, _ request: JSON) -> JSON {
+    if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
+    guard let bytes = request["bytes"].string.flatMap({ Base64.bytes($0) }) else {
+      return ["error": "the file did not arrive whole"]
+    }
+    if bytes.count > Self.largestFile { return Self.tooLarge(path) }
+    let files = presentFiles(at: place)
+    if !request["version"].isNull, request["version"] != Self.version(of: path, in: files.tree) {
+      return ["conflict": true]
+    }
+    if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
+    keep()
+    return ["version": Self.version(of: path, in: files.tree)]
+  }
+
+  private func presentFiles(at place: LabPlace) -> PlaceFiles {
+    catchUp()
+    let files = prompts.session(at: place).files
+    files.sync()
+    return files
+  }
+
+  private static func version(of path: String, in tree: FileTree) -> JSON {
+    .string((try? tree.read(path)).map { hexText(SHA256.digest($0)) } ?? "")
+  }
+
+  private static func tooLarge(_ path: String) -> JSON {
+    ["error": .string("\(path) is larger than the page's limit of \(largestFile >> 20) MiB")]
+  }
+}

@@ -1,0 +1,111 @@
+import ArgumentParser
+import Classroom
+import LabClient
+import LabStore
+import LiveBackend
+import OSSupport
+
+/// Makes a class, or resumes one.
+struct ClassUp: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "up", abstract: "Start a class, and print its join link and the teacher's link.",
+    discussion: "A stopped class goes on with its links, labs and settings; options that are given replace those.")
+
+  private static let mostSeats: Int = 500
+
+  @OptionGroup var group: ClassOption
+  @Option(
+    name: .customLong("lab"),
+    help: ArgumentHelp(
+      "The lesson to begin with, a file or a number; 101 if left out. Give it again for those that follow.",
+      valueName: "file"))
+  var lessons: [String] = []
+  @Option(parsing: .unconditional, help: "How many may join; 30 if left out.") var students: Int?
+  @Option(
+    help: ArgumentHelp(
+      "Where to listen: 0.0.0.0:8700 lets other machines in. Loopback if left out.", valueName: "address[:port]"))
+  var listen: String?
+  @Option(help: "The address that students use, behind a reverse proxy, a DNS name or a container's port.")
+  var url: String?
+  @Option(help: ArgumentHelp("Serve HTTPS with this PEM certificate and its chain.", valueName: "file"))
+  var tlsCert: String?
+  @Option(help: ArgumentHelp("The certificate's PEM key.", valueName: "file")) var tlsKey: String?
+  @Flag(help: "Serve in this process; ^C stops the class.") var foreground: Bool = false
+  @Flag(help: "Print JSON, with joinURL and teacherURL.") var json: Bool = false
+
+  func validate() throws {
+    if let students, !(1...Self.mostSeats).contains(students) {
+      throw ValidationError("--students \(students): write a number from 1 to \(Self.mostSeats).")
+    }
+    if let listen, ListenAddress(listen) == nil {
+      throw ValidationError("--listen \(listen): write an IP address with or without a port, such as 0.0.0.0:8700.")
+    }
+    if let url {
+      let isPlain = url.allSatisfy { $0.isASCII && !$0.isWhitespace && !"?#@".contains($0) }
+      if !isPlain || url.urlParts.host.isEmpty || !["http://", "https://"].contains(where: url.hasPrefix) {
+        throw ValidationError("--url \(url): write it as https://school.example/swarm/ or http://192.168.1.20:8700.")
+      }
+    }
+    if (tlsCert == nil) != (tlsKey == nil) { throw ValidationError("TLS needs both --tls-cert and --tls-key.") }
+  }
+
+  func run() throws {
+    let folder = try group.folder()
+    try folder.server.folders.prepare()
+    folder.server.awaitEnd()
+    let before = folder.exists ? try ClassRecord(reading: folder) : nil
+    let record = try changed(before ?? ClassRecord())
+    let process = try ClassProcess(folder, record)
+    guard let hold = try folder.server.take(under: folder.server.folders.lock()) else {
+      throw LabError.refused(
+        "\(group.title.lowercased()) is running already. `\(group.command("status"))` shows its links; to change its "
+          + "settings, run `\(group.command("stop"))` first.")
+    }
+    var isReady = false
+    func welcome() throws {
+      isReady = true
+      try group.show(folder, asJSON: json)
+      advise(on: record)
+    }
+    do {
+      try record.write(to: folder)
+      if foreground { return try process.run(hold, ready: welcome) }
+      try ServerLauncher(folder.server, words: ["class", "serve", "--name", group.name])
+        .launchOnce(hold, progress: { _ in }, remark: { _ in })
+      try welcome()
+    } catch {
+      // A start that fails changes nothing.
+      if !isReady { try before?.write(to: folder) ?? Files.remove(folder.server.address) }
+      throw error
+    }
+  }
+
+  private func changed(_ stored: ClassRecord) throws -> ClassRecord {
+    var record = stored
+    record.seats = students ?? record.seats
+    if var address = listen.flatMap(ListenAddress.init) {
+      if address.port == 0 { address.port = record.listen.port }
+      record.listen = address
+    }
+    if let url { record.url = url.hasSuffix("/") ? url : url + "/" }
+    if let tlsCert, let tlsKey { record.tls = (Files.absolute(tlsCert), Files.absolute(tlsKey)) }
+    let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
+    // The same command line again, as a container's restart gives it, leaves the class at the lesson that it has reached.
+    if let first = chosen.first, chosen.map(\.path) != record.lessonPaths {
+      (record.lessonPaths, record.lesson) = (chosen.map(\.path), first.id)
+    }
+    return record
+  }
+
+  private func advise(on record: ClassRecord) {
+    if record.url?.hasPrefix("https") == true { return }
+    if record.listen.isLoopback {
+      if record.url != nil { return }
+      Terminal.complain(
+        "\nOnly this machine can open these links. For a classroom: `\(group.command("stop"))`, then "
+          + "`\(group.command("up")) --listen 0.0.0.0`.")
+    } else if record.tls == nil {
+      Terminal.complain("\nWithout --tls-cert, whoever can read this network's traffic can read these links too.")
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import ArgumentParser
+import LabStore
+import LiveBackend
+import OSSupport
+import RealContainers
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// What a lab's server starts when its page asks for a lesson. It inherits the lab's folder as its working directory.
+struct Renew: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "renew", abstract: "Make a lab anew for a lesson; the lab starts this.", shouldDisplay: false)
+
+  @Argument var lesson: String?
+
+  func run() throws {
+    // The server, which reads this process's errors, ends on the way.
+    signal(SIGPIPE, SIG_IGN)
+    let folder = try LabFolder.ofWorkingDirectory()
+    let lesson = try LiveOption.lesson(lesson, of: folder)
+    setenv("SWARMLAB_HOME", folder.folders.state, 1)
+    chdir(folder.folders.state)
+    try Renew.renew(folder, for: lesson)
+  }
+
+  /// Replaces the lab by a new one with the lesson's machines. The dashboard keeps its address.
+  static func renew(_ folder: LabFolder, for lesson: Lesson) throws {
+    try folder.folders.prepare()
+    let old = try? folder.plan()
+    // Before anything is lost: the lesson's machines or images may be refused.
+    var plan = try Up.plan(for: lesson, in: folder, block: old?.block ?? folder.folders.freeBlock())
+    plan.real = old?.real
+    plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
+    let page = try? Files.read(folder.pagePath)
+    let hadShell = Files.exists(folder.shellPath)
+    try lesson.startAfresh(in: folder, plan: plan) {
+      try old?.realEngine?.clear()
+      if hadShell { try ShellPrograms.link(in: folder) }
+      if let page { try Files.write(page, to: folder.pagePath) }
+    }
+  }
+}
+
+extension Up {
+  /// The plan of `up --lab`.
+  static func plan(for lesson: Lesson, in folder: LabFolder, block: Int) throws -> LabPlan {
+    try parse([]).newPlan(folder, for: lesson, block: block, seed: LabSources.seed(of: lesson.document))
+  }
+}

@@ -1,0 +1,63 @@
+import LabClient
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Where a class is kept: its record, and a folder of labs that the other verbs do not see.
+package struct ClassFolder: Sendable {
+  /// Holds the server's lock and log, as a lab's folder does.
+  package let server: LabFolder
+  let labs: LabFolders
+
+  package init(name: String, among folders: LabFolders) {
+    server = LabFolders(state: folders.state + "/.classes", runtime: folders.runtime).lab(name)
+    labs = LabFolders(state: server.address + "/labs", runtime: folders.runtime)
+  }
+
+  package var recordPath: String { server.address + "/class.json" }
+  package var exists: Bool { Files.exists(recordPath) }
+
+  /// The names of all classes beside this one.
+  package var knownNames: [String] { Files.names(in: server.folders.state) }
+
+  package func lab(of number: Int) -> LabFolder { labs.lab("student\(number)") }
+
+  /// Ends the server and all labs, also those that a killed server has left running.
+  package func stop() throws(LabError) {
+    try server.stopIfRunning()
+    try stopLabs()
+  }
+
+  func stopLabs() throws(LabError) {
+    let running = labs.labs.filter { $0.holder != nil }
+    // All are told first, so that they write their state at the same time.
+    for lab in running { lab.send(SIGTERM) }
+    for lab in running { try lab.stopIfRunning() }
+  }
+
+  /// Ends the class, and removes all that it has.
+  package func clear() throws(LabError) {
+    try server.stopIfRunning()
+    for lab in labs.labs {
+      lab.send(SIGKILL)
+      _ = try lab.clear()
+    }
+    try Files.remove(server.address)
+  }
+}
+
+extension LabFolder {
+  /// Signals the lab's server, if it has one.
+  func send(_ signal: Int32) {
+    if let pid = holder?.pid, pid != ProcessFacts.pid, isHeld(by: pid) { kill(pid, signal) }
+  }
+
+  fileprivate func stopIfRunning() throws(LabError) {
+    do { try stop() } catch { if error != .notRunning(name) { throw error } }
+  }
+}

@@ -1,0 +1,86 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import TLS
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The class's port, with or without TLS.
+final class ClassListener {
+  private let classroom: Classroom
+  private let gateway: Gateway
+  private let tls: TLSContext?
+  private let limiter: ConnectionLimiter
+  private var socket: (any Channel)?
+  private var clients: [String: [ObjectIdentifier: any Channel]] = [:]
+
+  init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
+    (self.classroom, gateway) = (classroom, Gateway(classroom))
+    // A client may need a second file, for its lab.
+    limiter = ConnectionLimiter(fileLimit: ProcessFacts.descriptorLimit / 2, log: ProcessFacts.log)
+    do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(.webServer, own) } } catch
+    {
+      throw .refused("--tls-cert and --tls-key must be PEM files of one pair, without a passphrase: \(error.reason)")
+    }
+  }
+
+  /// Binds the port, and stores it so that the links outlive a restart.
+  func open() -> EventLoopFuture<Void> {
+    let (address, own) = (classroom.record.listen, NIOLoopBound(self, eventLoop: classroom.loop))
+    let bootstrap = ServerBootstrap(group: classroom.loop)
+      .serverChannelOption(.backlog, value: ListeningSocket.backlog)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(AcceptCounter(own.value.limiter, staysOpen: false))
+        }
+      }
+      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .childChannelOption(.socketOption(.so_keepalive), value: 1)
+      .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try own.value.accept(channel) } }
+    return bootstrap.bind(host: address.host, port: address.port == 0 ? ListenAddress.usualPort : address.port)
+      .assumeIsolated()
+      .flatMapError { [loop = classroom.loop] error in
+        address.port == 0 ? bootstrap.bind(host: address.host, port: 0) : loop.makeFailedFuture(error)
+      }
+      .flatMapErrorThrowing { error in
+        let reason = (error as? IOError).map { systemText($0.errnoCode) } ?? "\(error)"
+        throw LabError.cannotListen(address.description, reason: reason + ". Choose another address with --listen")
+      }
+      .flatMapThrowing { [self] channel in
+        socket = channel
+        try classroom.update { $0.listen.port = channel.localAddress?.port ?? 0 }
+      }.nonisolated()
+  }
+
+  /// Hangs up on everybody, and succeeds when no lab is being started any more.
+  func close() -> EventLoopFuture<Void> {
+    socket?.close(promise: nil)
+    for channel in clients.values.flatMap(\.values) { channel.close(promise: nil) }
+    return .andAllComplete(classroom.labs.values.map(\.idle), on: classroom.loop)
+  }
+
+  private func accept(_ channel: any Channel) throws {
+    let (peer, id) = (channel.remoteAddress?.ipAddress ?? "", ObjectIdentifier(channel))
+    // Enough for the whole class behind one address, and too few to use up this process's files.
+    if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats { throw Refusal(429, "too many connections") }
+    clients[peer, default: [:]][id] = channel
+    channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
+      clients[peer]?[id] = nil
+      if clients[peer]?.isEmpty == true { clients[peer] = nil }
+    }
+    if let tls {
+      try channel.pipeline.syncOperations.addHandler(TLSHandler(Result { () throws(TLSError) in try TLSSession(tls) }))
+    }
+    var policy = ListenerPolicy(node: nil, pages: nil, folder: classroom.folder.server.address)
+    (policy.bodyLimit, policy.idleLimit) = (1 << 20, .seconds(60))
+    try HTTPConnection.install(on: channel, endpoint: policy, service: gateway)
+  }
+}

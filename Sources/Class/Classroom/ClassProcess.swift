@@ -1,0 +1,65 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import TLS
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The process that serves a class, until it is told to stop.
+package struct ClassProcess {
+  private let folder: ClassFolder
+  private let lessons: [ClassLesson]
+  private let credentials: DockerCredentials?
+
+  package init(_ folder: ClassFolder, lessons: [ClassLesson], credentials: DockerCredentials?) {
+    (self.folder, self.lessons, self.credentials) = (folder, lessons, credentials)
+  }
+
+  /// Blocks the calling thread, which must be the process's only one so far. `ready` is called once students can come.
+  package func run(_ hold: LabLock, ready: () throws -> Void) throws {
+    let record = try ClassRecord(reading: folder)
+    try folder.labs.prepare()
+    prepareForChildren()
+    var signals = sigset_t()
+    sigemptyset(&signals)
+    for number in [SIGTERM, SIGINT] { sigaddset(&signals, number) }
+    pthread_sigmask(SIG_BLOCK, &signals, nil)
+
+    let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    let listener = try loop.submit { [folder, lessons, credentials] in
+      let classroom = Classroom(record, in: folder, lessons: lessons, loop: loop)
+      return NIOLoopBound(try ClassListener(classroom, credentials: credentials), eventLoop: loop)
+    }.wait()
+    try loop.flatSubmit { listener.value.open() }.wait()
+    loop.scheduleRepeatedAsyncTask(initialDelay: .seconds(3), delay: .seconds(3)) { [folder] _ in
+      // The folder was removed by hand, and no verb finds this process any more.
+      if hold.isAbandoned { kill(getpid(), SIGTERM) }
+      return loop.offload { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
+    }
+    hold.note(.running)
+    try ready()
+
+    var received: Int32 = 0
+    sigwait(&signals, &received)
+    hold.note(.stopping)
+    try loop.flatSubmit { listener.value.close() }.wait()
+    try folder.stopLabs()
+  }
+
+  /// The labs' servers are this program, and find their folders by the environment.
+  private func prepareForChildren() {
+    setenv("SWARMLAB_HOME", folder.labs.state, 1)
+    unsetenv("SWARMLAB_LAB")
+    // Nobody waits for a lab that ends.
+    signal(SIGCHLD, SIG_IGN)
+    signal(SIGPIPE, SIG_IGN)
+    ProcessFacts.raiseDescriptorLimit()
+  }
+}

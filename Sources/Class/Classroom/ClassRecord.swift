@@ -1,0 +1,98 @@
+import Control
+import Crypto
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A class's settings, keys and students: the file `class.json`.
+package struct ClassRecord: Sendable {
+  package struct Student: Sendable {
+    /// Never used again, so a removed student's files cannot become another's.
+    package var number: Int
+    package var name: String
+    var key: String
+
+    /// Opens only the student's published ports. The pages there can read their own address.
+    var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
+  }
+
+  package static let format: Int64 = 1
+
+  package var listen: ListenAddress = ListenAddress()
+  /// Where students reach the class, if that is not where it listens. It ends in a slash.
+  package var url: String?
+  /// The paths of PEM files.
+  package var tls: (certificate: String, key: String)?
+  package var seats: Int = 30
+  /// The files of `--lab`, which are offered before the built-in lessons.
+  package var lessonPaths: [String] = []
+  /// The `Lesson.id` that a new student gets.
+  package var lesson: String = ""
+  package var isOpen: Bool = true
+  package var students: [Student] = []
+  private var lastNumber: Int = 0
+  /// Short, because it is typed from a projector.
+  private(set) var joinKey: String = ClassRecord.newKey(length: 10)
+  private(set) var teacherKey: String = ClassRecord.newKey(length: 28)
+
+  package init() {}
+
+  /// Without the characters that are mistaken for others.
+  private static func newKey(length: Int) -> String {
+    let alphabet = Array("abcdefghjkmnpqrstuvwxyz23456789")
+    return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
+  }
+
+  mutating func addStudent(named name: String) -> Student {
+    lastNumber += 1
+    let student = Student(number: lastNumber, name: name, key: Self.newKey(length: 28))
+    students.append(student)
+    return student
+  }
+
+  private var baseURL: String { url ?? "\(tls == nil ? "http" : "https")://\(listen.reachable)/" }
+  package var joinURL: String { baseURL + "join/" + joinKey }
+  package var teacherURL: String { baseURL + "teacher/\(teacherKey)/" }
+
+  // MARK: The file
+
+  package init(reading folder: ClassFolder) throws(LabError) {
+    let stored = (try? JSON.parse(Files.read(folder.recordPath))) ?? .null
+    if let format = stored["format"].int, format > Self.format {
+      throw .refused("\(folder.recordPath) is of format \(format), which a later swarmlab wrote. Use that version.")
+    }
+    let damage = LabError.refused(
+      "\(folder.recordPath) cannot be read as a class. Put it back from a copy; `swarmlab class down` removes the class."
+    )
+    func key(_ value: JSON) throws(LabError) -> String {
+      guard let key = value.string, key.count >= 10 else { throw damage }
+      return key
+    }
+    guard let listen = stored["listen"].string.flatMap(ListenAddress.init), let seats = stored["seats"].int,
+      let lastNumber = stored["lastNumber"].int, let students = stored["students"].array
+    else { throw damage }
+    (self.listen, self.seats, self.lastNumber) = (listen, Int(seats), Int(lastNumber))
+    (joinKey, teacherKey) = (try key(stored["joinKey"]), try key(stored["teacherKey"]))
+    (url, isOpen) = (stored["url"].string, stored["open"] == true)
+    (lessonPaths, lesson) = (stored["lessonPaths"].strings, stored["lesson"].string ?? "")
+    if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
+    for student in students {
+      guard let number = student["number"].int, let name = student["name"].string else { throw damage }
+      self.students.append(Student(number: Int(number), name: name, key: try key(student["key"])))
+    }
+  }
+
+  package func write(to folder: ClassFolder) throws(LabError) {
+    let students = students.map {
+      ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key)] as JSON
+    }
+    let stored: JSON = [
+      "format": .int(Self.format), "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,
+      "tls": tls.map { .strings([$0.certificate, $0.key]) } ?? .null, "seats": .int(Int64(seats)),
+      "lessonPaths": .strings(lessonPaths), "lesson": .string(lesson), "open": .bool(isOpen),
+      "joinKey": .string(joinKey), "teacherKey": .string(teacherKey), "lastNumber": .int(Int64(lastNumber)),
+      "students": .array(students),
+    ]
+    try Files.write(Array((stored.text + "\n").utf8), to: folder.recordPath)
+  }
+}

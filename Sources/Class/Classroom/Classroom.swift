@@ -1,0 +1,106 @@
+import Crypto
+import EngineTypes
+import LabStore
+import LiveBackend
+import NIOCore
+import OSSupport
+import SimBase
+
+/// A running class: its record and its students' labs. It lives on one event loop.
+final class Classroom {
+  let folder: ClassFolder
+  let lessons: [ClassLesson]
+  let loop: any EventLoop
+  private(set) var record: ClassRecord
+  private(set) var labs: [Int: StudentLab] = [:]
+  /// By the digests of the keys, so that the time of a lookup tells nothing about them.
+  private var byKey: [[UInt8]: StudentLab] = [:]
+  private var bySiteKey: [[UInt8]: StudentLab] = [:]
+
+  private static let longestName: Int = 60
+
+  /// There is at least one lesson.
+  init(_ record: ClassRecord, in folder: ClassFolder, lessons: [ClassLesson], loop: any EventLoop) {
+    (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
+    for student in record.students { add(student) }
+  }
+
+  /// A change counts once it is on the disk.
+  @discardableResult
+  func update<Result>(_ change: (inout ClassRecord) -> Result) throws(Refusal) -> Result {
+    var changed = record
+    let result = change(&changed)
+    do { try changed.write(to: folder) } catch {
+      ProcessFacts.log("\(error)")
+      throw Refusal(500, "the class cannot be stored; its log says why")
+    }
+    record = changed
+    return result
+  }
+
+  // MARK: Students
+
+  func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
+  func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
+
+  func join(as typedName: String) throws(Refusal) -> ClassRecord.Student {
+    if !record.isOpen { throw Refusal(403, "This class is closed to new students. Ask your teacher to open it.") }
+    let name = try Self.checkedName(typedName)
+    if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
+      throw Refusal(409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
+    }
+    if record.students.count >= record.seats {
+      throw Refusal(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
+    }
+    let student = try update { $0.addStudent(named: name) }
+    add(student).start()
+    return student
+  }
+
+  func remove(_ lab: StudentLab) throws(Refusal) -> EventLoopFuture<Void> {
+    try update { $0.students.removeAll { $0.number == lab.student.number } }
+    labs[lab.student.number] = nil
+    (byKey, bySiteKey) = (byKey.filter { $0.value !== lab }, bySiteKey.filter { $0.value !== lab })
+    return lab.remove()
+  }
+
+  @discardableResult
+  private func add(_ student: ClassRecord.Student) -> StudentLab {
+    let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in presentLesson(of: $0) }
+    labs[student.number] = lab
+    byKey[SHA256.digest(student.key.utf8)] = lab
+    bySiteKey[SHA256.digest(student.siteKey.utf8)] = lab
+    return lab
+  }
+
+  private static func checkedName(_ typed: String) throws(Refusal) -> String {
+    let name = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    if name.unicodeScalars.allSatisfy({ $0 == " " || $0.properties.isDefaultIgnorableCodePoint }) {
+      throw Refusal(400, "Enter your name.")
+    }
+    if name.count > longestName || name.utf8.count > 10 * longestName {
+      throw Refusal(400, "A name has \(longestName) characters at most.")
+    }
+    if name.printable != name { throw Refusal(400, "This name has control characters. Type it instead of pasting it.") }
+    return name
+  }
+
+  // MARK: Lessons
+
+  func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
+
+  /// The one that a student has, or else the class's.
+  func presentLesson(of lab: StudentLab) -> ClassLesson {
+    lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
+  }
+
+  /// The one after the class's, in the same language if there is one.
+  var nextLesson: ClassLesson? {
+    let rest = lessons.drop { $0.lesson.id != record.lesson }
+    guard let present = rest.first?.lesson else { return nil }
+    let later = rest.filter { $0.lesson.name != present.name }
+    let isChosen = { (lesson: ClassLesson) in self.record.lessonPaths.contains(lesson.lesson.path) }
+    return later.first(where: isChosen)
+      ?? later.first { $0.lesson.isKorean == present.isKorean && $0.lesson.name > present.name } ?? later.first
+  }
+}

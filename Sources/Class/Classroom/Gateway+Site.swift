@@ -1,0 +1,68 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import SimBase
+
+/// A student's published ports, through the lab's own proxy, which leads only to its nodes.
+///
+/// The student decides what they serve, and the teacher may open it. So every answer is sandboxed: it has no origin, no
+/// storage and no cookies, and loads nothing from elsewhere.
+extension Gateway {
+  private static let sandboxHeaders: [HTTPHeader] = [
+    HTTPHeader(
+      "Content-Security-Policy",
+      "sandbox allow-scripts allow-forms; default-src 'self' 'unsafe-inline' data:; form-action 'self'; frame-ancestors 'none'"
+    ),
+    HTTPHeader("Referrer-Policy", "no-referrer"), HTTPHeader("X-Content-Type-Options", "nosniff"),
+    HTTPHeader("Cache-Control", "no-store"),
+  ]
+
+  /// `path` is `NODE/PORT/…`.
+  func serveSite(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
+    throws(Refusal)
+  {
+    try admit(to: lab)
+    let parts = path.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
+    guard parts.count == 3, let port = UInt16(parts[1]),
+      ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(request.method)
+    else { throw .notFound }
+    let host = "\(parts[0]):\(port)"
+    let headers = request.headers.filter { ["accept", "content-type", "user-agent"].contains($0.name.lowercased()) }
+    let onward = EngineRequest(
+      request.method, "http://\(host)/\(parts[2])\(request.target.drop { $0 != "?" })",
+      headers: headers + [HTTPHeader("Host", host)], body: request.body)
+    let root = "./" + String(repeating: "../", count: parts[2].count { $0 == "/" })
+    lab.requestCount += 1
+    lab.call(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
+      lab.requestCount -= 1
+      switch result {
+      case .success(let answer): Self.pass(answer, of: host, root: root, to: client)
+      case .failure(let error): client.refuse(error)
+      }
+    }
+  }
+
+  /// The service believes that it is at `/`. Its links and redirects are made to begin at `root`.
+  private static func pass(_ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection) {
+    let type = answer.header("Content-Type") ?? "text/plain"
+    var (headers, body) = (sandboxHeaders + [HTTPHeader("Content-Type", type)], answer.body)
+    if let location = answer.header("Location") {
+      let path = location.urlParts.host == host ? location.urlParts.path : location
+      // Anything else could lead the browser to the teacher's own machine.
+      guard path.hasPrefix("/") || !path.contains(":") else {
+        return client.refuse(502, "the service redirects to \(location), which is outside this port")
+      }
+      headers.append(HTTPHeader("Location", path.hasPrefix("/") ? root + path.dropFirst() : "./" + path))
+    }
+    if type.lowercased().hasPrefix("text/html"), var text = String(validating: body, as: UTF8.self) {
+      for attribute in ["href", "src", "action"] {
+        for quote in ["\"", "'"] {
+          text = text.replacing("\(attribute)=\(quote)/", with: "\(attribute)=\(quote)\(root)")
+        }
+      }
+      body = Array(text.utf8)
+    }
+    client.answer(EngineResponse(status: answer.status < 200 ? 502 : answer.status, headers: headers), body)
+  }
+}

@@ -1,0 +1,80 @@
+import Dashboard
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+
+/// A student's routes: those of the lab's dashboard, and two that work when the lab does not.
+extension Gateway {
+  private static let mostRequests: Int = 24
+  private static let mostPages: Int = 4
+  private static let socketHeaders: Set<String> = [
+    "connection", "upgrade", "sec-websocket-key", "sec-websocket-version",
+  ]
+
+  func serveStudent(_ request: EngineRequest, _ path: Substring, _ lab: StudentLab, _ client: HTTPConnection)
+    throws(Refusal)
+  {
+    try admit(to: lab)
+    switch (request.method, path) {
+    case ("GET", "about"):
+      client.answer(json: [
+        "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
+        "sites": .string("../../site/\(lab.student.siteKey)/"), "problem": lab.problem.map(JSON.string) ?? .null,
+      ])
+    case ("POST", "lesson"):
+      let lesson = try request.object["id"].isNull ? classroom.presentLesson(of: lab) : lesson(in: request)
+      try lab.takeStart()
+      client.answer(after: lab.renew(for: lesson))
+    case ("GET", _), ("POST", _):
+      let isPage = path == "desk"
+      if isPage, lab.pageCount >= Self.mostPages { throw Refusal(429, "this lab is open in too many pages") }
+      let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
+      relay(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
+    default: throw .notFound
+    }
+  }
+
+  func admit(to lab: StudentLab) throws(Refusal) {
+    if lab.requestCount >= Self.mostRequests || !lab.requestLimit.take() {
+      throw Refusal(429, "too many requests for this lab. Close some of its pages")
+    }
+  }
+
+  func lesson(in request: EngineRequest) throws(Refusal) -> ClassLesson {
+    guard let lesson = classroom.lesson(withID: try request.object["id"].string) else {
+      throw Refusal(400, "the class has no lesson of this `id`")
+    }
+    return lesson
+  }
+
+  private func relay(_ request: EngineRequest, _ isPage: Bool, to lab: StudentLab, _ client: HTTPConnection) {
+    func count(_ step: Int) {
+      lab.requestCount += step
+      if isPage { lab.pageCount += step }
+    }
+    count(1)
+    lab.call(\.page).whenComplete { [self] result in
+      switch result {
+      case .success(let call) where client.isWaiting:
+        relays[ObjectIdentifier(client)] = (call, lab)
+        return call.relay(request, to: client) { [self] in
+          relays[ObjectIdentifier(client)] = nil
+          count(-1)
+        }
+      case .success(let call): call.cancel()
+      case .failure(let error): client.refuse(error)
+      }
+      count(-1)
+    }
+  }
+}
+
+extension HTTPConnection {
+  /// Answers with `{}` once the work is done, or with its error.
+  func answer(after work: EventLoopFuture<Void>) {
+    work.assumeIsolated().whenComplete { [self] result in
+      if case .failure(let error) = result { refuse(error) } else { answer(json: [:]) }
+    }
+  }
+}

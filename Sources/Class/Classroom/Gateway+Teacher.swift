@@ -1,0 +1,97 @@
+import Control
+import Dashboard
+import EngineTypes
+import HTTP
+import LabStore
+import LiveBackend
+import NIOCore
+import SimBase
+
+/// The teacher's routes; `docs/FEED.md` lists them.
+extension Gateway {
+  func serveTeacher(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(Refusal) {
+    switch (request.method, path) {
+    case ("GET", "roster"): withReport(for: client) { [self] in client.answer(json: roster($0)) }
+    case ("GET", "results.csv"):
+      withReport(for: client) { report in
+        var head = EngineResponse.page("text/csv; charset=utf-8")
+        head.headers.append(HTTPHeader("Content-Disposition", "attachment; filename=results.csv"))
+        client.answer(head, Array(report.csv.utf8))
+      }
+    case ("POST", "joins"):
+      guard let isOpen = try request.object["open"].bool else { throw Refusal(400, "send `open`: true or false") }
+      try classroom.update { $0.isOpen = isOpen }
+      client.answer(json: [:])
+    case ("POST", "lesson"): try giveToAll(lesson(in: request), client)
+    case ("POST", "fault"): try injectInAll(request.object["words"].strings, client)
+    case ("POST", "reset"):
+      let lab = try lab(in: request)
+      client.answer(after: lab.renew(for: classroom.presentLesson(of: lab)))
+    case ("POST", "remove"): client.answer(after: try classroom.remove(lab(in: request)))
+    default: throw .notFound
+    }
+  }
+
+  private func lab(in request: EngineRequest) throws(Refusal) -> StudentLab {
+    guard let number = try request.object["student"].int, let lab = classroom.labs[Int(number)] else {
+      throw Refusal(400, "the class has no `student` of this number")
+    }
+    return lab
+  }
+
+  private func withReport(for client: HTTPConnection, _ use: @escaping (ClassReport) -> Void) {
+    let (record, folder) = (classroom.record, classroom.folder)
+    classroom.loop.offload { ClassReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
+  }
+
+  private func roster(_ report: ClassReport) -> JSON {
+    let students = report.json { [self] student in
+      let lab = classroom.labs[student.number]
+      return [
+        "lab": .string("../../lab/\(student.key)/"), "online": .bool(lab?.pageCount ?? 0 > 0),
+        "problem": lab?.problem.map(JSON.string) ?? .null,
+      ]
+    }
+    return .merging(
+      students,
+      [
+        "lessons": .array(classroom.lessons.map(\.json)), "now": .int(date.unixNanoseconds / 1_000_000_000),
+        "next": classroom.nextLesson.map { .string($0.lesson.id) } ?? .null,
+      ])
+  }
+
+  /// Students who have that lesson already keep their labs.
+  private func giveToAll(_ lesson: ClassLesson, _ client: HTTPConnection) throws(Refusal) {
+    try classroom.update { $0.lesson = lesson.lesson.id }
+    forAll(client) { [classroom] lab in
+      if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
+        return classroom.loop.makeFailedFuture(Refusal(409, "has this lesson already"))
+      }
+      return lab.renew(for: lesson)
+    }
+  }
+
+  private func injectInAll(_ words: [String], _ client: HTTPConnection) throws(Refusal) {
+    if words.isEmpty { throw Refusal(400, "name a fault, as after `swarmlab chaos`: kill leader") }
+    let request = EngineRequest("POST", "/chaos", body: Array((["words": .strings(words)] as JSON).text.utf8))
+    forAll(client) { lab in
+      lab.call(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
+        let body = try JSON.parse(answer.body)
+        if answer.status >= 400 { throw Refusal(answer.status, body["message"].string ?? "refused") }
+        if body["moot"] == true { throw Refusal(409, body["reason"].string ?? "that is so already") }
+      }.nonisolated()
+    }
+  }
+
+  /// Answers with the number of labs in which the work was `done`, and the students who were `skipped`, with the reason.
+  private func forAll(_ client: HTTPConnection, _ work: (StudentLab) -> EventLoopFuture<Void>) {
+    let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }
+    EventLoopFuture.whenAllComplete(labs.map(work), on: classroom.loop).assumeIsolated().whenSuccess { results in
+      var skipped: [JSON] = []
+      for case (let lab, .failure(let error)) in zip(labs, results) {
+        skipped.append(["name": .string(lab.student.name), "reason": .string("\(error)")])
+      }
+      client.answer(json: ["done": .int(Int64(labs.count - skipped.count)), "skipped": .array(skipped)])
+    }
+  }
+}

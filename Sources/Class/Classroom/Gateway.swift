@@ -1,0 +1,131 @@
+import Crypto
+import Dashboard
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+
+/// The class's one listener: it checks each request's key and origin, and passes it on.
+///
+/// | Path | For |
+/// |---|---|
+/// | `/join/KEY` | whoever has the join link |
+/// | `/lab/KEY/…` | one student: the dashboard of that lab |
+/// | `/site/KEY/NODE/PORT/…` | what that student's services serve |
+/// | `/teacher/KEY/…` | the teacher |
+///
+/// There are no cookies, and all links are relative, so that a reverse proxy may put a path before these.
+final class Gateway: HTTPService {
+  let classroom: Classroom
+  /// What is being passed on for each client.
+  var relays: [ObjectIdentifier: (call: LabCall, lab: StudentLab)] = [:]
+  private var joinLimits: [String: RateLimit] = [:]
+
+  init(_ classroom: Classroom) { self.classroom = classroom }
+
+  func received(_ request: EngineRequest, from client: HTTPConnection) {
+    do { try route(request, client) } catch { client.refuse(error) }
+  }
+
+  private func route(_ request: EngineRequest, _ client: HTTPConnection) throws(Refusal) {
+    var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
+    let (area, key, rest) = (parts.popFirst() ?? "", parts.popFirst() ?? "", parts.popFirst())
+    let isDocument = request.method == "GET" && rest?.isEmpty != false
+    try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
+    let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
+    func show(_ page: [UInt8]) {
+      // `dashboard` is where a page moves once it has stored its key. The document holds nothing of the class.
+      if rest != nil || key == "dashboard" { return client.answer(html: page) }
+      client.answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", key + "/")]), [])
+    }
+    let isKeyless = isDocument && key == "dashboard" && rest == nil
+    switch (area, lab) {
+    case ("join", _) where rest == nil && key.lowercased().isKey(classroom.record.joinKey): try join(request, client)
+    case ("site", let lab?): try serveSite(request, rest ?? "", of: lab, client)
+    case ("lab", _) where isDocument && (isKeyless || lab != nil): show(DashboardPage.dashboard)
+    case ("lab", let lab?): try serveStudent(request, rest ?? "", lab, client)
+    case ("teacher", _) where isKeyless || key.isKey(classroom.record.teacherKey):
+      if isDocument { show(DashboardPage.teacher) } else { try serveTeacher(request, rest ?? "", client) }
+    default:
+      throw Refusal(403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
+    }
+  }
+
+  /// Without the query, and without the path of `--url` if the reverse proxy has left that on.
+  private func localPath(of request: EngineRequest) -> Substring {
+    let path = request.target.prefix { $0 != "?" }
+    guard let prefix = classroom.record.url?.urlParts.path, prefix != "/", path.hasPrefix(prefix) else { return path }
+    return path.dropFirst(prefix.count - 1)
+  }
+
+  /// Refuses what a page of another site sends, but not a link that leads here. A service's pages are sandboxed, so
+  /// theirs is no origin at all.
+  private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(Refusal) {
+    let site = request.header("Sec-Fetch-Site")
+    let isAllowed: Bool
+    if let origin = request.header("Origin") {
+      let hosts = [request.header("Host"), request.header("X-Forwarded-Host"), classroom.record.url?.urlParts.host]
+      isAllowed =
+        origin == "null"
+        ? isSite : site == "same-origin" || hosts.contains { $0?.lowercased() == origin.urlParts.host.lowercased() }
+    } else {
+      let isLink = isDocument && request.header("Sec-Fetch-Dest") == "document"
+      isAllowed = isSite || isLink || ["same-origin", "none"].contains(site ?? "none")
+    }
+    if isAllowed { return }
+    throw Refusal(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
+  }
+
+  private func join(_ request: EngineRequest, _ client: HTTPConnection) throws(Refusal) {
+    if request.method == "GET" { return client.answer(html: DashboardPage.join) }
+    if request.method != "POST" { throw .notFound }
+    joinLimits = joinLimits.filter { !$0.value.isFull }
+    // A whole room may share one address, and its pages try again by themselves.
+    if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].take() {
+      throw Refusal(429, "Many are joining at once. Try again in a moment.")
+    }
+    let student = try classroom.join(as: try request.object["name"].string ?? "")
+    client.answer(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
+  }
+
+  // MARK: Streams
+
+  private func relay(of client: HTTPConnection) -> (call: LabCall, lab: StudentLab)? {
+    relays[ObjectIdentifier(client)]
+  }
+
+  func received(_ bytes: [UInt8], from client: HTTPConnection) {
+    guard let (call, lab) = relay(of: client) else { return }
+    if !lab.uploadLimit.take(bytes.count + 64) || !call.write(bytes) { call.cancel() }
+  }
+
+  func closedWriting(_ client: HTTPConnection) { hungUp(client) }
+  func hungUp(_ client: HTTPConnection) { relay(of: client)?.call.cancel() }
+  func fellBehind(_ client: HTTPConnection, _ isBehind: Bool) { relay(of: client)?.call.setReading(!isBehind) }
+  var unreadLimit: Int { 4 << 20 }
+  var log: (String) -> Void { ProcessFacts.log }
+  var date: Timestamp { WallClock.system.date() }
+}
+
+extension StringProtocol {
+  fileprivate func isKey(_ key: String) -> Bool { SHA256.digest(utf8) == SHA256.digest(key.utf8) }
+}
+
+extension String {
+  /// Of `scheme://host/path`. The host has its port.
+  package var urlParts: (host: String, path: String) {
+    let rest = firstRange(of: "://").map { self[$0.upperBound...] } ?? ""
+    return (String(rest.prefix { $0 != "/" }), String(rest.drop { $0 != "/" }))
+  }
+}
+
+extension EngineRequest {
+  var object: JSON {
+    get throws(Refusal) {
+      guard let body = try? JSON.parse(body), body.fields != nil else { throw Refusal(400, "send a JSON object") }
+      return body
+    }
+  }
+}

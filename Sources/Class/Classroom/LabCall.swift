@@ -1,0 +1,88 @@
+import EngineTypes
+import HTTP
+import NIOCore
+
+/// One request to a socket of a student's lab.
+final class LabCall: ChannelInboundHandler {
+  typealias InboundIn = ByteBuffer
+
+  private let channel: any Channel
+  private let http: HTTPClientHandler
+  private var onBytes: ([UInt8]) -> Void = { _ in }
+  private var onEnd: ((_ isWhole: Bool) -> Void)?
+
+  /// Nothing of an answer that is read whole may be larger, or later.
+  private static let largestBody: Int = 2 << 20
+  private static let patience: TimeAmount = .seconds(20)
+
+  init(on channel: any Channel) throws {
+    (self.channel, http) = (channel, try HTTPClientHandler(on: channel))
+    try channel.pipeline.syncOperations.addHandler(self)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { onBytes(Array(buffer: unwrapInboundIn(data))) }
+  func channelInactive(context: ChannelHandlerContext) { end(isWhole: false) }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { end(isWhole: false) }
+
+  private func end(isWhole: Bool) {
+    let onEnd = onEnd
+    (self.onEnd, onBytes) = (nil, { _ in })
+    channel.close(promise: nil)
+    onEnd?(isWhole)
+  }
+
+  /// Sends a request, and reads the whole answer.
+  func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
+    let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
+    var (answer, failure) = (EngineResponse(status: 0), Refusal(502, "the lab closed the connection"))
+    let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) { [self] in
+      failure = Refusal(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
+      end(isWhole: false)
+    }
+    http.onHead = { answer = $0 }
+    onBytes = { [self] in
+      answer.body += $0
+      if answer.body.count <= Self.largestBody { return }
+      failure = Refusal(502, "the answer is larger than the limit of \(Self.largestBody >> 20) MiB")
+      end(isWhole: false)
+    }
+    onEnd = { isWhole in
+      timer.cancel()
+      promise.completeWith(isWhole ? .success(answer) : .failure(failure))
+    }
+    send(request)
+    return promise.futureResult
+  }
+
+  /// Sends a request, and passes the answer on as it comes: a document, a stream or a web socket. `done` is called
+  /// before the client's connection goes on to its next request.
+  func relay(_ request: EngineRequest, to client: HTTPConnection, done: @escaping () -> Void) {
+    http.onHead = { head in
+      var head = head
+      head.headers.removeAll { ["content-length", "transfer-encoding", "date"].contains($0.name.lowercased()) }
+      client.begin(head)
+    }
+    onBytes = client.send
+    onEnd = { isWhole in
+      done()
+      if client.isWaiting { return client.refuse(502, "the lab has stopped") }
+      if isWhole { client.end() } else { client.drop() }
+    }
+    send(request)
+  }
+
+  private func send(_ request: EngineRequest) {
+    http.onEnd = { [weak self] _ in self?.end(isWhole: true) }
+    if channel.isActive { http.send(request, host: "localhost") } else { end(isWhole: false) }
+  }
+
+  /// Sends bytes of a web socket. False if the lab has stopped reading.
+  func write(_ bytes: [UInt8]) -> Bool {
+    channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
+    return channel.isWritable
+  }
+
+  func setReading(_ isReading: Bool) { _ = channel.setOption(.autoRead, value: isReading) }
+
+  func cancel() { end(isWhole: false) }
+}

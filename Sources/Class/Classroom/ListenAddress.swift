@@ -1,0 +1,40 @@
+import NIOCore
+
+/// Where a class listens.
+package struct ListenAddress: Sendable, CustomStringConvertible {
+  package private(set) var host: String = "127.0.0.1"
+  /// 0 until a free one was chosen.
+  package var port: Int = 0
+
+  /// Tried first if no port is given.
+  static let usualPort: Int = 8700
+
+  package init() {}
+
+  /// Reads `IP`, `IP:PORT`, `[IPv6]:PORT`, `localhost:PORT` or `:PORT`, which means all addresses.
+  package init?(_ text: String) {
+    var host = text[...]
+    if let colon = text.lastIndex(of: ":"), !Self.isIP(text), !text.hasSuffix("]") {
+      guard let port = UInt16(text[text.index(after: colon)...]) else { return nil }
+      (host, self.port) = (text[..<colon], Int(port))
+    }
+    if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
+    self.host = ["": "0.0.0.0", "localhost": "127.0.0.1"][String(host)] ?? String(host)
+    if text.isEmpty || !Self.isIP(self.host) { return nil }
+  }
+
+  private static func isIP(_ text: String) -> Bool { (try? SocketAddress(ipAddress: text, port: 0)) != nil }
+
+  package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  package var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" }
+
+  /// The address for links. In place of all addresses it has this machine's on its network.
+  var reachable: String {
+    guard ["0.0.0.0", "::"].contains(host) else { return description }
+    let virtualDevices = ["lo", "docker", "br-", "bridge", "veth", "virbr", "vmnet", "vboxnet", "utun", "tun"]
+    let device = ((try? System.enumerateDevices()) ?? []).first { device in
+      device.address?.protocol == .inet && !virtualDevices.contains(where: device.name.hasPrefix)
+    }
+    return "\(device?.address?.ipAddress ?? "127.0.0.1"):\(port)"
+  }
+}

@@ -1,0 +1,27 @@
+import NIOCore
+
+/// A token bucket.
+struct RateLimit {
+  private let burst: Double
+  private let perSecond: Double
+  private var tokens: Double
+  private var updatedAt: NIODeadline = .now()
+
+  init(burst: Double, perSecond: Double) { (self.burst, self.perSecond, tokens) = (burst, perSecond, burst) }
+
+  private func tokens(at now: NIODeadline) -> Double {
+    min(burst, tokens + Double((now - updatedAt).nanoseconds) / 1e9 * perSecond)
+  }
+
+  /// Whether it is as if nothing had been taken.
+  var isFull: Bool { tokens(at: .now()) >= burst }
+
+  /// Takes tokens if there are enough.
+  mutating func take(_ count: Int = 1) -> Bool {
+    let now = NIODeadline.now()
+    (tokens, updatedAt) = (tokens(at: now), now)
+    if tokens < Double(count) { return false }
+    tokens -= Double(count)
+    return true
+  }
+}

@@ -1,0 +1,133 @@
+import HTTP
+import LabClient
+import LabStore
+import LiveBackend
+import NIOCore
+import NIOPosix
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Looks after one student's lab, which is a process of its own: starts it when it is needed, and replaces it.
+///
+/// That work blocks, so it runs on a thread, one job after another. Requests wait for the jobs of their own lab only.
+final class StudentLab {
+  let student: ClassRecord.Student
+  let folder: LabFolder
+  /// Why the lab does not run, for the student and the teacher.
+  private(set) var problem: String?
+  var requestLimit: RateLimit = RateLimit(burst: 200, perSecond: 40)
+  var uploadLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
+  /// The requests under way, and how many of them are the terminals of a page.
+  var requestCount: Int = 0
+  var pageCount: Int = 0
+  /// Each new process may use a burst of CPU time, so starts are limited too.
+  private var startLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
+  private let loop: any EventLoop
+  private var lastJob: EventLoopFuture<Void>
+  private var jobCount: Int = 0
+  private var isRemoved: Bool = false
+  /// The lesson for a lab that is not there.
+  private let presentLesson: (StudentLab) -> ClassLesson
+
+  init(
+    _ student: ClassRecord.Student, in folder: ClassFolder, loop: any EventLoop,
+    presentLesson: @escaping (StudentLab) -> ClassLesson
+  ) {
+    (self.student, self.folder, self.loop) = (student, folder.lab(of: student.number), loop)
+    (self.presentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
+  }
+
+  /// Succeeds when no job is left.
+  var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
+
+  // MARK: Requests
+
+  /// Connects to one of the lab's sockets, and starts the lab if it does not run.
+  func call(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
+    func connect() -> EventLoopFuture<any Channel> {
+      // A file of the editor is one message.
+      ClientBootstrap(group: loop).channelOption(.writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20))
+        .connect(unixDomainSocketPath: folder.sockets[keyPath: socket])
+    }
+    return idle.assumeIsolated().flatMap { connect() }
+      .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
+      .flatMapThrowing { try LabCall(on: $0) }
+  }
+
+  func takeStart() throws(Refusal) {
+    if !startLimit.take() { throw Refusal(429, "this lab was started too often. Try again in 20 seconds") }
+  }
+
+  // MARK: Jobs
+
+  /// Makes the lab, or resumes it after a stop or a crash.
+  @discardableResult
+  func start() -> EventLoopFuture<Void> {
+    if jobCount > 0 { return lastJob }
+    do { try takeStart() } catch { return loop.makeFailedFuture(error) }
+    let lesson = presentLesson(self)
+    return run { folder in
+      if !Files.exists(folder.formedPath) { return try Self.make(folder, for: lesson) }
+      if Self.isOverDiskLimit(folder) { throw Self.diskRefusal }
+      folder.awaitEnd()
+      guard let hold = try folder.take(under: folder.folders.lock()) else { return }
+      try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: { _ in })
+    }
+  }
+
+  /// Replaces the lab by a new one for a lesson.
+  func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
+    // Also one that is still starting, and would keep this job waiting.
+    folder.send(SIGKILL)
+    return run { try Self.make($0, for: lesson) }
+  }
+
+  /// Removes the lab and the student's results.
+  func remove() -> EventLoopFuture<Void> {
+    folder.send(SIGKILL)
+    defer { isRemoved = true }
+    return run { folder in
+      _ = try folder.clear()
+      try Files.removeFile(StudentResults.path(of: folder))
+    }
+  }
+
+  /// Ends a lab whose folder has grown beyond its limit. It blocks.
+  static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.send(SIGKILL) } }
+
+  private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
+    Files.totalSize(of: folder.address) > StudentLimits.diskBytes
+  }
+
+  private static let diskRefusal: Refusal = Refusal(
+    507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
+
+  private static func make(_ folder: LabFolder, for lesson: ClassLesson) throws {
+    var plan = lesson.plan
+    plan.name = folder.name
+    try lesson.lesson.startAfresh(in: folder, plan: plan) {
+      try StudentResults.update(of: folder) { $0.begin(lesson.lesson) }
+    }
+  }
+
+  private func run(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
+    if isRemoved { return loop.makeFailedFuture(Refusal(403, "this student was removed from the class")) }
+    jobCount += 1
+    lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
+      .always { [self] _ in (jobCount, problem) = (jobCount - 1, nil) }
+      .flatMapErrorThrowing { [self] error in
+        // The details have paths of this machine, and are for the teacher alone.
+        ProcessFacts.log("\(folder.name): \(error)")
+        let cause = (error as? Refusal)?.description ?? "the class's log says why"
+        let problem = "The lab cannot start: \(cause). Restarting the lesson gives a new one."
+        self.problem = problem
+        throw Refusal(503, problem)
+      }.nonisolated()
+    return lastJob
+  }
+}

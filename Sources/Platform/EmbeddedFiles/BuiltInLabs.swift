@@ -1,0 +1,34 @@
+import OSSupport
+
+/// The lessons, tutorials and example files in the binary. A file of the user's with the same name comes first.
+package enum BuiltInLabs {
+  package static let names: [String] = EmbeddedFiles.labs.keys.sorted()
+
+  /// The names of the lessons, then those of the tutorials, whose numbers begin with 0.
+  package static let lessons: [String] = {
+    let all = names.filter { $0.hasSuffix(".lab.md") }
+    return all.filter { !$0.hasPrefix("0") } + all.filter { $0.hasPrefix("0") }
+  }()
+
+  /// The first heading of a lesson.
+  package static func title(of name: String) -> String {
+    bytes(of: name).split(separator: 0x0A).first { $0.starts(with: "# ".utf8) }
+      .map { String(decoding: $0.dropFirst(2), as: UTF8.self) } ?? name
+  }
+
+  /// The file name that a word stands for: `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
+  package static func name(of word: String) -> String? {
+    names.first { name in
+      guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(word) }
+      let number = String(name.prefix(3)) + (name.hasSuffix(".ko.lab.md") ? ".ko" : "")
+      return [name, "labs/" + name, String(name.dropLast(".lab.md".count)), number].contains(word)
+    }
+  }
+
+  /// The built-in file to use in place of a path at which there is no file.
+  package static func substitute(for path: String) -> String? {
+    !Files.exists(path) || Files.isFolder(path) ? name(of: path) : nil
+  }
+
+  package static func bytes(of name: String) -> [UInt8] { Array(EmbeddedFiles.labs[name, default: ""].utf8) }
+}

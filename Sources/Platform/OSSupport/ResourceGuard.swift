@@ -1,0 +1,77 @@
+import Synchronization
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Holds this process to a share of one core and an amount of memory, without privileges.
+///
+/// The system sends a signal for each slice of processor time that the process has used, so an idle one costs nothing. The
+/// handler sleeps if the process is ahead of its share, and aborts it if it has grown too large.
+package enum ResourceGuard {
+  private static let slice: Int64 = 20_000_000
+  private static let memoryLimit: Atomic<Int> = Atomic(.max)
+  /// The wall time in which a slice is earned, and how far the process may be ahead; in nanoseconds.
+  private static let slicePeriod: Atomic<Int64> = Atomic(0)
+  private static let allowedLead: Atomic<Int64> = Atomic(0)
+  /// When all slices that were used will have been earned.
+  private static let earnedAt: Atomic<Int64> = Atomic(0)
+
+  /// `burstSeconds` of processor time may be used at full speed.
+  package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int) {
+    memoryLimit.store(memoryBytes, ordering: .relaxed)
+    slicePeriod.store(slice * 100 / Int64(cpuPercent), ordering: .relaxed)
+    allowedLead.store(Int64(burstSeconds) * 1_000_000_000 * 100 / Int64(cpuPercent), ordering: .relaxed)
+    // Once outside the handler, where the statics that it uses may still be initialised.
+    checkUsage()
+    var action = sigaction()
+    #if canImport(Darwin)
+      action.__sigaction_u.__sa_handler = { _ in ResourceGuard.checkUsage() }
+    #else
+      action.__sigaction_handler.sa_handler = { _ in ResourceGuard.checkUsage() }
+    #endif
+    action.sa_flags = SA_RESTART
+    sigaction(SIGPROF, &action, nil)
+    var timer = itimerval()
+    timer.it_interval.tv_usec = .init(slice / 1_000)
+    timer.it_value = timer.it_interval
+    #if canImport(Darwin)
+      setitimer(ITIMER_PROF, &timer, nil)
+    #else
+      setitimer(__itimer_which_t(ITIMER_PROF.rawValue), &timer, nil)
+    #endif
+  }
+
+  /// Runs in a signal handler: it must not allocate or lock.
+  private static func checkUsage() {
+    let savedError = errno
+    defer { errno = savedError }
+    if peakMemory > memoryLimit.load(ordering: .relaxed) {
+      let message: StaticString = "swarmlab: this process is beyond its memory limit, and ends\n"
+      write(STDERR_FILENO, message.utf8Start, message.utf8CodeUnitCount)
+      abort()
+    }
+    var time = timespec()
+    clock_gettime(CLOCK_MONOTONIC, &time)
+    let now = Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+    _ = earnedAt.max(now, ordering: .relaxed)
+    let earned = earnedAt.add(slicePeriod.load(ordering: .relaxed), ordering: .relaxed).newValue
+    let excess = earned - now - allowedLead.load(ordering: .relaxed)
+    if excess <= 0 { return }
+    var pause = timespec(tv_sec: Int(excess / 1_000_000_000), tv_nsec: Int(excess % 1_000_000_000))
+    nanosleep(&pause, nil)
+  }
+
+  private static var peakMemory: Int {
+    var usage = rusage()
+    #if canImport(Darwin)
+      getrusage(RUSAGE_SELF, &usage)
+      return usage.ru_maxrss
+    #else
+      getrusage(RUSAGE_SELF.rawValue, &usage)
+      return usage.ru_maxrss << 10
+    #endif
+  }
+}

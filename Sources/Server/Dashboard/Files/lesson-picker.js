@@ -1,0 +1,55 @@
+// The dialog that lists, switches and restarts lessons. Each of these makes the lab anew.
+import { labPath } from './address.js';
+import { el, patch } from './dom.js';
+import { requestJSON } from './request.js';
+
+export class LessonPicker {
+  #dialog = el('dialog', { id: 'lessons', 'aria-labelledby': 'lessons-title' });
+  #status = el('p', { role: 'status' });
+  #desk;
+
+  constructor(desk) {
+    this.#desk = desk;
+    document.body.append(this.#dialog);
+  }
+
+  async open() {
+    const { lessons = [], student, message } = await requestJSON(`${labPath}about`);
+    const picker = el('input', {
+      type: 'file', accept: '.md', hidden: '', onchange: () => {
+        this.#dialog.close();
+        this.#desk.openFile(picker.files[0]);
+      },
+    });
+    const item = ({ id, title }) => el('li', {}, el('button', {
+      class: 'plain', 'aria-current': id === this.#desk.book.id && 'true',
+      onclick: () => this.#start({ id }, `Start “${title}”?`),
+    }, `${id.split(/[-.]/)[0]} ${title}`));
+    const isKorean = ({ id }) => id.endsWith('.ko.lab.md');
+    this.#dialog.replaceChildren(
+      el('div', { class: 'bar' },
+        el('h2', { id: 'lessons-title' }, 'Lessons'),
+        (this.#desk.book.id || student) && el('button', { onclick: () => this.restart() }, 'Restart this lesson'),
+        !student && [el('button', { onclick: () => picker.click() }, 'Open a file…'), picker],
+        el('button', { onclick: () => this.#dialog.close() }, 'Close')),
+      this.#status,
+      el('div', { class: 'lesson-lists' },
+        el('ul', {}, lessons.filter(lesson => !isKorean(lesson)).map(item)),
+        el('ul', { lang: 'ko' }, lessons.filter(isKorean).map(item))));
+    this.#tell(message ?? 'A lesson begins with a new lab, which replaces this one.', message && 'bad');
+    if (!this.#dialog.open) this.#dialog.showModal();
+  }
+
+  restart() { return this.#start({}, 'Restart this lesson?'); }
+
+  #tell(text, look = 'muted') { patch(this.#status, el('span', { class: look }, text)); }
+
+  async #start(body, question) {
+    if (!confirm(`${question} This lab's services and files are lost.`)) return;
+    this.#tell('Making the lab…');
+    const { message } = await requestJSON(`${labPath}lesson`, body);
+    if (!message) return this.#dialog.close();
+    await this.open();
+    this.#tell(message, 'bad');
+  }
+}

@@ -1,0 +1,15 @@
+// Requests of JSON to the page's own server.
+
+// Gets a document, or posts one. Never throws: a failure is `{ status, message }`, with status 0 if nothing answered.
+export async function requestJSON(path, body) {
+  try {
+    const answer = await fetch(path, body && { method: 'POST', body: JSON.stringify(body) });
+    const { status, ok } = answer;
+    const content = await answer.json().catch(() => ({ message: `The server answers with status ${status}.` }));
+    return ok ? content : { status, ...content };
+  } catch {
+    return { status: 0, message: 'The server does not answer.' };
+  }
+}
+
+export const delay = milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds));

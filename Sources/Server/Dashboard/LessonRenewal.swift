@@ -1,0 +1,54 @@
+import EmbeddedFiles
+import EngineTypes
+import HTTP
+import NIOCore
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Has the lab replaced by a new one for a lesson. `swarmlab renew` does that in a process that outlives this server.
+final class LessonRenewal {
+  private let loop: any EventLoop
+  private var asker: HTTPConnection?
+
+  init(loop: any EventLoop) { self.loop = loop }
+
+  /// The body's `id` names a built-in lesson; without it, the lab's own lesson starts again.
+  func start(_ request: EngineRequest, _ connection: HTTPConnection) {
+    guard let body = try? JSON.parse(request.body), body.fields != nil,
+      body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
+    else { return connection.refuse(400, "send {} to restart the lesson, or the `id` of one that `GET about` lists") }
+    if asker != nil { return connection.refuse(409, "the lab is being made anew already") }
+    asker = connection
+    let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
+    loop.offload { try Self.errors(of: words) }.assumeIsolated().whenComplete { [self] result in
+      // The child has ended and this server has not, so it has failed.
+      switch result {
+      case .success(let text): asker.take()?.refuse(409, text)
+      case .failure(let error): asker.take()?.refuse(500, "\(error)")
+      }
+    }
+  }
+
+  /// The server stops, as the child has told it to.
+  func confirm() { asker.take()?.answer(json: [:]) }
+
+  private static func errors(of words: [String]) throws -> String {
+    let (reading, writing) = try ChildProcess.makePipe()
+    defer { close(reading) }
+    let child: pid_t
+    do {
+      defer { close(writing) }
+      child = try ChildProcess.start(ProcessFacts.executable, words, files: [nil, nil, writing])
+    }
+    defer { ChildProcess.end(child) }
+    var text: [UInt8] = []
+    while let more = try? Files.readSome(reading), !more.isEmpty { text += more }
+    return String(decoding: text, as: UTF8.self).trimmed()
+  }
+}
