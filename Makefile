@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real backend browser \
-  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind history proto docs
+  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind bench-class history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
@@ -48,8 +48,9 @@ lint-scripts:  ## lint shell, Python, JavaScript and the workflow
 macos:  ## type-check the sources for macOS, on Linux
 	@sh scripts/macos
 
+# A unit test shows that the Korean versions have the same commands and outputs.
 labs: build  ## test every lab and its exercises on five seeds
-	@$(OPTIMISED) lab test labs/*.lab.md
+	@$(OPTIMISED) lab test --strict $(filter-out %.ko.lab.md,$(wildcard labs/*.lab.md))
 
 released: build  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)
@@ -103,6 +104,9 @@ bench-storage: build  ## measure folder size, memory and resume time at 1x and 1
 
 bench-rewind: build  ## time a rewind beside a fresh `up`
 	@python3 -B Tests/Clients/rewind.py $(OPTIMISED)
+
+bench-class: build  ## measure a class of 100 scripted students; ARGS="STUDENTS SECONDS"
+	@sh scripts/bench-class $(ARGS)
 
 history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 	@sh scripts/history

@@ -12,7 +12,7 @@ class Desk(Stage):
 
     @property
     def field(self):
-        return self.page.locator("#desk textarea")
+        return self.page.locator(".desk-line textarea").last
 
     def sit_down(self, **options):
         self.up("--workers", "1", "--speed", "5")
@@ -36,6 +36,11 @@ class Desk(Stage):
     def interrupt(self):
         self.field.press("Control+c")
         self.prompts()
+
+    def finish(self, block):
+        block.get_by_role("button").first.click()
+        expect(block.locator(".desk-state").first).not_to_have_text("Running…")
+        return block.locator(".desk-state").first.inner_text()
 
 
 class Terminals(Desk):
@@ -134,10 +139,9 @@ class Terminals(Desk):
 
 
 class Lessons(Desk):
-    def finish(self, block):
-        block.get_by_role("button").first.click()
-        expect(block.locator(".desk-state").first).not_to_have_text("Running…")
-        return block.locator(".desk-state").first.inner_text()
+    def open_lesson(self, file):
+        self.click("Lessons")
+        self.page.set_input_files("#lessons input", file)
 
     def test_a_lesson_goes_on_from_where_goto_has_left_it(self):
         self.up("--lab", str(ROOT / "labs/004-deploy-a-stack.lab.md"), "--speed", "20")
@@ -160,7 +164,7 @@ class Lessons(Desk):
         self.sit_down()
         file = pathlib.Path(self.lab.root, "a.lab.md")
         file.write_text("```console\n$ true\n")
-        self.page.set_input_files("#desk input", file)
+        self.open_lesson(file)
         self.shows(".desk-notice", "a.lab.md:1: the fence is never closed")
         file.write_text("\r\n".join([
             f"# {MARKUP}", "nodes: 2", "",
@@ -168,7 +172,7 @@ class Lessons(Desk):
             "", ">" * 5000, "```note", "for the teacher", "```",
             "```console", f"$ docker run alpine printf '\\033]0;title\\007\\033[999999999B%s\\n' '{MARKUP}'", "```",
             f"```check {MARKUP}", "$ false", f"else: {MARKUP}", "```"]), encoding="utf-16")
-        self.page.set_input_files("#desk input", file)
+        self.open_lesson(file)
         self.shows(".desk-book h2", MARKUP)
         self.shows(".desk-misfit", "This file begins with node1, node2")
         self.page.locator(".desk-block pre").click()

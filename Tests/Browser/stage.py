@@ -13,6 +13,7 @@ from playwright.sync_api import expect, sync_playwright
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "Tests/Clients"))
+from classroom import Classroom
 from lab import Lab
 
 # Markup that would show if any of it were taken for markup.
@@ -57,7 +58,16 @@ class Stage(unittest.TestCase):
 
     def open(self, address=None, **options):
         """Opens the dashboard, or a report, and waits until it shows the lab and its past."""
-        address, troubles = address or self.address, []
+        address = address or self.address
+        page = self.new_page((address, address.rsplit("/", 2)[0] + "/dashboard"), **options)
+        page.goto(address)
+        expect(page.locator("#why")).to_contain_text("What happened")
+        expect(page.locator("#why")).not_to_contain_text("Replaying")
+        return page
+
+    def new_page(self, own, **options):
+        """An empty page in a browser profile of its own, which may ask only for addresses that begin with `own`."""
+        troubles = []
         context = browser().new_context(**{"viewport": {"width": 1440, "height": 900}, **options})
         self.addCleanup(lambda: self.assertEqual(troubles, []))
         self.addCleanup(context.close)
@@ -65,11 +75,7 @@ class Stage(unittest.TestCase):
         page.set_default_timeout(PATIENCE_MS)
         page.on("pageerror", lambda error: troubles.append(error.stack))
         page.on("console", lambda line: "Content Security Policy" in line.text and troubles.append(line.text))
-        own = (address, address.rsplit("/", 2)[0] + "/dashboard")
         page.on("request", lambda request: request.url.startswith(own) or troubles.append(request.url))
-        page.goto(address)
-        expect(page.locator("#why")).to_contain_text("What happened")
-        expect(page.locator("#why")).not_to_contain_text("Replaying")
         return page
 
     def click(self, name):

@@ -17,6 +17,14 @@ import World
     #expect(steps == plan.steps)
   }
 
+  @Test("a pass may place a task on a node that was removed since it began") func removedNode() throws {
+    var plan = StormPlan(seed: 1_061)
+    (plan.managers, plan.workers) = (2, 1)
+    var storm = try Storm(plan)
+    let report = storm.run()
+    #expect(report.isClean, "\(report)")
+  }
+
   @Test("no storm breaks a law, and after it the swarm is what its users wish") func storms() throws {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {

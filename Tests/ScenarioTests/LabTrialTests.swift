@@ -44,7 +44,7 @@ import Testing
     $ docker set $(($(docker get) + 1))
     ```
     ```wrong six
-    $ docker set 1
+    $ docker set 5
     ```
     ```console
     $ docker get
@@ -67,6 +67,17 @@ import Testing
       trial.faults == [
         "x.lab.md:5: check five passes before its solution (seed 1)",
         "x.lab.md:5: check five passes after the wrong solution of line 13 (seed 1)",
+      ])
+  }
+
+  @Test("a solution that does not help after a wrong one gets a warning, and the lab holds")
+  func helpless() throws {
+    let solution = "docker get | grep -q 0 && docker set 5"
+    let trial = try trial(lab.replacing("docker set 5\n```\n```wrong", with: solution + "\n```\n```wrong"))
+    #expect(trial.isPassed, "\(trial.text)")
+    #expect(
+      trial.warnings == [
+        "x.lab.md:5: warning: the solution of five does not help after the wrong solution of line 13 (seed 1)"
       ])
   }
 

@@ -98,4 +98,20 @@ import Testing
         "Port 4789/udp of worker1 is blocked.", "Requests to web on worker1 begin to fail: no answer comes.",
       ])
   }
+
+  @Test("requests that are answered again are told of once, and only when none fails any more")
+  func recovery() throws {
+    var lab = try Onlooker()
+    try lab.deploy(replicas: 5)
+    func recoveries() -> [String] {
+      lab.frames.flatMap(\.happenings).map(\.text).filter { $0.includes("answered again") }
+    }
+    try lab.chaos("block-port worker1 4789/udp")
+    lab.run("load http://worker2:8080/ --rate 10 --for 40s --timeout 900ms")
+    lab.wait(seconds: 20)
+    #expect(recoveries() == [])
+    try lab.chaos("heal all")
+    lab.wait(seconds: 30)
+    #expect(recoveries() == ["Requests to web are answered again."])
+  }
 }

@@ -43,8 +43,3 @@ struct ShellStart {
     try Files.write(Array(text.utf8), to: "\(folder)/\(name)")
   }
 }
-
-extension String {
-  /// The text as one word of a shell's, whatever is in it.
-  var shellQuoted: String { "'" + replacing("'", with: "'\\''") + "'" }
-}

@@ -15,7 +15,7 @@ package struct ClassLesson: Sendable {
         "\(lesson.path) has \(plan.nodes.count) nodes, and a student's lab has \(StudentLimits.nodes) at most.")
     }
     (self.lesson, self.plan) = (lesson, plan)
-    self.plan.isConfined = true
+    (self.plan.isConfined, self.plan.real) = (true, nil)
   }
 
   var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }

@@ -48,7 +48,9 @@ extension Gateway {
     let type = answer.header("Content-Type") ?? "text/plain"
     var (headers, body) = (sandboxHeaders + [HTTPHeader("Content-Type", type)], answer.body)
     if let location = answer.header("Location") {
-      let path = location.urlParts.host == host ? location.urlParts.path : location
+      // A server knows only the port inside its container.
+      let isOwn = location.urlParts.host.split(separator: ":").first == host.split(separator: ":").first
+      let path = isOwn ? location.urlParts.path : location
       // Anything else could lead the browser to the teacher's own machine.
       guard path.hasPrefix("/") || !path.contains(":") else {
         return client.refuse(502, "the service redirects to \(location), which is outside this port")

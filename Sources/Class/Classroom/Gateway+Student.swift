@@ -24,7 +24,7 @@ extension Gateway {
       ])
     case ("POST", "lesson"):
       let lesson = try request.object["id"].isNull ? classroom.presentLesson(of: lab) : lesson(in: request)
-      try lab.takeStart()
+      if !lab.renewalLimit.take() { throw Refusal(429, "This lab was made anew too often. Try again in 20 seconds.") }
       client.answer(after: lab.renew(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"

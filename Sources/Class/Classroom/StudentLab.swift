@@ -25,8 +25,9 @@ final class StudentLab {
   /// The requests under way, and how many of them are the terminals of a page.
   var requestCount: Int = 0
   var pageCount: Int = 0
-  /// Each new process may use a burst of CPU time, so starts are limited too.
-  private var startLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
+  /// Each new process may use a burst of CPU time. The limits are two, so that a lab which keeps crashing can be replaced.
+  var renewalLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
+  private var startLimit: RateLimit = RateLimit(burst: 5, perSecond: 0.05)
   private let loop: any EventLoop
   private var lastJob: EventLoopFuture<Void>
   private var jobCount: Int = 0
@@ -56,11 +57,8 @@ final class StudentLab {
     }
     return idle.assumeIsolated().flatMap { connect() }
       .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
+      .flatMapErrorThrowing { throw $0 as? Refusal ?? Refusal(503, "the lab is starting; try again") }
       .flatMapThrowing { try LabCall(on: $0) }
-  }
-
-  func takeStart() throws(Refusal) {
-    if !startLimit.take() { throw Refusal(429, "this lab was started too often. Try again in 20 seconds") }
   }
 
   // MARK: Jobs
@@ -69,7 +67,10 @@ final class StudentLab {
   @discardableResult
   func start() -> EventLoopFuture<Void> {
     if jobCount > 0 { return lastJob }
-    do { try takeStart() } catch { return loop.makeFailedFuture(error) }
+    if !startLimit.take() {
+      problem = problem ?? "The lab keeps ending, perhaps for lack of memory. Restarting the lesson gives a new one."
+      return loop.makeFailedFuture(Refusal(503, problem ?? ""))
+    }
     let lesson = presentLesson(self)
     return run { folder in
       if !Files.exists(folder.formedPath) { return try Self.make(folder, for: lesson) }

@@ -13,6 +13,8 @@ import Synchronization
 package enum ResourceGuard {
   private static let slice: Int64 = 20_000_000
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
+  /// The process that this one ends with; 0 for none.
+  private static let parent: Atomic<Int32> = Atomic(0)
   /// The wall time in which a slice is earned, and how far the process may be ahead; in nanoseconds.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
@@ -20,7 +22,8 @@ package enum ResourceGuard {
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// `burstSeconds` of processor time may be used at full speed.
-  package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int) {
+  package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int, endsWithParent: Bool) {
+    parent.store(endsWithParent ? getppid() : 0, ordering: .relaxed)
     memoryLimit.store(memoryBytes, ordering: .relaxed)
     slicePeriod.store(slice * 100 / Int64(cpuPercent), ordering: .relaxed)
     allowedLead.store(Int64(burstSeconds) * 1_000_000_000 * 100 / Int64(cpuPercent), ordering: .relaxed)
@@ -48,6 +51,8 @@ package enum ResourceGuard {
   private static func checkUsage() {
     let savedError = errno
     defer { errno = savedError }
+    let parent = parent.load(ordering: .relaxed)
+    if parent != 0, parent != getppid() { _exit(1) }
     if peakMemory > memoryLimit.load(ordering: .relaxed) {
       let message: StaticString = "swarmlab: this process is beyond its memory limit, and ends\n"
       write(STDERR_FILENO, message.utf8Start, message.utf8CodeUnitCount)

@@ -1,3 +1,5 @@
+import SimBase
+
 extension String {
   /// The text with nothing in it that a terminal would obey: but for tabs and line feeds, control characters and the
   /// marks that turn the direction of writing become `�`.
@@ -10,6 +12,15 @@ extension String {
           default: scalar
           }
         }))
+  }
+
+  /// The text as one word of a shell's, whatever is in it.
+  package var shellQuoted: String { "'" + replacing("'", with: "'\\''") + "'" }
+
+  /// The same, without quotes where it needs none.
+  package var shellWord: String {
+    !isEmpty && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./=:,%".contains($0)) }
+      ? self : shellQuoted
   }
 
   /// As a cell that a spreadsheet takes for text, never for a formula.

@@ -63,6 +63,9 @@ public struct LabTrial: Sendable, Equatable {
   /// The checks that the backend cannot ask, a line each.
   public var skippedChecks: [String] = []
 
+  /// Where a solution does not make up for a wrong one. These do not fail the lab.
+  public var warnings: [String] = []
+
   /// Whether the lab holds.
   public var isPassed: Bool {
     transcript.failed == 0 && faults.isEmpty && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
@@ -76,6 +79,7 @@ public struct LabTrial: Sendable, Equatable {
   ) throws -> LabTrial {
     var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
     var (transcript, faults, skipped) = (LabReport?.none, [String](), [String]())
+    var warnings: [String] = []
     for seed in seeds {
       func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
@@ -94,10 +98,14 @@ public struct LabTrial: Sendable, Equatable {
           defer { other.close() }
           replay(document, before: index, on: other)
           other.perform(wrong)
-          if !other.judge(check).isPassed { continue }
-          faults.append(
-            "\(file):\(check.line): check \(check.name) passes after the wrong solution of line \(wrong.line) (seed \(seed))"
-          )
+          let (head, mistake) = ("\(file):\(check.line):", "the wrong solution of line \(wrong.line) (seed \(seed))")
+          if other.judge(check).isPassed {
+            faults.append("\(head) check \(check.name) passes after \(mistake)")
+          } else if let solution = document.solution(of: check) {
+            other.perform(solution)
+            if other.judge(check).failures.isEmpty { continue }
+            warnings.append("\(head) warning: the solution of \(check.name) does not help after \(mistake)")
+          }
         }
       }
       if asksIndependence { faults += try dependences(of: document, fresh: fresh) }
@@ -111,7 +119,8 @@ public struct LabTrial: Sendable, Equatable {
     }
     guard let transcript else { preconditionFailure("a trial needs a seed") }
     return LabTrial(
-      file: file, transcript: transcript, faults: faults, agreements: agreements, skippedChecks: Set(skipped).sorted())
+      file: file, transcript: transcript, faults: faults, agreements: agreements, skippedChecks: Set(skipped).sorted(),
+      warnings: warnings)
   }
 
   /// Runs the whole lab, with every check's solution in the check's place, and tells what is wrong with the checks.
@@ -152,7 +161,7 @@ public struct LabTrial: Sendable, Equatable {
 
   /// What is wrong, the share of agreement where it is not whole, and a verdict.
   public var text: String {
-    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + faults
+    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + warnings + faults
     for agreement in agreements where !agreement.differing.isEmpty && agreement.runs > 1 {
       let share = "\(agreement.runs - agreement.differing.count)/\(agreement.runs)"
       let seeds = agreement.differing.prefix(5).map(String.init).joined(separator: ", ")

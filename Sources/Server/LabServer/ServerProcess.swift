@@ -34,7 +34,7 @@ public struct ServerProcess: Sendable {
   public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     hold.note(.starting)
     let plan = try folder.plan()
-    StudentLimits.limitProcess(for: plan)
+    StudentLimits.limitProcess(for: plan, isServer: true)
     ProcessFacts.raiseDescriptorLimit()
     var signals = sigset_t()
     sigemptyset(&signals)

@@ -91,18 +91,16 @@ extension SwarmRecord {
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
   private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout Findings) {
-    guard let id = task.nodeID, let node = store.nodes[id]?.value else {
-      findings.broken.append((.placement, "task \(task.name): its node does not exist"))
-      return
-    }
-    let load = Load(store.tasks(on: id).map(\.value), of: task.serviceID)
-    let objections = load.objections(to: task, on: node)
+    let name = "task \(task.name)"
+    guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
+    let (node, load) = (store.nodes[id]?.value, Load(store.tasks(on: id).map(\.value), of: task.serviceID))
+    let objections = node.map { load.objections(to: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
     let halfPass = SwarmRecord.halfPass(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
     if earlier.contains(where: { load.objections(to: task, on: $0.node.value).isEmpty }) { return }
-    findings.broken.append(
-      (.placement, "task \(task.name) on \(node.hostname): \(objections.joined(separator: ", "))"))
+    let place = node.map { " on \($0.hostname)" } ?? ""
+    findings.broken.append((.placement, "\(name)\(place): \(objections.joined(separator: ", "))"))
   }
 }
 

@@ -27,7 +27,8 @@ import World
 /// | time, which no change stands for | history, secrets, stores agree: in the sweep |
 ///
 /// The checker changes nothing and draws no dice: a watched history is the unwatched one. A swarm that is made anew by
-/// `--force-new-cluster` may forget what was committed, and then so does the checker.
+/// `--force-new-cluster` may forget what was committed, and then so does the checker. If the other managers go on
+/// beside it, the user has made two histories of one swarm, and once they differ the checker leaves that swarm alone.
 ///
 /// Source: tigerbeetle/tigerbeetle `src/testing/cluster/state_checker.zig` (checkers that follow commits from outside).
 public struct InvariantChecker: Sendable {
@@ -43,6 +44,8 @@ public struct InvariantChecker: Sendable {
   private let sweepLimit: Int
   private let sweepInterval: Duration
   private var forcedClusters: Int = 0
+  /// The swarms that were forced while other managers ran, and whether their histories have parted since.
+  private var splits: Table<ClusterID, Bool> = Table()
   private var seen = Table<HostID, RaftStatus>()
   /// How many refused moves of a manager have been reported.
   private var refused = Table<HostID, Int>()
@@ -80,14 +83,19 @@ public struct InvariantChecker: Sendable {
   public func committedStore(of cluster: ClusterID) -> Store? { swarms[cluster]?.store }
 
   /// Whether the object was ever committed.
-  func hasEverHad(_ object: ObjectName, in cluster: ClusterID) -> Bool { swarms[cluster]?.hasEverHad(object) ?? false }
+  func hasEverHad(_ object: ObjectName, in cluster: ClusterID) -> Bool {
+    swarms[cluster]?.hasEverHad(object) ?? (splits[cluster] == true)
+  }
 
   /// How far the swarm's log is known to be committed.
   public func committedIndex(of cluster: ClusterID) -> UInt64 { swarms[cluster]?.committed ?? 0 }
 
   /// Looks at what the last event or input may have changed.
   public mutating func look(at world: World) {
-    if forcedClusters != world.forcedClusters { forget() }
+    if forcedClusters != world.forcedClusters {
+      forget()
+      noteSplit(in: world)
+    }
     forcedClusters = world.forcedClusters
     if let host = world.touchedHost { look(at: host, in: world) }
     if !world.sightings.isEmpty { checkTraffic(in: world) }
@@ -110,6 +118,13 @@ public struct InvariantChecker: Sendable {
       let found = swarms.update(cluster) { $0.overlongHistories(at: world.now) } ?? []
       for facts in found { report(.history, world.now, facts) }
     }
+  }
+
+  private mutating func noteSplit(in world: World) {
+    guard let host = world.touchedHost, let cluster = world[host].clusterID,
+      world.hosts.contains(where: { $0 != host && world[$0].clusterID == cluster && world[$0].raftStatus != nil })
+    else { return }
+    splits[cluster] = false
   }
 
   private mutating func checkTraffic(in world: World) {
@@ -150,7 +165,7 @@ public struct InvariantChecker: Sendable {
 
   private mutating func look(at host: HostID, in world: World) {
     if world[host].hasRefusedMoves { reportRefusedMoves(host, in: world) }
-    guard let status = world[host].raftStatus, let cluster = world[host].clusterID else {
+    guard let status = world[host].raftStatus, let cluster = world[host].clusterID, splits[cluster] != true else {
       if seen.contains(host) { (seen[host], compared[host]) = (nil, nil) }
       return
     }
@@ -167,6 +182,7 @@ public struct InvariantChecker: Sendable {
     // A manager that came back begins with less than it had: all of it is compared again.
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
     if status.committed > known { noteCommits(host, after: known, status, cluster, in: world) }
+    if splits[cluster] == true { return swarms[cluster] = nil }
     if let last, status.applied > last.applied { checkApplied(host, after: last.applied, status, cluster, in: world) }
   }
 
@@ -215,6 +231,7 @@ public struct InvariantChecker: Sendable {
       guard let entry = world[host].logEntry(at: index) else { continue }
       if let other = swarms[existing: cluster].log[index] {
         if !other.isSame(as: entry) {
+          if splits.contains(cluster) { return splits[cluster] = true }
           report(
             .committedForGood, at: host, in: world,
             "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")

@@ -213,7 +213,7 @@ struct SwarmRecord: Sendable {
     case .network(_, let new?): everMade[.network(new.value.id)] = true
     case .secret(_, let new?): everMade[.secret(new.value.id)] = true
     case .config(_, let new?): everMade[.config(new.value.id)] = true
-    case .node(let old?, nil): nodeVersions[old.value.id] = nil
+    case .node(let old?, nil): remember(old, until: now)
     case .task, .service, .node, .network, .secret, .config, .volume, .cluster: break
     }
   }

@@ -25,6 +25,7 @@ package final class LiveSession: ProgressStore {
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)
     prompts = Prompts(on: backend, labName: folder.name)
+    if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
     // By this file the server knows that not all containers are the user's own, so it is there before any command.
     if !Files.exists(folder.progressPath) { try stored.write(to: folder) }
     catchUp()

@@ -9,7 +9,8 @@ import OSSupport
 struct ClassUp: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "up", abstract: "Start a class, and print its join link and the teacher's link.",
-    discussion: "A stopped class goes on with its links, labs and settings; options that are given replace those.")
+    discussion: "A stopped class goes on with its links, labs and settings; options that are given replace those, "
+      + "and empty values take --url and TLS away.")
 
   private static let mostSeats: Int = 500
 
@@ -40,7 +41,7 @@ struct ClassUp: ParsableCommand {
     if let listen, ListenAddress(listen) == nil {
       throw ValidationError("--listen \(listen): write an IP address with or without a port, such as 0.0.0.0:8700.")
     }
-    if let url {
+    if let url, !url.isEmpty {
       let isPlain = url.allSatisfy { $0.isASCII && !$0.isWhitespace && !"?#@".contains($0) }
       if !isPlain || url.urlParts.host.isEmpty || !["http://", "https://"].contains(where: url.hasPrefix) {
         throw ValidationError("--url \(url): write it as https://school.example/swarm/ or http://192.168.1.20:8700.")
@@ -87,8 +88,10 @@ struct ClassUp: ParsableCommand {
       if address.port == 0 { address.port = record.listen.port }
       record.listen = address
     }
-    if let url { record.url = url.hasSuffix("/") ? url : url + "/" }
-    if let tlsCert, let tlsKey { record.tls = (Files.absolute(tlsCert), Files.absolute(tlsKey)) }
+    if let url { record.url = url.isEmpty ? nil : url.hasSuffix("/") ? url : url + "/" }
+    if let tlsCert, let tlsKey {
+      record.tls = tlsCert.isEmpty ? nil : (Files.absolute(tlsCert), Files.absolute(tlsKey))
+    }
     let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
     // The same command line again, as a container's restart gives it, leaves the class at the lesson that it has reached.
     if let first = chosen.first, chosen.map(\.path) != record.lessonPaths {
@@ -98,6 +101,10 @@ struct ClassUp: ParsableCommand {
   }
 
   private func advise(on record: ClassRecord) {
+    if record.url == nil, ["/.dockerenv", "/run/.containerenv"].contains(where: Files.exists), !record.listen.isLoopback
+    {
+      Terminal.complain("\nIn a container, these links may have the container's address: --url gives the right one.")
+    }
     if record.url?.hasPrefix("https") == true { return }
     if record.listen.isLoopback {
       if record.url != nil { return }

@@ -92,11 +92,7 @@ struct ExperimentVerb: ParsableCommand {
   private func openingCommand(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
     let words = command.options.words + ["--open", scenario, "--seed", String(seed)]
-    let quoted = words.map { word in
-      !word.isEmpty && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./=:,%".contains($0)) }
-        ? word : word.shellQuoted
-    }
-    return ([Terminal.program, "experiment"] + quoted).joined(separator: " ")
+    return ([Terminal.program, "experiment"] + words.map(\.shellWord)).joined(separator: " ")
   }
 }
 

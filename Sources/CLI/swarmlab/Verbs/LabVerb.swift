@@ -48,6 +48,7 @@ struct LabVerb: ParsableCommand {
     @OptionGroup var backend: BackendOptions
     @Option(parsing: .unconditional, help: "How many seeds to try: 5 if left out, and 1 with --backend.") var seeds:
       Int?
+    @Flag(help: "Fail on warnings too: where a solution does not help after a wrong one.") var strict: Bool = false
 
     func validate() throws {
       if let seeds, !(1...10_000).contains(seeds) {
@@ -73,7 +74,7 @@ struct LabVerb: ParsableCommand {
         if options.files.count > 1 { Terminal.say("\(file): \(document.title)") }
         if !Interrupt.isRaised { Terminal.write(trial.text) }
         try real?.finish()
-        failed = failed || !trial.isPassed
+        failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
         skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
       }
       if failed || skipped { throw ExitCode(failed ? 1 : 2) }

@@ -42,9 +42,6 @@ package struct ExplainVerb: ControlVerb {
   }
 
   private static func quoted(_ words: some Sequence<String>) -> String {
-    words.map { word in
-      let isPlain = word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_./:=,%-".contains($0)) }
-      return isPlain && !word.isEmpty ? word : "'" + word.replacing("'", with: "'\\''") + "'"
-    }.joined(separator: " ")
+    words.map(\.shellWord).joined(separator: " ")
   }
 }

@@ -15,12 +15,12 @@ package final class PlaceFiles {
   private let backend: any ClusterBackend
   /// The tree as the backend last had it.
   private var base: FileTree?
+  private let sizeLimit: Int
 
-  private static let sizeLimit: Int = 256 << 20
-
-  init(at place: LabPlace, on backend: any ClusterBackend, _ tree: FileTree? = nil) {
-    (self.place, self.backend, self.tree) = (place, backend, tree ?? Self.first(at: place, backend.now))
-    self.tree.room = Self.sizeLimit - self.tree.size()
+  init(at place: LabPlace, among prompts: Prompts, _ tree: FileTree?) {
+    (self.place, backend, sizeLimit) = (place, prompts.backend, prompts.fileSpace)
+    self.tree = tree ?? Self.first(at: place, backend.now)
+    self.tree.room = sizeLimit - self.tree.size()
   }
 
   /// The files of a place where the backend has none.
@@ -34,7 +34,7 @@ package final class PlaceFiles {
   /// Takes the files that another process has stored.
   func replace(with stored: FileTree) {
     tree = stored
-    tree.room = Self.sizeLimit - stored.size()
+    tree.room = sizeLimit - stored.size()
   }
 
   /// Writes a file, with the folders above it. Returns the error, if there is one.
@@ -62,6 +62,6 @@ package final class PlaceFiles {
     push()
     guard place != .laptop, let fresh = backend.files(of: place.name), base?.isCopy(of: fresh) != true else { return }
     (tree, base) = (fresh, fresh)
-    tree.room = Self.sizeLimit - fresh.size()
+    tree.room = sizeLimit - fresh.size()
   }
 }

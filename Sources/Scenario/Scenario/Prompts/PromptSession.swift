@@ -30,7 +30,7 @@ package final class PromptSession {
 
   init(at place: LabPlace, _ state: PromptState?, among prompts: Prompts) {
     (self.place, self.prompts, stored) = (place, prompts, state ?? PromptState())
-    files = PlaceFiles(at: place, on: prompts.backend, place == .laptop ? stored.files : nil)
+    files = PlaceFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
   }
 
   package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }

@@ -8,6 +8,8 @@ package final class Prompts {
   let labName: String?
   /// What a prompt begins with where it has not been used here yet.
   package var storedState: (LabPlace) -> PromptState? = { _ in nil }
+  /// How many bytes the files of a place may take.
+  package var fileSpace: Int = 256 << 20
   package private(set) var sessions: [LabPlace: PromptSession] = [:]
   /// How many programs run now, and how many the present command has started.
   var runningPrograms: Int = 0

@@ -82,9 +82,8 @@ export class DeskBook {
   #commands(commands) {
     const text = commands.map(({ line, place, expected }) => {
       this.#scripts.set(line, el('kbd'));
-      const output = expected.map((printed) => `${printed}\n`).join('');
       return el('span', {}, place === 'laptop' ? '$ ' : `${place}# `, this.#scripts.get(line), '\n',
-        output ? el('samp', {}, output) : null);
+        expected.map((printed) => el('samp', {}, `${printed}\n`)));
     });
     const places = [...new Set(commands.map(({ place }) => place))].join(', ');
     return this.#block(commands.map(({ line }) => line), 'Run', `on ${places}`, text);

@@ -7,16 +7,19 @@ package enum StudentLimits {
   package static let tasks: Int = 300
   /// The lab's folder.
   package static let diskBytes: Int = 128 << 20
+  /// The files of a prompt, and what the containers of a node write.
+  package static let fileBytes: Int = 8 << 20
   /// What may wait for a client that does not read.
   package static let unreadBytes: Int = 16 << 20
 
-  /// Limits this process if the lab that it works for is confined.
-  package static func limitProcess(for plan: LabPlan) {
-    if plan.isConfined { ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5) }
+  /// Limits this process if the lab that it works for is confined. A busy child of the server must not outlive it.
+  package static func limitProcess(for plan: LabPlan, isServer: Bool = false) {
+    if !plan.isConfined { return }
+    ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
   }
 
   static func limit(_ engine: inout EngineConfig) {
     (engine.machineLimit, engine.taskLimit) = (nodes, tasks)
-    (engine.fileSpace, engine.logSpace) = (16 << 20, 4 << 20)
+    (engine.fileSpace, engine.logSpace) = (fileBytes, 4 << 20)
   }
 }

@@ -1,0 +1,122 @@
+"""Two students and a teacher. With $SCREENSHOTS, the pages are saved into that folder."""
+
+import csv
+import os
+
+import desk_test
+from playwright.sync_api import expect
+from stage import MARKUP, Classroom
+
+STACK = """services:
+  web:
+    image: nginx:alpine
+    ports: ["8090:80"]
+    configs: [{source: page, target: /usr/share/nginx/html/index.html}]
+configs:
+  page: {file: page.html}
+"""
+# What a hostile page would try: the keys in the browser's storage, and the dashboard's routes.
+PAGE = """<body><script>
+const tell = text => document.body.append(text + ';');
+try { localStorage.length; tell('storage'); } catch { tell('no storage'); }
+fetch('/lab/dashboard').then(answer => answer.text()).then(() => tell('read'), () => tell('no reading'));
+</script>"""
+
+
+class Class(desk_test.Desk):
+    def visit(self, url, width, height):
+        page = self.new_page(self.room.join_url.split("join/")[0], viewport={"width": width, "height": height})
+        page.on("dialog", lambda question: question.accept())
+        page.goto(url)
+        return page
+
+    def join(self, name, *size):
+        page = self.visit(self.room.join_url, *size)
+        self.review("join")
+        page.get_by_label("Your name").fill(name)
+        self.click("Join")
+        self.shows("h1", name)
+        self.prompts()
+        return page
+
+    def review(self, name):
+        self.assert_accessible()
+        if folder := os.environ.get("SCREENSHOTS"):
+            self.page.screenshot(path=f"{folder}/{name}-{self.page.viewport_size['width']}.png")
+
+    def edit(self, name, text):
+        self.type("vi " + name)
+        self.shows(".editor-status", "New file")
+        self.page.get_by_label("Text of the file").fill(text)
+        self.review("editor")
+        self.click("Save")
+        self.shows(".editor-status", "Saved.")
+        self.click("Close")
+        self.prompts()
+
+    def test_two_students_and_a_teacher_go_through_a_lesson(self):
+        self.room = Classroom(os.environ["SWARMLAB"], "--lab", "103")
+        self.addCleanup(self.room.remove)
+        teacher = self.visit(self.room.teacher_url, 1280, 720)
+        self.shows("#roster", "Nobody has joined")
+        self.assertNotIn(self.room.teacher_url, teacher.url)
+        other, minji = self.join(MARKUP[:55], 1920, 1080), self.join("김민지", 1280, 720)
+        for self.page in (other, minji):
+            for number in (0, 1):
+                self.assertEqual(self.finish(self.page.locator(".desk-book > .desk-block").nth(number)), "✓ Done")
+            self.assertEqual(self.finish(self.page.locator(".desk-exercise").first), "Not yet")
+            self.review("lesson")
+        exercise = minji.locator(".desk-exercise").first
+        exercise.get_by_text("Solution").click()
+        self.finish(exercise.locator(".desk-block"))
+        self.assertEqual(self.finish(exercise), "✓ Done")
+
+        minji.get_by_role("tab", name="manager1").click()
+        self.edit("stack.yml", STACK)
+        self.edit("page.html", PAGE)
+        self.type("docker stack deploy --detach=false -c stack.yml own")
+        self.prints("verify: Service .* converged")
+        with minji.expect_popup() as popup:
+            minji.get_by_role("link", name=":8090").click()
+        expect(popup.value.locator("body")).to_have_text("no storage;no reading;")
+        popup.value.close()
+
+        minji.reload()
+        expect(exercise).to_contain_text("✓ Done")
+        self.room.kill()
+        self.shows("#notice", "when the class is back")
+        self.room.verb("up")
+        expect(minji.locator("#notice")).to_be_empty()
+        minji.goto(self.room.join_url)
+        minji.get_by_role("link", name="Continue as 김민지").click()
+        self.prompts()
+        self.type("docker stack ls")
+        self.prints("own +1")
+
+        self.page = teacher
+        stuck, done = teacher.locator("tbody tr").nth(0), teacher.locator("tbody tr").nth(1)
+        expect(stuck).to_contain_text(MARKUP[:55])
+        expect(stuck).to_contain_text("home-for-db, try 1: ")
+        expect(done).to_contain_text("✓ home-for-db (solution)")
+        expect(done).to_contain_text("docker stack ls")
+        self.review("teacher")
+        with teacher.expect_popup() as popup:
+            teacher.get_by_role("link", name="Open the lab of 김민지").click()
+        expect(popup.value.locator("#services")).to_contain_text("own_web")
+        popup.value.close()
+        teacher.get_by_label("Fault").fill("kill worker1")
+        self.click("Apply to all")
+        self.shows("#outcome", "Done in 2 of 2 labs")
+        expect(other.locator("#truth [data-place=worker1]")).to_contain_text("killed")
+        stuck.get_by_role("button", name="Reset").click()
+        expect(other.locator("#truth [data-place=worker1]")).not_to_contain_text("killed")
+        self.click("Close joins")
+        self.shows("#summary", "closed to new students")
+        self.click("Start for all")
+        for page in (other, minji):
+            expect(page.locator(".desk-book h2")).to_contain_text("The routing mesh")
+        with teacher.expect_download() as download:
+            teacher.get_by_role("link", name="Results as CSV").click()
+        with open(download.value.path(), encoding="utf-8-sig") as file:
+            passed = [(row["student"], row["exercise"]) for row in csv.DictReader(file) if row["result"] == "passed"]
+        self.assertEqual(passed, [("김민지", "home-for-db")])

@@ -1,0 +1,89 @@
+"""The editor, the panes, the links to ports and the list of lessons, in a lab of one's own."""
+
+import pathlib
+
+import desk_test
+from playwright.sync_api import expect
+
+
+class Workspace(desk_test.Desk):
+    def test_files_are_edited_uploaded_and_downloaded(self):
+        self.sit_down()
+        text = self.page.get_by_label("Text of the file")
+        self.type(r"printf '\357\273\277a:\r\n  b: 1\r\n' >f.yml; nano f.yml && wc -c f.yml")
+        expect(text).to_have_value("\ufeffa:\n  b: 1\n")
+        self.assert_accessible()
+        text.fill("\ufeffa:\n  b: 1")
+        text.press("Enter")
+        self.page.keyboard.insert_text("c: 둘")
+        self.docker("run", "-v", "/root:/r", "alpine", "sh", "-c", "echo >>/r/f.yml")
+        self.page.once("dialog", lambda question: question.dismiss())
+        text.press("Control+s")
+        self.shows(".editor-status", "stays as it is")
+        self.page.once("dialog", lambda question: question.accept())
+        self.click("Save")
+        self.shows(".editor-status", "Saved.")
+        with self.page.expect_download() as download:
+            self.click("Download")
+        saved = "\ufeffa:\r\n  b: 1\r\n  c: 둘".encode()
+        self.assertEqual(download.value.path().read_bytes(), saved)
+        self.click("Close")
+        self.prints(f" *{len(saved)} f.yml")
+
+        self.click("Files")
+        self.shows(".editor-list", "f.yml")
+        upload = pathlib.Path(self.lab.root, "a b.bin")
+        upload.write_bytes(bytes(5 << 20))
+        self.page.set_input_files(".editor input[type=file]", upload)
+        self.shows(".editor-status", "larger than the limit of 4 MiB")
+        upload.write_bytes(bytes(range(256)))
+        self.page.set_input_files(".editor input[type=file]", upload)
+        self.click("a b.bin")
+        self.shows(".editor-status", "only be downloaded")
+        with self.page.expect_download() as download:
+            self.click("Download")
+        self.assertEqual(download.value.path().read_bytes(), upload.read_bytes())
+
+    def test_two_terminals_on_one_node_and_a_link_to_a_port(self):
+        self.sit_down()
+        self.type("help; docker events --filter type=service")
+        self.prints("Editor: vi FILE")
+        self.click("Split")
+        self.type("docker service create -d --name web -p 18098:80 nginx:alpine")
+        self.prints(".* service create .*name=web")
+        first = self.page.locator(".terminal-pane").first
+        bar = self.page.get_by_role("separator", name="Width of the first terminal")
+        before = first.bounding_box()["width"]
+        bar.press("ArrowRight")
+        self.assertGreater(first.bounding_box()["width"], before)
+        bar.drag_to(first, target_position={"x": 300, "y": 99})
+        self.assertAlmostEqual(first.bounding_box()["width"], 300, delta=15)
+        self.assert_accessible()
+        self.advance("20s")
+        with self.page.expect_popup() as popup:
+            self.page.get_by_role("link", name=":18098").click()
+        expect(popup.value.locator("body")).to_contain_text("Welcome to nginx")
+
+    def test_lessons_are_switched_translated_and_restarted(self):
+        self.up("--workers", "1")
+        self.open(viewport={"width": 1280, "height": 720}).on("dialog", lambda question: question.accept())
+        self.click("Lessons")
+        self.shows("#lessons", "쿼럼")
+        self.assert_accessible()
+        self.click("103 Why is it pending?")
+        self.shows(".desk-book h2", "Why is it pending?")
+        blocks = self.page.locator(".desk-book > .desk-block")
+        self.assertEqual([self.finish(blocks.nth(number)) for number in (0, 1)], ["✓ Done"] * 2)
+        self.prints(".*no suitable node")
+        for part in [".desk-terminal", ".desk-tabs"]:
+            self.assertTrue(self.page.eval_on_selector(part, "own => own.scrollWidth <= own.clientWidth"), part)
+        lines = "own => own.clientHeight / parseFloat(getComputedStyle(own).lineHeight)"
+        self.assertGreater(self.page.eval_on_selector(".desk-terminal", lines), 22)
+        self.click("한국어")
+        expect(self.page.locator(".desk-book")).to_have_attribute("lang", "ko")
+        expect(blocks.first).to_contain_text("✓ Done")
+        self.click("Lessons")
+        self.click("Restart this lesson")
+        self.shows(".desk-notice", "This is a new lab")
+        expect(blocks.first).not_to_contain_text("✓ Done")
+        self.assertEqual(self.docker("service", "ls", "-q"), "")

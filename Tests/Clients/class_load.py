@@ -1,0 +1,109 @@
+"""Measures a class on loopback: class_load.py BINARY [STUDENTS [SECONDS]]. Needs Linux.
+
+Each student has what an open page has: the feed, the history, the terminals, and two polls every two seconds. Each types
+a command every ten seconds. A response lasts from Enter to the end of the command's output.
+"""
+
+import contextlib
+import http.client
+import itertools
+import pathlib
+import random
+import statistics
+import sys
+import threading
+import time
+import urllib.parse
+
+from classroom import Classroom, ask, request
+
+COMMANDS = [
+    "docker node ls", "docker service ls", "docker service ps web", "docker service scale -d web=3", "docker ps",
+    "docker service scale -d web=2"]
+INTERVAL = 10
+
+
+def in_background(work, *arguments):
+    thread = threading.Thread(target=work, args=arguments, daemon=True)
+    thread.start()
+    return thread
+
+
+def follow_feed(student):
+    with contextlib.suppress(OSError, http.client.HTTPException), request(student.url + "events") as feed:
+        # In batches, so that this process takes little from the two cores.
+        while feed.read(2048):
+            time.sleep(1)
+
+
+def poll(student):
+    url = urllib.parse.urlsplit(student.url)
+    connection = http.client.HTTPConnection(url.netloc)
+    with contextlib.suppress(OSError, http.client.HTTPException):
+        while True:
+            for route in ("links", "unmodelled"):
+                connection.request("GET", url.path + route)
+                connection.getresponse().read()
+            time.sleep(2)
+
+
+def open_page(room, name):
+    student = room.join(name)
+    in_background(follow_feed, student)
+    assert ask(student.url + "history")[0] == 200
+    student.run("docker service create -d --name web --replicas 2 -p 8080:80 nginx:alpine", "manager1")
+    in_background(poll, student)
+    return student
+
+
+def measure(students, seconds, interval=INTERVAL):
+    """The response times in milliseconds."""
+    times, rng, start = [], random.Random(1), time.monotonic()
+
+    def work(student, offset, first):
+        commands = itertools.islice(itertools.cycle(COMMANDS), first, None)
+        for turn, command in zip(range(seconds // interval), commands, strict=False):
+            time.sleep(max(0, start + offset + turn * interval - time.monotonic()))
+            before = time.monotonic()
+            output = student.run(command, "manager1")
+            assert output and "Error" not in output, output
+            times.append(1000 * (time.monotonic() - before))
+
+    for thread in [in_background(work, student, rng.uniform(0, interval), n) for n, student in enumerate(students)]:
+        thread.join()
+    assert len(times) == len(students) * (seconds // interval), "a student got no answer"
+    return times
+
+
+def memory(room, field):
+    """In MiB, over all processes of the class."""
+    total = 0
+    for pid in room.processes():
+        with contextlib.suppress(OSError):
+            lines = pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines()
+            total += sum(int(line.split()[1]) for line in lines if line.startswith(field + ":"))
+    return total >> 10
+
+
+def main(binary, count="100", seconds="60"):
+    room = Classroom(binary, "--students", count)
+
+    def row(name, times):
+        median, p95 = statistics.median(times), statistics.quantiles(times, n=20)[-1]
+        print(f"| {name} | {len(times)} | {median:.1f} | {p95:.1f} | {memory(room, 'Pss')} |", flush=True)
+
+    try:
+        print("| Students | Commands | Median, ms | p95, ms | Memory (PSS), MiB |\n|---|---|---|---|---|")
+        students = [open_page(room, "Student 0")]
+        time.sleep(INTERVAL)
+        row("1, a command each second", measure(students, int(seconds), interval=1))
+        students += [open_page(room, f"Student {number}") for number in range(1, int(count))]
+        time.sleep(INTERVAL)
+        row(count, measure(students, int(seconds)))
+        students[0].send("enter", place="laptop", text="swarmlab clock advance 1000d")
+        row(f"{count}, one in `clock advance 1000d`", measure(students[1:], int(seconds)))
+    finally:
+        room.remove()
+
+
+main(*sys.argv[1:])

@@ -1,0 +1,222 @@
+"""A class as strangers meet it: keys, origins, limits and restarts. $SWARMLAB names the binary."""
+
+import base64
+import csv
+import io
+import json
+import os
+import pathlib
+import socket
+import ssl
+import subprocess
+import tempfile
+import unittest
+import urllib.parse
+
+from classroom import Classroom, ask, request, wait_for
+from websockets.exceptions import ConnectionClosed, InvalidStatus
+
+# A route with the body of its POST, or None for a GET.
+STUDENT_ROUTES = {
+    "": None, "about": None, "events": None, "history": None, "next": None, "unmodelled": None, "links": None,
+    "desk": None, "chaos": {"words": ["kill", "worker1"]}, "run": {"words": ["ping", "-c1", "manager1"]},
+    "explain": {"name": "manager1"}, "clock/pause": {}, "clock/step": {}, "clock/resume": {},
+    "clock/speed": {"speed": 1}, "clock/advance": {"for": "1s"}, "clock/rewind": {"by": "1ms"}, "lesson": {}}
+TEACHER_ROUTES = {
+    "": None, "roster": None, "results.csv": None, "joins": {"open": True}, "fault": {"words": ["heal", "all"]},
+    "lesson": {"id": "101-losing-a-quorum.lab.md"}, "reset": {"student": 1}, "remove": {"student": 2}}
+FOREIGN = [
+    {"Origin": "http://other.example"}, {"Origin": "http://127.0.0.1:1"}, {"Origin": "null"},
+    {"Sec-Fetch-Site": "cross-site"}, {"Sec-Fetch-Site": "same-site", "Sec-Fetch-Dest": "iframe"}]
+
+
+def status(url, body=None, headers=None):
+    with request(url, body, headers) as response:
+        return response.status
+
+
+class ClassTest(unittest.TestCase):
+    def up(self, *words):
+        self.room = Classroom(os.environ["SWARMLAB"], *words)
+        self.addCleanup(self.room.remove)
+
+    def join(self, name):
+        student = self.room.join(name)
+        self.addCleanup(student.close)
+        return student
+
+
+class Access(ClassTest):
+    def test_every_route_needs_its_own_key_and_origin(self):
+        self.up()
+        ada, bob = self.join("Ada"), self.join("Bob")
+        ada.run("docker service create --name web -p 80:80 nginx:alpine")
+        areas = [
+            (self.room.join_url, {"": {"name": "Cy"}}), (ada.sites, {"worker2/80/": None}), (ada.url, STUDENT_ROUTES),
+            (self.room.teacher_url, TEACHER_ROUTES)]
+        keys = {url: url.split("/")[4] for url, _ in areas}
+        for url, routes in areas:
+            others = set(keys.values()) - {keys[url]} | {"", "dashboard/..", "x" * 28, keys[url][:-1]}
+            if url != ada.url:
+                others.add(bob.url.split("/")[4])
+            for route, body in routes.items():
+                with self.subTest(url=url, route=route):
+                    for key in others:
+                        self.assertIn(status(url.replace(keys[url], key) + route, body), (403, 404), key)
+                    # A service's own pages have no origin, and hold nothing but what the service serves to all.
+                    for headers in FOREIGN[:2] if "/site/" in url else FOREIGN:
+                        self.assertEqual(status(url + route, body, headers), 403, headers)
+                    self.assertEqual(status(url + route, body), 400 if route == "desk" else 200)
+        self.assertEqual(status(bob.url + "about"), 403, "a removed student's key")
+        link = {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"}
+        self.assertEqual([status(url, None, link) for url in (self.room.join_url, ada.url + "events")], [200, 403])
+
+    def test_a_students_key_leads_to_that_lab_alone(self):
+        self.up()
+        ada, bob = self.join("Ada"), self.join("Bob")
+        ada.run("docker service create -d --name of-ada nginx; echo x >of-ada")
+        self.assertNotIn("of-ada", bob.run("docker service ls; ls"))
+        self.assertIn("only its own lab", bob.run("swarmlab chaos --name student1 kill leader"))
+        for route in ["roster", "status", "files", "ports", "stop", "save", "tls", "lesson/", "../student1/events"]:
+            self.assertEqual([status(bob.url + route, body) for body in (None, {})], [404, 404], route)
+
+    def test_nothing_of_the_host_is_reached(self):
+        self.up()
+        ada = self.join("Ada")
+        pathlib.Path(self.room.root, "private").write_text("of the host")
+        host = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        host.setblocking(False)
+        port, root = host.getsockname()[1], self.room.root
+        output = ada.run(
+            f"cat {root}/private; curl -m1 127.0.0.1:{port}; docker -H tcp://127.0.0.1:{port} ps; "
+            f"for host in unix:///run/laptop.sock unix:///var/run/docker.sock; do "
+            f"docker -H $host run -v {root}:/host alpine cat /host/private; done; "
+            "docker service create --name web -p 18099:80 nginx:alpine")
+        self.assertNotIn("of the host", output)
+        self.assertEqual(ada.file("read", root + "/private")["bytes"], "")
+        for name in ["127.0.0.1", "localhost", f"worker1@127.0.0.1:{port}?"]:
+            self.assertIn(status(f"{ada.sites}{name}/{port}/"), (403, 404))
+        self.assertRaises(BlockingIOError, host.accept)
+        ada.run("docker -H unix:///run/laptop.sock run -d --privileged docker:dind")
+        sockets = {f"socket:[{line.split()[9]}]" for kind in ("tcp", "udp")
+                   for line in pathlib.Path("/proc/net", kind).read_text().splitlines()}
+        files = pathlib.Path(f"/proc/{self.room.pid(1)}/fd").iterdir()
+        self.assertEqual({os.readlink(file) for file in files} & sockets, set(), "the lab has a port")
+        ada.send("open", name="own.lab.md", bytes=base64.b64encode(b"```console\n$ true\n```\n").decode())
+        self.assertIn("In a class", ada.hear("trouble")["text"])
+
+    def test_a_services_answers_are_sandboxed_and_stay_below_their_link(self):
+        self.up()
+        ada = self.join("Ada")
+        config = """server { listen 80; add_header Set-Cookie a=b;
+            location / { root /srv; try_files /page.html =404; }
+            location /in { return 302 /x; } location /out { return 302 http://127.0.0.1:1/; } }"""
+        ada.file("write", "own.conf", bytes=base64.b64encode(config.encode()).decode())
+        ada.run("""echo -n '<a href="/x">' | docker config create page -; docker config create own own.conf""")
+        ada.run("docker service create -p 80:80 --config src=page,target=/srv/page.html "
+                "--config src=own,target=/etc/nginx/conf.d/default.conf nginx:alpine")
+        site = ada.sites + "worker1/80/"
+        with request(site + "a/b") as response:
+            self.assertEqual(response.read(), b'<a href="./../x">')
+            self.assertRegex(response.headers["Content-Security-Policy"], "^sandbox allow-scripts allow-forms;")
+            self.assertNotIn("Set-Cookie", response.headers)
+        with request(site + "in") as response:
+            self.assertEqual(urllib.parse.urljoin(site, response.headers["Location"]), site + "x")
+        self.assertEqual([status(site + "out"), status(ada.sites + "worker1/81/")], [502, 502])
+
+    def test_tls_with_a_given_certificate(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.run(
+            "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out cert -subj /CN=class "
+            "-addext subjectAltName=IP:127.0.0.1".split(), cwd=folder, check=True, capture_output=True)
+        self.up("--tls-cert", folder + "/cert", "--tls-key", folder + "/key")
+        context = ssl.create_default_context(cafile=folder + "/cert")
+        with request(self.room.join_url, {"name": "Ada"}, context=context) as response:
+            lab = urllib.parse.urljoin(self.room.join_url, json.load(response)["lab"])
+        with request(lab + "events", context=context) as response:
+            self.assertEqual(response.readline(), b"retry: 1000\n")
+        self.assertEqual(status(self.room.join_url.replace("https", "http")), 400)
+
+
+class Joining(ClassTest):
+    def test_names_seats_and_results(self):
+        names = ["김민지", "نیلوفر\u200cزاده", '=HYPERLINK("a","b")', "007", "Zoë, Jr."]
+        self.up("--students", str(len(names)))
+        for name in ["", " \u200b ", "a" * 61, "a\u202eb", "a\x00", 7]:
+            self.assertEqual(status(self.room.join_url, {"name": name}), 400, name)
+        self.room.teacher("joins", {"open": False})
+        self.assertEqual(status(self.room.join_url, {"name": "Ada"}), 403)
+        self.room.teacher("joins", {"open": True})
+        for name in names:
+            self.join(f" {name}\r\n")
+        self.assertIn("under this name", ask(self.room.join_url, {"name": "ZOE\u0308,  JR."})[1]["message"])
+        self.assertIn("seats are taken", ask(self.room.join_url, {"name": "Ada"})[1]["message"])
+        self.assertEqual([student["name"] for student in self.room.teacher("roster")["students"]], names)
+        with request(self.room.teacher_url + "results.csv") as response:
+            rows = csv.DictReader(io.StringIO(response.read().decode("utf-8-sig")))
+        self.assertEqual(
+            {row["student"] for row in rows}, {names[0], names[1], "'" + names[2], "'007", names[4]})
+        self.assertIn(429, [status(self.room.join_url, {"name": "Ada"}) for _ in range(200)])
+
+
+class Limits(ClassTest):
+    def test_nodes_tasks_and_pages(self):
+        self.up()
+        ada = self.join("Ada")
+        self.assertIn("a lab's limit is 300", ada.run("docker service create -d --replicas 301 nginx"))
+        output = ada.run("for i in $(seq 8); do docker -H unix:///run/laptop.sock run -d --privileged docker:dind; done")
+        self.assertEqual(output.count("too many machines: a lab's limit is 12"), 1)
+        pages = [type(ada)(ada.url) for _ in range(4)]
+        for page in pages[:3]:
+            page.connect()
+            self.addCleanup(page.close)
+        self.assertRaises(InvalidStatus, pages[3].connect)
+
+    def test_memory_and_disk_end_one_lab_only(self):
+        self.up()
+        ada, bob = self.join("Ada"), self.join("Bob")
+        with self.assertRaises(ConnectionClosed):
+            ada.run("head -c 8000000 /dev/zero >a; for i in $(seq 30); do cat a a >b$i; done")
+        self.assertIn("beyond its memory limit", pathlib.Path(self.room.folder, "labs/student1/log").read_text())
+        ada.connect()
+        self.assertEqual(ada.run("echo back"), "back\n")
+        os.truncate(f"{self.room.folder}/labs/student1/log", 200 << 20)
+        wait_for(lambda: status(ada.url + "links") == 503)
+        self.assertIn("limit of 128 MiB", self.room.teacher("roster")["students"][0]["problem"])
+        self.assertIn("Leader", bob.run("docker node ls"))
+        self.assertEqual(status(ada.url + "lesson", {}), 200)
+        self.assertEqual(status(ada.url + "links"), 200)
+
+    def test_an_endless_command_holds_up_nobody_and_is_reset(self):
+        self.up()
+        ada, bob = self.join("Ada"), self.join("Bob")
+        ada.send("enter", place="manager1", text="while :; do :; done")
+        ada.send("enter", place="laptop", text="swarmlab clock advance 1000d")
+        wait_for(lambda: "1000d" in self.room.teacher("roster")["students"][0]["lastCommand"])
+        self.assertIn("Leader", bob.run("docker node ls"))
+        self.room.teacher("reset", {"student": 1})
+        ada.connect()
+        self.assertIn("Leader", ada.run("docker node ls"))
+
+
+class Restarts(ClassTest):
+    def test_a_lab_outlives_its_crash_the_servers_and_a_stop(self):
+        self.up("--lab", "103", "--lab", "101")
+        ada = self.join("Ada")
+        ada.run("docker service create -d --name kept nginx; echo note >file")
+
+        def restart(end):
+            end()
+            self.assertEqual(json.loads(self.room.verb("up", "--json"))["joinURL"], self.room.join_url)
+
+        for event in [
+                lambda: self.room.kill(student=1), lambda: restart(self.room.kill),
+                lambda: restart(lambda: self.room.verb("stop"))]:
+            event()
+            wait_for(lambda: status(ada.url + "links") == 200)
+            ada.connect()
+            self.assertEqual(ada.run("docker service ls --format '{{.Name}}'; cat file"), "kept\nnote\n")
+        self.assertEqual(self.room.teacher("roster")["next"], "101-losing-a-quorum.lab.md")
+        self.room.kill()
+        self.room.verb("stop")
+        wait_for(lambda: not self.room.processes())

@@ -1,0 +1,26 @@
+import InProcessBackend
+import Personas
+import Scenario
+import Testing
+
+@Suite struct SplitSwarmTests {
+  @Test("two swarms that a user has made of one, with --force-new-cluster, are not taken for a bug")
+  func forcedBesideAMajority() throws {
+    let lab = try LabDocument(
+      """
+      ---
+      nodes: {managers: 3, workers: 0}
+      ---
+      ```console
+      $ swarmlab chaos cut manager1
+      $ swarmlab wait 40s
+      [root@manager1 ~]# docker swarm init --force-new-cluster >/dev/null && docker network create -d overlay a >/dev/null
+      [root@manager2 ~]# docker network create -d overlay b >/dev/null
+      $ swarmlab wait 40s
+      ```
+      """)
+    let report = LabRunner(lab, file: "x", on: try InProcessBackend(lab, seed: 1, shelf: PersonaShelf())).run()
+    #expect(report.failed == 0, "\(report.text)")
+    #expect(report.summary.violations == [])
+  }
+}

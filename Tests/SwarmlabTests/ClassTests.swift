@@ -1,0 +1,44 @@
+import Testing
+
+/// The verbs of a class. `Tests/Clients/class_test.py` and `Tests/Browser` have what goes through its port.
+@Suite struct ClassTests {
+  let command: Command
+
+  init() throws { command = try Command() }
+
+  @Test("bad options are refused with a remedy, and leave no class behind") func refusals() throws {
+    let found = try command.script(
+      """
+      printf '# Big\\nnodes: 13\\n```console\\n$ true\\n```\\n' >big.lab.md; echo no >no.pem
+      for words in '--students 0' '--listen school:80' '--listen 127.0.0.1:70000' '--url school' '--tls-cert no.pem' \\
+        '--lab 999' '--lab big.lab.md' '--tls-cert no.pem --tls-key no.pem'; do
+        swarmlab class up $words 2>errors || echo "$? $(grep -oE 'from 1 to|such as|write it as|both|lab ls|12 at most|PEM files' errors)"
+      done
+      (swarmlab class status 2>&1 || true) | grep -o 'no class'
+      """
+    ).lines
+    #expect(
+      found == [
+        "64 from 1 to", "64 such as", "64 such as", "64 write it as", "64 both", "1 lab ls", "1 12 at most",
+        "1 PEM files", "no class",
+      ])
+  }
+
+  @Test("a class of format 1 opens with its links, students and results") func format1() throws {
+    let found = try command.script(
+      """
+      mkdir -p "$SWARMLAB_HOME/.classes"; cp -R \(Command.repository)/Tests/SavedClasses/format-1 "$SWARMLAB_HOME/.classes/class"
+      swarmlab class up --json | grep -o '/join/[a-z0-9]*'
+      (swarmlab class up 2>&1 || true) | grep -o 'running already'
+      swarmlab class status --csv | grep passed | cut -d, -f1-6
+      swarmlab class stop >&2; swarmlab class status | grep -o 'is stopped'
+      swarmlab class down >&2; ls "$SWARMLAB_HOME/.classes"
+      """
+    ).lines
+    #expect(
+      found == [
+        "/join/samplejoin", "running already", #""김민지","103-why-is-it-pending","home-for-db",passed,2,true"#,
+        "is stopped",
+      ])
+  }
+}
