@@ -1,9 +1,10 @@
 """Takes the pictures of the README: `make screenshots`."""
 
+import os
 import unittest
 
 from experiment_test import ExperimentStage
-from stage import ROOT
+from stage import ROOT, Classroom
 
 
 class Screenshots(ExperimentStage):
@@ -37,6 +38,26 @@ class Screenshots(ExperimentStage):
         page.get_by_label("As seen by").select_option("manager1")
         self.shows("#belief", "out of date")
         self.shoot("partition")
+
+    def test_teacher(self):
+        room = Classroom(os.environ["SWARMLAB"], "--lab", "103")
+        self.addCleanup(room.remove)
+        for name, exercises in [("Student A", 0), ("Student B", 1), ("Student C", 2)]:
+            student = room.join(name)
+            student.connect()
+            for part in student.hear("book")["parts"]:
+                if "exercise" in part and exercises == 0:
+                    student.click(part["line"])
+                    break
+                for line in [command["line"] for command in part.get("commands", [])[:1] + part.get("solution", [])[:1]]:
+                    student.click(line)
+                if "exercise" in part:
+                    student.click(part["line"])
+                    exercises -= 1
+            self.addCleanup(student.close)
+        self.new_page("http://127.0.0.1", viewport={"width": 1400, "height": 480}).goto(room.teacher_url)
+        self.shows("#roster", "Student C")
+        self.shoot("teacher")
 
     def test_lesson(self):
         self.up("--lab", str(ROOT / "labs/103-why-is-it-pending.lab.md"))

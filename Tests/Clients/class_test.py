@@ -1,6 +1,7 @@
 """A class as strangers meet it: keys, origins, limits and restarts. $SWARMLAB names the binary."""
 
 import base64
+import contextlib
 import csv
 import io
 import json
@@ -175,11 +176,18 @@ class Limits(ClassTest):
     def test_memory_and_disk_end_one_lab_only(self):
         self.up()
         ada, bob = self.join("Ada"), self.join("Bob")
-        with self.assertRaises(ConnectionClosed):
-            ada.run("head -c 8000000 /dev/zero >a; for i in $(seq 30); do cat a a >b$i; done")
+        self.assertIn("No space left", ada.run("head -c 5000000 /dev/zero >a; cp a b; rm a"))
+        large = base64.b64encode(bytes(4 << 20)).decode()
+        ada.file("write", "large", "worker1", bytes=large)
+        self.assertTrue(ada.file("read", "large", "worker1")["bytes"] == large)
+        ada.run("docker service create -d --name kept nginx")
+        with contextlib.suppress(ConnectionClosed):
+            ada.run("docker service create -d --replicas 40 alpine "
+                    "sh -c 'A=x; for i in $(seq 24); do A=$A$A; done; sleep 1d'")
+        wait_for(lambda: status(ada.url + "links") == 200 and ask(ada.url + "about")[1]["problem"])
         self.assertIn("beyond its memory limit", pathlib.Path(self.room.folder, "labs/student1/log").read_text())
         ada.connect()
-        self.assertEqual(ada.run("echo back"), "back\n")
+        self.assertIn("kept", ada.run("docker service ls"))
         os.truncate(f"{self.room.folder}/labs/student1/log", 200 << 20)
         wait_for(lambda: status(ada.url + "links") == 503)
         self.assertIn("limit of 128 MiB", self.room.teacher("roster")["students"][0]["problem"])

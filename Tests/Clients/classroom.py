@@ -142,6 +142,11 @@ class Student:
                     output += base64.b64decode(terminal["output"]).decode(errors="replace")
         return output.partition(command + "\n")[2].partition("\x1e")[0]
 
+    def click(self, line):
+        """Runs the block or the check that begins on a line of the lesson; gives what a check misses."""
+        self.send("click", line=line)
+        return self.hear("clicked")["sentences"]
+
     def file(self, what, path, place="laptop", **more):
         self.send(what, id=1, place=place, path=path, **more)
         return self.hear("reply")["result"]

@@ -22,7 +22,7 @@ extension Gateway {
   func serveSite(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
     throws(Refusal)
   {
-    try admit(to: lab)
+    try admit(request, to: lab)
     let parts = path.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
     guard parts.count == 3, let port = UInt16(parts[1]),
       ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(request.method)
@@ -37,6 +37,8 @@ extension Gateway {
     lab.call(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
       lab.requestCount -= 1
       switch result {
+      case .success(let answer) where !lab.byteLimit.take(answer.body.count):
+        client.refuse(Refusal(429, "this lab's ports have served too much. Try again in a few seconds"))
       case .success(let answer): Self.pass(answer, of: host, root: root, to: client)
       case .failure(let error): client.refuse(error)
       }

@@ -15,7 +15,7 @@ extension Gateway {
   func serveStudent(_ request: EngineRequest, _ path: Substring, _ lab: StudentLab, _ client: HTTPConnection)
     throws(Refusal)
   {
-    try admit(to: lab)
+    try admit(request, to: lab)
     switch (request.method, path) {
     case ("GET", "about"):
       client.answer(json: [
@@ -35,8 +35,8 @@ extension Gateway {
     }
   }
 
-  func admit(to lab: StudentLab) throws(Refusal) {
-    if lab.requestCount >= Self.mostRequests || !lab.requestLimit.take() {
+  func admit(_ request: EngineRequest, to lab: StudentLab) throws(Refusal) {
+    if lab.requestCount >= Self.mostRequests || !lab.requestLimit.take() || !lab.byteLimit.take(request.body.count) {
       throw Refusal(429, "too many requests for this lab. Close some of its pages")
     }
   }
@@ -53,9 +53,13 @@ extension Gateway {
       lab.requestCount += step
       if isPage { lab.pageCount += step }
     }
+    let startsProcess = isPage || request.target == "/history"
     count(1)
     lab.call(\.page).whenComplete { [self] result in
       switch result {
+      case .success(let call) where startsProcess && !lab.helperLimit.take():
+        call.cancel()
+        client.refuse(Refusal(429, "this lab's page was opened too often. Try again in ten seconds"))
       case .success(let call) where client.isWaiting:
         relays[ObjectIdentifier(client)] = (call, lab)
         return call.relay(request, to: client) { [self] in

@@ -98,7 +98,7 @@ final class Gateway: HTTPService {
 
   func received(_ bytes: [UInt8], from client: HTTPConnection) {
     guard let (call, lab) = relay(of: client) else { return }
-    if !lab.uploadLimit.take(bytes.count + 64) || !call.write(bytes) { call.cancel() }
+    if !lab.byteLimit.take(bytes.count + 64) || !call.write(bytes) { call.cancel() }
   }
 
   func closedWriting(_ client: HTTPConnection) { hungUp(client) }

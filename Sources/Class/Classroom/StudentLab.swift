@@ -18,20 +18,22 @@ import OSSupport
 final class StudentLab {
   let student: ClassRecord.Student
   let folder: LabFolder
-  /// Why the lab does not run, for the student and the teacher.
-  private(set) var problem: String?
   var requestLimit: RateLimit = RateLimit(burst: 200, perSecond: 40)
-  var uploadLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
+  /// For bodies, the terminals' input and the answers of published ports.
+  var byteLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
   /// The requests under way, and how many of them are the terminals of a page.
   var requestCount: Int = 0
   var pageCount: Int = 0
-  /// Each new process may use a burst of CPU time. The limits are two, so that a lab which keeps crashing can be replaced.
+  // Each new process may use a burst of CPU time: those of a page, of a new lab, and of one that is resumed.
+  var helperLimit: RateLimit = RateLimit(burst: 40, perSecond: 0.1)
   var renewalLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
   private var startLimit: RateLimit = RateLimit(burst: 5, perSecond: 0.05)
   private let loop: any EventLoop
   private var lastJob: EventLoopFuture<Void>
   private var jobCount: Int = 0
   private var isRemoved: Bool = false
+  private var startFailure: String?
+  private var crashNoticeEnd: NIODeadline = .distantPast
   /// The lesson for a lab that is not there.
   private let presentLesson: (StudentLab) -> ClassLesson
 
@@ -45,6 +47,13 @@ final class StudentLab {
 
   /// Succeeds when no job is left.
   var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
+
+  /// Why the lab does not run, or what has lately happened to it; for the student and the teacher.
+  var problem: String? {
+    if let startFailure { return startFailure }
+    if crashNoticeEnd < .now() { return nil }
+    return "The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone."
+  }
 
   // MARK: Requests
 
@@ -68,9 +77,11 @@ final class StudentLab {
   func start() -> EventLoopFuture<Void> {
     if jobCount > 0 { return lastJob }
     if !startLimit.take() {
-      problem = problem ?? "The lab keeps ending, perhaps for lack of memory. Restarting the lesson gives a new one."
-      return loop.makeFailedFuture(Refusal(503, problem ?? ""))
+      let failure = startFailure ?? "The lab keeps ending, perhaps for lack of memory. " + Self.remedy
+      startFailure = failure
+      return loop.makeFailedFuture(Refusal(503, failure))
     }
+    if !folder.crashes.isEmpty { crashNoticeEnd = .now() + .minutes(2) }
     let lesson = presentLesson(self)
     return run { folder in
       if !Files.exists(folder.formedPath) { return try Self.make(folder, for: lesson) }
@@ -85,6 +96,7 @@ final class StudentLab {
   func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
     // Also one that is still starting, and would keep this job waiting.
     folder.send(SIGKILL)
+    crashNoticeEnd = .distantPast
     return run { try Self.make($0, for: lesson) }
   }
 
@@ -105,6 +117,7 @@ final class StudentLab {
     Files.totalSize(of: folder.address) > StudentLimits.diskBytes
   }
 
+  private static let remedy: String = "Restarting the lesson gives a new one."
   private static let diskRefusal: Refusal = Refusal(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
@@ -120,14 +133,15 @@ final class StudentLab {
     if isRemoved { return loop.makeFailedFuture(Refusal(403, "this student was removed from the class")) }
     jobCount += 1
     lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
-      .always { [self] _ in (jobCount, problem) = (jobCount - 1, nil) }
+      .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
+        if jobCount > 0 { throw Refusal(503, "the lab is being replaced") }
         // The details have paths of this machine, and are for the teacher alone.
         ProcessFacts.log("\(folder.name): \(error)")
         let cause = (error as? Refusal)?.description ?? "the class's log says why"
-        let problem = "The lab cannot start: \(cause). Restarting the lesson gives a new one."
-        self.problem = problem
-        throw Refusal(503, problem)
+        let failure = "The lab cannot start: \(cause). " + Self.remedy
+        startFailure = failure
+        throw Refusal(503, failure)
       }.nonisolated()
     return lastJob
   }

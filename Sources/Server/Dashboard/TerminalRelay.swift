@@ -20,6 +20,7 @@ final class TerminalRelay: ChannelInboundHandler {
   private let lessonPath: String
   private var page: (any Channel)?
   private var child: (id: pid_t, pipes: EventLoopFuture<any Channel>)?
+  private var unansweredPings: Int = 0
   private(set) var isClosed: Bool = false
 
   init(lessonPath: String, loop: any EventLoop) { (self.lessonPath, self.loop) = (lessonPath, loop) }
@@ -32,8 +33,12 @@ final class TerminalRelay: ChannelInboundHandler {
 
   private func keepAlive() {
     loop.assumeIsolated().scheduleTask(in: DashboardFeed.keepAliveInterval) { [weak self] in
-      self?.send(.ping, ByteBuffer())
-      if self?.isClosed == false { self?.keepAlive() }
+      guard let self, !isClosed else { return }
+      // A page that has lost its network says nothing, and would keep its process.
+      if unansweredPings == 2 { return close() }
+      unansweredPings += 1
+      send(.ping, ByteBuffer())
+      keepAlive()
     }
   }
 
@@ -46,7 +51,7 @@ final class TerminalRelay: ChannelInboundHandler {
       start()
       child?.pipes.whenSuccess { $0.writeAndFlush(frame.unmaskedData, promise: nil) }
     case .ping: send(.pong, frame.unmaskedData)
-    case .pong: break
+    case .pong: unansweredPings = 0
     default: close()
     }
   }

@@ -27,7 +27,7 @@ package struct StudentResults: Equatable, Sendable {
   /// The heading under which the student's next command stands.
   package var section: String = ""
   package var lastCommand: String = ""
-  /// The exercise whose check was the last, if that failed.
+  /// The exercise whose check failed last, unless it has passed since.
   package var failingExercise: String = ""
   /// When the student last ran a command or a check, in seconds since 1970.
   package var activeAt: Int64?
@@ -83,7 +83,11 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   mutating func note(_ finding: LabFinding) {
-    failingExercise = finding.isPassed ? "" : finding.name
+    if !finding.isPassed {
+      failingExercise = finding.name
+    } else if failingExercise == finding.name {
+      failingExercise = ""
+    }
     change(exercise: finding.name) {
       $0.checkCount += 1
       $0.isPassed = $0.isPassed || finding.isPassed
@@ -103,13 +107,24 @@ package struct StudentResults: Equatable, Sendable {
 }
 
 extension LiveSession {
+  /// The index of what the student does next.
+  private var nextItem: Int {
+    items.indices.dropFirst(position).first { index in
+      switch items[index] {
+      case .command, .file, .check: true
+      case .solution, .wrong: false
+      }
+    } ?? items.count
+  }
+
   /// Tells the teacher, if the lab is a student's.
   func report(_ change: (inout StudentResults) -> Void) {
     guard backend.plan.isConfined else { return }
+    let next = nextItem
     do {
       try StudentResults.update(of: backend.folder) {
         $0.activeAt = WallClock.system.date().unixNanoseconds / 1_000_000_000
-        $0.section = lesson?.document.sections.last { $0.firstItem <= position }?.title ?? ""
+        $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
         change(&$0)
       }
     } catch { ProcessFacts.log("the results could not be stored: \(error)") }

@@ -12,6 +12,8 @@ import { delay, requestJSON } from './request.js';
 const hiddenPatience = 60_000;
 // How often the ports, and what is not modelled, are asked for.
 const pollInterval = 2_000;
+// How long the notice stays that a lab has crashed and is back.
+const problemDuration = 60_000;
 
 class Dashboard {
   board = new Board();
@@ -49,6 +51,8 @@ class Dashboard {
       this.#about = await requestJSON(`${labPath}about`);
       if (!this.#about.student) return;
       this.controls.labName = 'lab';
+      patch(byId('notice'), this.#about.problem);
+      if (this.#about.problem) setTimeout(() => patch(byId('notice')), problemDuration);
       document.title = `${this.#about.student} · swarmlab`;
       patch(byId('lab'), el('bdi', {}, this.#about.student));
     });
