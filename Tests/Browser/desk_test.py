@@ -141,6 +141,7 @@ class Terminals(Desk):
 class Lessons(Desk):
     def open_lesson(self, file):
         self.click("Lessons")
+        expect(self.page.locator("#lessons")).to_be_visible()
         self.page.set_input_files("#lessons input", file)
 
     def test_a_lesson_goes_on_from_where_goto_has_left_it(self):

@@ -4,6 +4,7 @@ import os
 import unittest
 
 from experiment_test import ExperimentStage
+from playwright.sync_api import expect
 from stage import ROOT, Classroom
 
 
@@ -49,21 +50,22 @@ class Screenshots(ExperimentStage):
                 if "exercise" in part and exercises == 0:
                     student.click(part["line"])
                     break
-                for line in [command["line"] for command in part.get("commands", [])[:1] + part.get("solution", [])[:1]]:
-                    student.click(line)
+                for command in part.get("commands", [])[:1] + part.get("solution", [])[:1]:
+                    student.click(command["line"])
                 if "exercise" in part:
                     student.click(part["line"])
                     exercises -= 1
             self.addCleanup(student.close)
-        self.new_page("http://127.0.0.1", viewport={"width": 1400, "height": 480}).goto(room.teacher_url)
+        self.new_page("http://127.0.0.1", viewport={"width": 1400, "height": 540}).goto(room.teacher_url)
         self.shows("#roster", "Student C")
         self.shoot("teacher")
 
     def test_lesson(self):
         self.up("--lab", str(ROOT / "labs/103-why-is-it-pending.lab.md"))
-        page = self.open(viewport={"width": 1400, "height": 1040})
-        page.locator(".desk-block button").first.click()
-        self.shows(".desk-book", "✓ Done")
+        page = self.open(viewport={"width": 1400, "height": 900})
+        for block in page.locator(".desk-block").all()[:2]:
+            block.get_by_role("button").click()
+            expect(block).to_contain_text("✓ Done")
         page.locator(".tray .task").first.click()
         self.shows("#why", "Why no node takes it")
         self.shoot("lesson")

@@ -1,7 +1,7 @@
 """Measures a class on loopback: class_load.py BINARY [STUDENTS [SECONDS]]. Needs Linux.
 
-Each student has what an open page has: the feed, the history, the terminals, and two polls every two seconds. Each types
-a command every ten seconds. A response lasts from Enter to the end of the command's output.
+Each student has what an open page has: the feed, the history, the terminals, and two polls every two seconds. Each
+types a command every ten seconds. A response lasts from Enter to the end of the command's output.
 """
 
 import contextlib

@@ -14,7 +14,7 @@ import tempfile
 import unittest
 import urllib.parse
 
-from classroom import Classroom, ask, request, wait_for
+from classroom import Classroom, Student, ask, request, wait_for
 from websockets.exceptions import ConnectionClosed, InvalidStatus
 
 # A route with the body of its POST, or None for a GET.
@@ -69,6 +69,7 @@ class Access(ClassTest):
                         self.assertEqual(status(url + route, body, headers), 403, headers)
                     self.assertEqual(status(url + route, body), 400 if route == "desk" else 200)
         self.assertEqual(status(bob.url + "about"), 403, "a removed student's key")
+        self.assertEqual([status(url) for url in (self.room.join_url + "/", ada.url[:-1])], [307, 307])
         link = {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"}
         self.assertEqual([status(url, None, link) for url in (self.room.join_url, ada.url + "events")], [200, 403])
 
@@ -165,9 +166,10 @@ class Limits(ClassTest):
         self.up()
         ada = self.join("Ada")
         self.assertIn("a lab's limit is 300", ada.run("docker service create -d --replicas 301 nginx"))
-        output = ada.run("for i in $(seq 8); do docker -H unix:///run/laptop.sock run -d --privileged docker:dind; done")
+        output = ada.run(
+            "for i in $(seq 8); do docker -H unix:///run/laptop.sock run -d --privileged docker:dind; done")
         self.assertEqual(output.count("too many machines: a lab's limit is 12"), 1)
-        pages = [type(ada)(ada.url) for _ in range(4)]
+        pages = [Student(ada.url) for _ in range(4)]
         for page in pages[:3]:
             page.connect()
             self.addCleanup(page.close)

@@ -1,3 +1,4 @@
+import Control
 import InProcessBackend
 import Personas
 import Scenario

@@ -38,11 +38,13 @@ final class Gateway: HTTPService {
     func show(_ page: [UInt8]) {
       // `dashboard` is where a page moves once it has stored its key. The document holds nothing of the class.
       if rest != nil || key == "dashboard" { return client.answer(html: page) }
-      client.answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", key + "/")]), [])
+      client.redirect(to: key + "/")
     }
     let isKeyless = isDocument && key == "dashboard" && rest == nil
     switch (area, lab) {
     case ("join", _) where rest == nil && key.lowercased().isKey(classroom.record.joinKey): try join(request, client)
+    case ("join", _) where isDocument && key.lowercased().isKey(classroom.record.joinKey):
+      client.redirect(to: "../" + key)
     case ("site", let lab?): try serveSite(request, rest ?? "", of: lab, client)
     case ("lab", _) where isDocument && (isKeyless || lab != nil): show(DashboardPage.dashboard)
     case ("lab", let lab?): try serveStudent(request, rest ?? "", lab, client)

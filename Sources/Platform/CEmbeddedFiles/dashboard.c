@@ -50,6 +50,9 @@ static const EmbeddedFile dashboard[] = {
 {"join.js", (Text){
 #embed "../../Server/Dashboard/Files/join.js"
 , 0}},
+{"lesson-names.js", (Text){
+#embed "../../Server/Dashboard/Files/lesson-names.js"
+, 0}},
 {"lesson-picker.js", (Text){
 #embed "../../Server/Dashboard/Files/lesson-picker.js"
 , 0}},

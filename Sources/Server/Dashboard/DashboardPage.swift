@@ -11,7 +11,7 @@ public enum DashboardPage {
   /// The live page.
   public static let dashboard = document(
     styles: styles + ["desk.css"],
-    scripts: ["address.js", "request.js"] + views + desk + [
+    scripts: ["address.js", "request.js", "lesson-names.js"] + views + desk + [
       "controls.js", "partition.js", "lesson-picker.js", "live.js",
     ],
     connecting: "'self'", data: [])
@@ -19,7 +19,7 @@ public enum DashboardPage {
   /// Where a student joins a class.
   package static let join: [UInt8] = classPage(scripts: ["join.js"])
   /// The teacher's view of a class.
-  package static let teacher: [UInt8] = classPage(scripts: ["address.js", "teacher.js"])
+  package static let teacher: [UInt8] = classPage(scripts: ["address.js", "lesson-names.js", "teacher.js"])
 
   /// A page with this history in it: JSON in which `<` is escaped.
   public static func report(_ history: [UInt8]) -> [UInt8] {

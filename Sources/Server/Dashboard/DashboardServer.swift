@@ -72,8 +72,7 @@ package final class DashboardServer: HTTPService {
         403, "other pages may not reach the dashboard: type its address into the browser yourself")
     }
     switch (request.method, path) {
-    case ("GET", ""):
-      connection.answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", target + "/")]), [])
+    case ("GET", ""): connection.redirect(to: target + "/")
     case ("GET", "/about"):
       let lessons = BuiltInLabs.lessons.map {
         ["id": .string($0), "title": .string(BuiltInLabs.title(of: $0))] as JSON
@@ -154,6 +153,10 @@ extension EngineResponse {
 }
 
 extension HTTPConnection {
+  package func redirect(to location: String) {
+    answer(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), [])
+  }
+
   package func answer(html: [UInt8]) { answer(.page("text/html; charset=utf-8"), html) }
   package func answer(json: JSON) { answer(.page("application/json"), Array((json.text + "\n").utf8)) }
 }

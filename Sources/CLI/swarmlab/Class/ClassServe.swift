@@ -28,6 +28,9 @@ struct ClassServe: ParsableCommand {
 extension ClassProcess {
   /// Reads the lessons and the certificate that a class's record names.
   init(_ folder: ClassFolder, _ record: ClassRecord) throws {
+    if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
+      throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons anew with --lab.")
+    }
     var lessons = try record.lessonPaths.map(LabSources.lesson)
     for lesson in lessons {
       guard let other = lessons.first(where: { $0.id == lesson.id && $0.path != lesson.path }) else { continue }

@@ -1,6 +1,7 @@
 // The text of a lab, whose blocks run with a click. The desk knows each by the line on which it begins.
 import { el } from './dom.js';
 import { proseBlocks, proseSpans } from './desk-markdown.js';
+import { isKoreanLesson } from './lesson-names.js';
 
 export class DeskBook {
   element = el('article', { class: 'desk-book', tabindex: '0', 'aria-label': 'Text of the lab' });
@@ -23,12 +24,13 @@ export class DeskBook {
     const [before, scrolled] = [title(), this.element.scrollTop];
     this.#blocks.clear();
     this.#scripts.clear();
-    const isKorean = id.endsWith('.ko.lab.md');
+    const isKorean = isKoreanLesson(id);
     [this.id, this.element.lang] = [id, isKorean ? 'ko' : ''];
     this.element.replaceChildren(this.#misfit);
     if (hasTranslation) {
       const [lang, label] = isKorean ? ['en', 'English'] : ['ko', '한국어'];
-      this.element.append(el('button', { class: 'translate', lang, onclick: () => this.#send({ do: 'translate' }) }, label));
+      const onclick = () => this.#send({ do: 'translate' });
+      this.element.append(el('button', { class: 'translate', lang, onclick }, label));
     }
     for (const part of parts) this.element.append(this.#part(part));
     this.element.hidden = false;

@@ -12,7 +12,9 @@ const DESK_HELP = 'Tab completes. On an empty line, or after Escape, it leaves t
 export class Desk {
   book;
   #notice = el('p', { class: 'desk-notice', 'aria-live': 'polite' });
-  #splitButton = el('button', { class: 'desk-size', 'aria-pressed': 'false', onclick: () => this.#toggleSplit() }, 'Split');
+  #splitButton = el('button', {
+    class: 'desk-size', 'aria-pressed': 'false', onclick: () => this.#toggleSplit(),
+  }, 'Split');
   #panes;
   #nodes = [];
   #isPaused = false;

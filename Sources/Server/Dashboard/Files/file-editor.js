@@ -94,7 +94,9 @@ export class FileEditor {
   async #write(path, bytes, version, question) {
     const request = { path, bytes: toBase64(bytes) };
     let answer = await this.#ask('write', { ...request, version });
-    if (answer.conflict) answer = confirm(question) ? await this.#ask('write', request) : { error: `${path} stays as it is.` };
+    if (answer.conflict) {
+      answer = confirm(question) ? await this.#ask('write', request) : { error: `${path} stays as it is.` };
+    }
     if (answer.error) this.#tell(`Not saved: ${answer.error}`, 'bad');
     return answer.error ? null : answer;
   }

@@ -1,6 +1,7 @@
 // The dialog that lists, switches and restarts lessons. Each of these makes the lab anew.
 import { labPath } from './address.js';
 import { el, patch } from './dom.js';
+import { isKoreanLesson, lessonLabel } from './lesson-names.js';
 import { requestJSON } from './request.js';
 
 export class LessonPicker {
@@ -24,8 +25,7 @@ export class LessonPicker {
     const item = ({ id, title }) => el('li', {}, el('button', {
       class: 'plain', 'aria-current': id === this.#desk.book.id && 'true',
       onclick: () => this.#start({ id }, `Start “${title}”?`),
-    }, `${id.split(/[-.]/)[0]} ${title}`));
-    const isKorean = ({ id }) => id.endsWith('.ko.lab.md');
+    }, lessonLabel({ id, title })));
     this.#dialog.replaceChildren(
       el('div', { class: 'bar' },
         el('h2', { id: 'lessons-title' }, 'Lessons'),
@@ -34,8 +34,8 @@ export class LessonPicker {
         el('button', { onclick: () => this.#dialog.close() }, 'Close')),
       this.#status,
       el('div', { class: 'lesson-lists' },
-        el('ul', {}, lessons.filter(lesson => !isKorean(lesson)).map(item)),
-        el('ul', { lang: 'ko' }, lessons.filter(isKorean).map(item))));
+        el('ul', {}, lessons.filter(({ id }) => !isKoreanLesson(id)).map(item)),
+        el('ul', { lang: 'ko' }, lessons.filter(({ id }) => isKoreanLesson(id)).map(item))));
     this.#tell(message ?? 'A lesson begins with a new lab, which replaces this one.', message && 'bad');
     if (!this.#dialog.open) this.#dialog.showModal();
   }

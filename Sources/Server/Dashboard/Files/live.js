@@ -67,7 +67,8 @@ class Dashboard {
     const { problem, status, message } = await requestJSON(`${labPath}about`);
     if (feed !== this.#feed || feed.readyState === EventSource.OPEN) return;
     const waitsFor = this.#about.student ? 'when the class is back' : 'after `swarmlab up`; a new lab has a new address';
-    patch(byId('notice'), problem ?? (status === 403 ? message : `The lab does not answer. This page goes on ${waitsFor}.`));
+    const silence = status === 403 ? message : `The lab does not answer. This page goes on ${waitsFor}.`;
+    patch(byId('notice'), problem ?? silence);
     // After an error status, such as a reverse proxy's 502, the browser does not try again by itself.
     await delay(pollInterval);
     if (!document.hidden) this.#heedVisibility();
@@ -123,7 +124,8 @@ class Dashboard {
   async #showPorts() {
     const { links = [] } = await requestJSON(`${labPath}links`);
     const { sites } = this.#about;
-    patch(byId('ports'), links.filter(link => sites || link.answersOn).map(({ port, node, answersOn, leadsTo }) => el('a', {
+    const reachable = links.filter(link => sites || link.answersOn);
+    patch(byId('ports'), reachable.map(({ port, node, answersOn, leadsTo }) => el('a', {
       class: 'tag', href: sites ? `${labPath}${sites}${node}/${port}/` : `http://${answersOn}/`,
       target: '_blank', rel: 'noopener noreferrer', title: `Open port ${port} of ${node}`,
     }, `${leadsTo ?? ''} :${port} ↗`)));
@@ -154,6 +156,6 @@ class Dashboard {
 if (labPath) {
   new Dashboard();
 } else {
-  document.body.textContent =
-    'This tab lacks the key of the lab. Open your class’s join link again, or the address that `swarmlab dashboard` prints.';
+  document.body.textContent = 'This tab lacks the key of the lab. '
+    + 'Open your class’s join link again, or the address that `swarmlab dashboard` prints.';
 }

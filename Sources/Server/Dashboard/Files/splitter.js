@@ -4,7 +4,8 @@ import { el } from './dom.js';
 // `pane` gives the element before the bar, and `area` the one that the share is of. The CSS variable `--NAME` gets that
 // share in per cent, and the browser keeps it.
 export function splitter(name, label, orientation, pane, area) {
-  const [start, size, pointer] = orientation === 'vertical' ? ['left', 'width', 'clientX'] : ['top', 'height', 'clientY'];
+  const [start, size, pointer] =
+    orientation === 'vertical' ? ['left', 'width', 'clientX'] : ['top', 'height', 'clientY'];
   const box = element => element().getBoundingClientRect();
   const present = () => 100 * box(pane)[size] / box(area)[size];
   const set = wanted => {

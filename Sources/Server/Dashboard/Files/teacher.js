@@ -1,9 +1,11 @@
 // The teacher's view: who is where, and what acts on all labs.
 import { labPath } from './address.js';
 import { byId, el, groupBy, patch } from './dom.js';
+import { lessonLabel } from './lesson-names.js';
 import { delay, requestJSON } from './request.js';
 
 const faultExamples = ['kill leader', 'kill worker1', 'cut leader', 'slow workers 500ms', 'restart all', 'heal all'];
+const renewalWarning = 'Services and files are lost; results stay.';
 const resultLooks = { passed: ['good', '✓'], failed: ['bad', '✕'], 'not checked': ['muted', '○'] };
 
 class TeacherView {
@@ -26,7 +28,8 @@ class TeacherView {
         form(() => this.#giveLesson(),
           el('label', {}, 'Next lesson ', el('select', { id: 'lesson' })), el('button', {}, 'Start for all')),
         form(() => this.#post('fault', { words: byId('fault').value.split(/\s+/).filter(Boolean) }),
-          el('label', {}, 'Fault ', el('input', { id: 'fault', list: 'faults', required: '', placeholder: 'kill leader' })),
+          el('label', {}, 'Fault ',
+            el('input', { id: 'fault', list: 'faults', required: '', placeholder: 'kill leader' })),
           el('datalist', { id: 'faults' }, faultExamples.map(value => el('option', { value }))),
           el('button', {}, 'Apply to all')),
         el('a', { href: `${labPath}results.csv`, download: '' }, 'Results as CSV')),
@@ -47,13 +50,14 @@ class TeacherView {
     patch(byId('notice'), roster.message && `${roster.message} This page goes on after \`swarmlab class up\`.`);
     if (roster.message) return;
     const { students, seats, lessons, lesson, next, open } = roster;
-    patch(byId('lesson'), lessons.map(({ id, title }) => el('option', { value: id }, `${id.split(/[-.]/)[0]} ${title}`)));
+    patch(byId('lesson'), lessons.map(own => el('option', { value: own.id }, lessonLabel(own))));
     if (lesson !== this.#roster?.lesson) byId('lesson').value = next ?? lesson;
     this.#roster = roster;
     patch(byId('join-link'), roster.joinURL);
     patch(byId('joins'), open ? 'Close joins' : 'Open joins');
     patch(byId('summary'),
-      `${this.#title(lesson)} · ${students.length} of ${seats} seats · ${students.filter(own => own.online).length} online`,
+      `${this.#title(lesson)} · ${students.length} of ${seats} seats`,
+      ` · ${students.filter(own => own.online).length} online`,
       !open && ' · closed to new students');
     const columns = ['Student', 'Where', 'Exercises', 'Last failing check', 'Last command', 'Lab'];
     patch(byId('roster'), students.length === 0 ? 'Nobody has joined yet.' : el('table', {},
@@ -73,7 +77,8 @@ class TeacherView {
       'aria-label': `${label} ${name}`, onclick: () => confirm(question) && this.#post(route, { student: number }),
     }, label);
     return el('tr', { 'data-key': number },
-      el('th', { scope: 'row' }, el('bdi', {}, name), ' ', el('span', { class: 'muted' }, student.online ? activity : 'offline')),
+      el('th', { scope: 'row' },
+        el('bdi', {}, name), ' ', el('span', { class: 'muted' }, student.online ? activity : 'offline')),
       el('td', {}, student.section || 'At the beginning',
         student.lessonID !== this.#roster.lesson && el('p', { class: 'muted' }, this.#title(student.lessonID)),
         problem && el('p', { class: 'bad' }, problem)),
@@ -81,15 +86,16 @@ class TeacherView {
       el('td', {}, failing && [el('strong', {}, `${failing.name}, try ${failing.checks}: `), failing.failure]),
       el('td', {}, el('code', {}, student.lastCommand)),
       el('td', {},
-        el('a', { href: labPath + student.lab, target: '_blank', rel: 'noopener', 'aria-label': `Open the lab of ${name}` },
-          'Open'),
-        action('Reset', 'reset', `Give ${name} a new lab for this lesson? What is in the old one is lost; results stay.`),
+        el('a', {
+          href: labPath + student.lab, target: '_blank', rel: 'noopener', 'aria-label': `Open the lab of ${name}`,
+        }, 'Open'),
+        action('Reset', 'reset', `Give ${name} a new lab for this lesson? ${renewalWarning}`),
         action('Remove', 'remove', `Remove ${name} from the class, with lab and results?`)));
   }
 
   #giveLesson() {
     const id = byId('lesson').value;
-    const question = `Give everybody a new lab for “${this.#title(id)}”? What is in the old ones is lost; results stay.`;
+    const question = `Give everybody a new lab for “${this.#title(id)}”? ${renewalWarning}`;
     if (confirm(question)) this.#post('lesson', { id });
   }
 
@@ -99,8 +105,8 @@ class TeacherView {
     patch(byId('outcome'),
       message ? el('p', { class: 'bad' }, message)
         : el('p', {}, done === undefined ? 'Done.' : `Done in ${done} of ${done + skipped.length} labs.`),
-      [...groupBy(skipped, own => own.reason)].map(([reason, students]) =>
-        el('p', { class: 'warn' }, students.map(({ name }, place) => [place > 0 && ', ', el('bdi', {}, name)]), `: ${reason}`)));
+      [...groupBy(skipped, own => own.reason)].map(([reason, students]) => el('p', { class: 'warn' },
+        students.map(({ name }, place) => [place > 0 && ', ', el('bdi', {}, name)]), `: ${reason}`)));
     this.#refresh();
   }
 }

@@ -28,14 +28,14 @@ export class TerminalPane {
         this.focus();
       },
     }, text);
+    const showFiles = () => this.#editors.has(this.place) || this.#edit(this.place, this.place, '.');
     this.element = el('div', { class: 'terminal-pane' },
       el('div', { class: 'desk-bar' }, this.#tabs, el('div', { class: 'desk-tools' },
         key('Tab', 'complete', terminal => terminal.complete()),
         key('↑', 'previous command', terminal => terminal.recall(1)),
         key('^D', 'end the input', terminal => terminal.endInput()),
         key('^C', 'interrupt', terminal => terminal.interrupt(), null),
-        el('button', { onclick: () => this.#editors.has(this.place) || this.#edit(this.place, this.place, '.') }, 'Files'),
-        tools)),
+        el('button', { onclick: showFiles }, 'Files'), tools)),
       this.#panel);
     new ResizeObserver(() => this.look()).observe(this.#panel);
   }
