@@ -24,7 +24,8 @@ package enum ResourceGuard {
   /// `burstSeconds` of processor time may be used at full speed.
   package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int, endsWithParent: Bool) {
     parent.store(endsWithParent ? getppid() : 0, ordering: .relaxed)
-    memoryLimit.store(memoryBytes, ordering: .relaxed)
+    // On Linux a process begins with its parent's peak.
+    memoryLimit.store(max(memoryBytes, peakMemory + 16 << 20), ordering: .relaxed)
     slicePeriod.store(slice * 100 / Int64(cpuPercent), ordering: .relaxed)
     allowedLead.store(Int64(burstSeconds) * 1_000_000_000 * 100 / Int64(cpuPercent), ordering: .relaxed)
     // Once outside the handler, where the statics that it uses may still be initialised.

@@ -13,7 +13,7 @@ final class DashboardFeed {
   private var viewers: [HTTPConnection] = []
   private var timer: Scheduled<Void>?
   private var toldClock = JSON.null
-  private var sentAt: NIODeadline = .now()
+  private var toldAt: NIODeadline = .now()
 
   /// Reverse proxies close connections that are silent for a minute.
   static let keepAliveInterval: TimeAmount = .seconds(25)
@@ -66,13 +66,11 @@ final class DashboardFeed {
   private func sendNews() {
     let frames = server.world.timeline?.takeAll().joined(atMost: DashboardFeed.framesPerBeat) ?? []
     var news = frames.flatMap { event("frame", $0.json) }
-    if clock != toldClock {
-      toldClock = clock
+    if clock != toldClock || .now() - toldAt > Self.keepAliveInterval {
+      (toldClock, toldAt) = (clock, .now())
       news += event("clock", toldClock)
     }
-    if news.isEmpty, .now() - sentAt < Self.keepAliveInterval { return }
-    sentAt = .now()
-    for viewer in viewers { viewer.send(news.isEmpty ? Array(":\n\n".utf8) : news) }
+    for viewer in viewers { viewer.send(news) }
   }
 
   private var clock: JSON {

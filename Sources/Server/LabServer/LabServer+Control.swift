@@ -106,7 +106,7 @@ extension LabServer: DashboardHost {
   private var linksJSON: [UInt8] {
     json {
       $0.field("links") {
-        $0.array(Array((ports?.firstHolders ?? []).prefix(20))) { writer, entry in
+        $0.array(ports?.firstHolders ?? []) { writer, entry in
           writer.object {
             $0.field("port", Int(entry.port.number))
             $0.field("node", machines[entry.port.node].name)

@@ -61,7 +61,7 @@ package struct Listeners: Sendable {
       for (index, machine) in machines.enumerated() {
         // The laptop's files can be seen by its Docker, and ports are open to all users of a machine.
         let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint = !hasPort ? nil : try bindTCP(plan.loopback(of: index), policies.port(of: index))
+        let endpoint = hasPort ? try bindTCP(plan.loopback(of: index), policies.port(of: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
         bound.endpoints.append(NodeEndpoints(socket: sockets.node(machine.name), tcp: endpoint?.1 ?? ""))
       }

@@ -266,9 +266,9 @@ package final class PublishedPorts {
 
   // MARK: Telling
 
-  /// Each TCP port once, in order, with the first node that has it. `place` is where it answers on this machine.
+  /// The lowest 20 TCP ports, each with the first node that has it. `place` is where it answers on this machine.
   package var firstHolders: [(port: LabPort, place: String?)] {
-    holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.compactMap { spot in
+    holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.place) }
     }
   }
