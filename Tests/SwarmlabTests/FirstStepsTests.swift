@@ -95,6 +95,6 @@ import Testing
       swarmlab up --lab 101 >&2; swarmlab lab check | grep -c '^0 of'
       swarmlab up --name dind -f docker-compose.lab.yml | grep -c '^worker0'
       """, environment: ["ROOT": Command.repository])
-    #expect(result.lines == ["mine", "1", "1", "3"])
+    #expect(result.lines == ["mine", "2", "1", "3"])
   }
 }
