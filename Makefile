@@ -50,7 +50,8 @@ macos:  ## type-check the sources for macOS, on Linux
 
 # A unit test shows that the Korean versions have the same commands and outputs.
 labs: build  ## test every lab and its exercises on five seeds
-	@$(OPTIMISED) lab test --strict $(filter-out %.ko.lab.md,$(wildcard labs/*.lab.md))
+	@echo $(filter-out %.ko.lab.md,$(wildcard labs/*.lab.md)) | \
+	  xargs -n 2 -P "$$(getconf _NPROCESSORS_ONLN)" $(OPTIMISED) lab test --strict
 
 released: build  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)
