@@ -24,7 +24,7 @@ STUDENT_ROUTES = {
     "explain": {"name": "manager1"}, "clock/pause": {}, "clock/step": {}, "clock/resume": {},
     "clock/speed": {"speed": 1}, "clock/advance": {"for": "1s"}, "clock/rewind": {"by": "1ms"}, "lesson": {}}
 TEACHER_ROUTES = {
-    "": None, "roster": None, "results.csv": None, "joins": {"open": True}, "fault": {"words": ["heal", "all"]},
+    "": None, "roster": None, "results.csv": None, "joins": {"open": True}, "fault": {"words": ["cut", "worker2"]},
     "lesson": {"id": "101-losing-a-quorum.lab.md"}, "reset": {"student": 1}, "remove": {"student": 2}}
 FOREIGN = [
     {"Origin": "http://other.example"}, {"Origin": "http://127.0.0.1:1"}, {"Origin": "null"},
@@ -125,6 +125,22 @@ class Access(ClassTest):
         with request(site + "in") as response:
             self.assertEqual(urllib.parse.urljoin(site, response.headers["Location"]), site + "x")
         self.assertEqual([status(site + "out"), status(ada.sites + "worker1/81/")], [502, 502])
+
+    def test_a_proxy_may_strip_or_keep_a_path_that_looks_like_one_of_the_class(self):
+        self.up("--url", "https://school.example/lab/")
+        own = "http://" + json.loads(self.room.verb("status", "--json"))["listen"]
+        join, teacher = (url.removeprefix("https://school.example/lab") for url in (
+            self.room.join_url, self.room.teacher_url))
+        lab = ask(own + join, {"name": "Ada"})[1]["lab"].removeprefix("..")
+        for path in [join, teacher + "roster", lab + "about", "/lab/dashboard"]:
+            self.assertEqual([status(own + path), status(own + "/lab" + path)], [200, 200], path)
+
+    def test_a_fault_that_changes_no_lab_is_refused(self):
+        self.up()
+        fault = self.room.teacher_url + "fault"
+        self.assertEqual(status(fault, {"words": ["kill", "worker1"]}), 409)
+        self.join("Ada")
+        self.assertEqual([status(fault, {"words": ["kill", name]}) for name in ("nobody", "worker1")], [409, 200])
 
     def test_tls_with_a_given_certificate(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())

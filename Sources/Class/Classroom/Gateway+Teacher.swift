@@ -74,7 +74,7 @@ extension Gateway {
   private func injectInAll(_ words: [String], _ client: HTTPConnection) throws(Refusal) {
     if words.isEmpty { throw Refusal(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .strings(words)] as JSON).text.utf8))
-    forAll(client) { lab in
+    forAll(client, failsIfNone: true) { lab in
       lab.call(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw Refusal(answer.status, body["message"].string ?? "refused") }
@@ -84,12 +84,18 @@ extension Gateway {
   }
 
   /// Answers with the number of labs in which the work was `done`, and the students who were `skipped`, with the reason.
-  private func forAll(_ client: HTTPConnection, _ work: (StudentLab) -> EventLoopFuture<Void>) {
+  private func forAll(
+    _ client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
+  ) {
     let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }
     EventLoopFuture.whenAllComplete(labs.map(work), on: classroom.loop).assumeIsolated().whenSuccess { results in
       var skipped: [JSON] = []
       for case (let lab, .failure(let error)) in zip(labs, results) {
         skipped.append(["name": .string(lab.student.name), "reason": .string("\(error)")])
+      }
+      if failsIfNone, skipped.count == labs.count {
+        let reason = skipped.first?["reason"].string ?? "nobody has joined"
+        return client.refuse(Refusal(409, "No lab was changed: \(reason)"))
       }
       client.answer(json: ["done": .int(Int64(labs.count - skipped.count)), "skipped": .array(skipped)])
     }

@@ -58,8 +58,10 @@ final class Gateway: HTTPService {
   /// Without the query, and without the path of `--url` if the reverse proxy has left that on.
   private func localPath(of request: EngineRequest) -> Substring {
     let path = request.target.prefix { $0 != "?" }
-    guard let prefix = classroom.record.url?.urlParts.path, prefix != "/", path.hasPrefix(prefix) else { return path }
-    return path.dropFirst(prefix.count - 1)
+    guard let prefix = classroom.record.url?.urlParts.path, path.hasPrefix(prefix) else { return path }
+    // The prefix may itself be `/lab/`, so it counts only before one of the class's own paths.
+    let rest = path.dropFirst(prefix.count - 1)
+    return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
   }
 
   /// Refuses what a page of another site sends, but not a link that leads here. A service's pages are sandboxed, so

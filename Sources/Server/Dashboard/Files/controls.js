@@ -2,6 +2,7 @@
 import { labPath } from './address.js';
 import { byId, el, patch } from './dom.js';
 import { wireKnife } from './partition.js';
+import { requestJSON } from './request.js';
 
 const paceChoices = [0.1, 0.5, 1, 2, 5, 10, 60];
 const shellWord = word => /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
@@ -52,8 +53,7 @@ export class Controls {
 
   onExplain(id) {
     const ask = async () => {
-      const answer = await fetch(`${labPath}explain`, { method: 'POST', body: JSON.stringify({ name: id }) })
-        .then(own => own.json()).catch(() => ({ message: 'the lab does not answer' }));
+      const answer = await requestJSON(`${labPath}explain`, { name: id });
       this.#explanation = { id, ...answer };
       this.board.redraw();
     };
