@@ -93,7 +93,8 @@ extension SwarmRecord {
   private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout Findings) {
     let name = "task \(task.name)"
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
-    let (node, load) = (store.nodes[id]?.value, Load(store.tasks(on: id).map(\.value), of: task.serviceID))
+    let node = store.nodes[id]?.value
+    let load = Load(on: id, beside: task, in: store)
     let objections = node.map { load.objections(to: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
     let halfPass = SwarmRecord.halfPass(commitTime: now - task.status.timestamp)
@@ -111,13 +112,20 @@ private struct Load {
   private var memoryBytes: Int64 = 0
   private var generic: [GenericResource] = []
 
-  init(_ tasks: [SwarmTask], of service: ServiceID?) {
-    for task in tasks {
-      if task.serviceID == service && task.isLive { replicas += 1 }
-      if !(.assigned ... .running).contains(task.status.state) { continue }
-      nanoCPUs += task.spec.resources?.reservations?.nanoCPUs ?? 0
-      memoryBytes += task.spec.resources?.reservations?.memoryBytes ?? 0
-      generic += task.assignedGenericResources
+  /// Counts only what the task sets a limit on. Most set none, and a scan for each of them would take quadratic time.
+  init(on node: NodeID, beside task: SwarmTask, in store: Store) {
+    if task.spec.placement?.maxReplicas ?? 0 > 0, let service = task.serviceID {
+      replicas = store.tasks(of: service).count { $0.value.nodeID == node && $0.value.isLive }
+    }
+    let wanted = task.spec.resources?.reservations
+    guard wanted?.nanoCPUs ?? 0 > 0 || wanted?.memoryBytes ?? 0 > 0 || !task.assignedGenericResources.isEmpty else {
+      return
+    }
+    for other in store.tasks(on: node) where (.assigned ... .running).contains(other.value.status.state) {
+      let reserved = other.value.spec.resources?.reservations
+      nanoCPUs += reserved?.nanoCPUs ?? 0
+      memoryBytes += reserved?.memoryBytes ?? 0
+      generic += other.value.assignedGenericResources
     }
   }
 
