@@ -35,6 +35,8 @@ extension Manager {
   static let sendTimeout = Duration.seconds(2)
   static let probeTimeout = Duration.seconds(5)
   static let heldLimit = 256
+  /// A manager that restarts with more than this in its log's entries takes a snapshot.
+  static let longLogBytes: Int = 64 << 10
 
   /// Does all that Raft wants done until it waits for the disk or wants nothing, then lets a part write.
   mutating func turn(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
@@ -72,7 +74,12 @@ extension Manager {
     _ ready: RaftReady<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
     for message in ready.messages { send(message, at: now, dice: &dice, into: &out) }
-    if let snapshot = ready.snapshot { load(snapshot) }
+    if let snapshot = ready.snapshot {
+      let old = store.cluster
+      load(snapshot)
+      // The entries that it stands for may have locked the swarm, or changed its key.
+      if store.cluster?.value != old?.value { out.post(.changed(.cluster(old: old, new: store.cluster))) }
+    }
     if let soft = ready.softState, soft.role != .leader { stopParts(at: now, into: &out) }
     for entry in ready.committed { apply(entry, at: now, dice: &dice, into: &out) }
     raft.advance(dice: &dice)
@@ -121,8 +128,15 @@ extension Manager {
     store = Store(contents: changes)
   }
 
+  /// Replaces the log by a snapshot: at the swarm's interval, and after a restart with a long log.
+  ///
+  /// **Differs from Docker**, which knows only the interval. Each restart of a lab replaces all tasks in a few large entries,
+  /// so its folder and the time to open it would grow for hundreds of restarts.
   private mutating func compactIfDue(into out: inout Outbox<ManagerOrder>) {
-    guard let spec = store.cluster?.value.spec, raft.isSnapshotDue(interval: spec.snapshotInterval) else { return }
+    guard let spec = store.cluster?.value.spec else { return }
+    let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
+    guard hasReplayedLog || raft.isSnapshotDue(interval: spec.snapshotInterval) else { return }
+    compactionIndex = nil
     let payload = ManagerEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
     _ = durable.add(.snapshot(snapshot))

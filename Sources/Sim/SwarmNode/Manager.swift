@@ -60,6 +60,8 @@ public struct Manager: Sendable {
   /// How it updates services when it leads.
   var updateManner = UpdateManner.lifelike
   var taskLimit: Int = InputLimits.tasks
+  /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
+  var compactionIndex: UInt64?
 
   /// How many refused writes are kept, about.
   static let refusedMovesLimit = 100
@@ -97,6 +99,7 @@ public struct Manager: Sendable {
     let raft = RaftNode(restarting: durable, at: now, dice: &dice)
     var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: Bootstrap())
     if let snapshot = durable.snapshot { manager.load(snapshot) }
+    if durable.entries.reduce(0, { $0 + $1.size }) > longLogBytes { manager.compactionIndex = durable.commit }
     return manager
   }
 
