@@ -3,6 +3,10 @@ import SimBase
 
 /// The machine's files as its shell sees them: with its name, and with its volumes under `/var/lib/docker`.
 extension Engine {
+  public static let dataRoot: String = "/var/lib/docker"
+
+  static func overlapsDataRoot(_ path: String) -> Bool { FileTree.overlap(path, dataRoot) }
+
   public var filesForShell: FileTree {
     var files = disk.machineFiles
     if files.text("/etc/hostname") == "" { try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero) }
@@ -10,15 +14,18 @@ extension Engine {
     return files
   }
 
-  /// Stores what a shell has made of the files that it was shown.
-  public mutating func store(_ written: FileTree, shown: FileTree) {
-    var files = written
-    for volume in shownVolumes where shown.exists(volume.mountpoint) {
-      let tree = written.subtree(at: volume.mountpoint)
-      if tree != shown.subtree(at: volume.mountpoint) { disk.volumes[existing: volume.name].files = tree }
+  /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
+  public mutating func write(_ changes: FileChanges) {
+    func isWritten(_ volume: Volume) -> Bool { changes.overlaps(FileTree.directory(of: volume.mountpoint)) }
+    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isWritten) : []
+    var files = disk.machineFiles
+    for volume in volumes { files.graft(volume.files, at: volume.mountpoint, at: volume.created) }
+    files.apply(changes)
+    for volume in volumes {
+      disk.volumes[existing: volume.name].files = files.subtree(at: volume.mountpoint)
       try? files.remove(FileTree.directory(of: volume.mountpoint), recursive: true)
     }
-    if files != disk.machineFiles { machineFiles = files }
+    machineFiles = files
   }
 
   private var shownVolumes: [Volume] {

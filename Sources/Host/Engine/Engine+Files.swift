@@ -116,7 +116,7 @@ extension Engine {
   /// A container's own tree, which for a machine is its node's; nil while nobody has looked at it.
   func ownFiles(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
-    return memory.nodeFiles[container.id] ?? container.files
+    return memory.nodeViews[container.id]?.files ?? container.files
   }
 
   /// What a file of a container says, mounts and files from outside included; nil where there is none.
@@ -173,29 +173,25 @@ extension Engine {
 
   /// Takes a container's files out, made up to date with mounts and networks.
   mutating func takeFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
-    var files: FileTree
-    if let node = memory.nodeFiles[disk.containers[existing: number].id] {
-      files = node
-      // The node gets the image's programs and certificates when somebody first looks at it.
-      if !files.exists("/bin/busybox") { files.fill(from: freshFiles(of: number)) }
-    } else if let own = disk.containers[existing: number].files {
-      disk.containers[existing: number].files = nil
-      files = own
-    } else {
-      files = freshFiles(of: number)
-    }
-    let mounts = disk.containers[existing: number].mounts
+    let nodeView = takeNodeView(of: number)
+    var files = nodeView ?? disk.containers[existing: number].files.take() ?? freshFiles(of: number)
+    let mounts = activeMounts(of: number)
     var seen = memory.seenMounts[number] ?? []
     for (index, mount) in mounts.enumerated() {
       fillNewVolume(mount, from: files, at: now)
       let source = sourceTree(of: mount)
       // Nobody else writes into its memory.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
-      files.graft(source, at: mount.target, at: now)
+      var merged = source
+      if nodeView != nil, index < seen.count, !mount.isReadOnly {
+        // The node itself may have written there too.
+        merged.apply(FileChanges(from: seen[index], to: files.subtree(at: mount.target)))
+      }
+      files.graft(merged, at: mount.target, at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
     if !mounts.isEmpty { memory.seenMounts[number] = seen }
-    if memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
+    if nodeView == nil, memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
     for file in memory.handedFiles[number] ?? [] {
       let parent = FileTree.directory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
@@ -222,8 +218,7 @@ extension Engine {
     files.room = nil
     files.readOnly = []
     files.kernel = nil
-    let mounts = disk.containers[existing: number].mounts
-    for (index, mount) in mounts.enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
+    for (index, mount) in activeMounts(of: number).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
       let tree = files.subtree(at: mount.target)
       if tree == memory.seenMounts[number]?[index] { continue }
       memory.seenMounts.update(number) { $0[index] = tree }
@@ -239,8 +234,8 @@ extension Engine {
     }
     for file in memory.handedFiles[number] ?? [] { try? files.remove(file.path) }
     let id = disk.containers[existing: number].id
-    guard let before = memory.nodeFiles[id] else { return disk.containers[existing: number].files = files }
-    if !files.isCopy(of: before) { (memory.nodeFiles[id], memory.writtenNodeFiles[id]) = (files, files) }
+    if memory.nodeViews.contains(id) { return putNodeView(files, of: id) }
+    disk.containers[existing: number].files = files
   }
 
   private mutating func countedFileUse() -> Int {

@@ -99,7 +99,8 @@ extension Container {
     var texts: [String] = []
     if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }
     if endpoints.count > 1 { texts.append("a node has one address, and reaches the nodes of every network") }
-    if host.value.binds?.contains(where: { $0.includes(":/var/lib/docker") }) == true {
+    let targets = (host.value.binds ?? []).compactMap { $0.split(separator: ":").dropFirst().first.map(String.init) }
+    if (targets + mounts.map(\.target).filter { $0 != Engine.dataRoot }).contains(where: Engine.overlapsDataRoot) {
       texts.append("a node's disk goes with its container, whatever is mounted at /var/lib/docker")
     }
     return texts

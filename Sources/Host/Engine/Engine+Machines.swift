@@ -95,33 +95,7 @@ extension Engine {
       // A path that cannot be, below a file say, is left out.
       try? disk.machineFiles.put(item, under: path, at: now)
     }
-    for id in memory.nodeFiles.keys { refreshBinds(of: id, at: now) }
-  }
-
-  /// Makes a node's files those of its container; nil ends that. What was copied into the container before the node
-  /// existed, or was written there under an earlier build, is added to them.
-  public mutating func setNodeFiles(_ files: FileTree?, of id: ContainerID, at now: Instant) {
-    memory.nodeFiles[id] = files
-    guard var files, let number = disk.numbers[id] else { return }
-    if let own = disk.containers[existing: number].files {
-      disk.containers[existing: number].files = nil
-      files.adopt(own, beyond: freshFiles(of: number), fresh: EngineDisk.freshMachine)
-      (memory.nodeFiles[id], memory.writtenNodeFiles[id]) = (files, files)
-    }
-    refreshBinds(of: id, at: now)
-  }
-
-  /// Takes out the nodes' files that were written through their containers.
-  public mutating func drainWrittenNodeFiles() -> Table<ContainerID, FileTree> {
-    defer { memory.writtenNodeFiles = [:] }
-    return memory.writtenNodeFiles
-  }
-
-  /// A folder that is mounted into a machine is a folder of its node, whether or not a process looks at it.
-  private mutating func refreshBinds(of id: ContainerID, at now: Instant) {
-    guard let number = disk.numbers[id], disk.containers[existing: number].mounts.contains(where: { $0.kind == .bind })
-    else { return }
-    putFiles(takeFiles(number, at: now), number, at: now)
+    for id in memory.nodeViews.keys { syncNodeMounts(of: id, at: now) }
   }
 
   /// The containers in which commands run.

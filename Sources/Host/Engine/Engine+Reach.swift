@@ -101,7 +101,9 @@ extension Engine {
   public func address(inHostsFileOf id: ContainerID, named name: String) -> IPv4Address? {
     guard let number = disk.numbers[id] else { return nil }
     let container = disk.containers[existing: number]
-    let isWritten = ownFiles(of: number) != nil && !(memory.running[number]?.hasStaleFiles ?? true)
+    let isWritten =
+      memory.nodeViews[id]?.overrides("/etc/hosts")
+      ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
     let text = isWritten ? contents(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
     for line in (text ?? hosts(of: container)).split(separator: "\n") {
       let words = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }

@@ -55,6 +55,7 @@ extension Engine {
   ) throws(EngineError) {
     disk.containers[existing: number].state.error = ""
     memory.seenMounts[number] = nil
+    if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: number].id, at: now) }
     do { try checkSharedNamespace(number) } catch {
       throw refuseStart(number, error, code: 128, at: now, into: &out)
     }

@@ -3,12 +3,19 @@ import SimBase
 
 /// What the engine writes into `/etc` of every container.
 extension Engine {
-  mutating func writeSystemFiles(_ number: ContainerNumber, _ files: inout FileTree, at now: Instant) {
+  mutating func writeSystemFiles(
+    _ number: ContainerNumber, _ files: inout FileTree, at now: Instant,
+    except isSkipped: (String) -> Bool = { _ in false }
+  ) {
     let container = disk.containers[existing: number]
-    // A container may have put a directory where one of these belongs; then it goes without.
-    try? files.write("/etc/hostname", Array((container.hostname + "\n").utf8), mode: 0o644, at: now)
-    try? files.write("/etc/hosts", Array(hosts(of: container).utf8), mode: 0o644, at: now)
-    try? files.write("/etc/resolv.conf", Array(resolver(of: container).utf8), mode: 0o644, at: now)
+    let texts = [
+      ("/etc/hostname", container.hostname + "\n"), ("/etc/hosts", hosts(of: container)),
+      ("/etc/resolv.conf", resolver(of: container)),
+    ]
+    for (path, text) in texts where !isSkipped(path) {
+      // A container may have put a directory where one of these belongs; then it goes without.
+      try? files.write(path, Array(text.utf8), mode: 0o644, at: now)
+    }
     memory.running.update(number) { $0.hasStaleFiles = false }
   }
 

@@ -160,11 +160,11 @@ struct EngineMemory: Sendable {
   var machineNews: [MachineNews] = []
   /// Who waits for the commands that the world carries out on those.
   var nodeCommands: Table<Int, NodeCommandCaller> = [:]
-  /// The files of containers that are machines. Their nodes store them.
-  var nodeFiles: Table<ContainerID, FileTree> = [:]
+  /// What containers that are machines show of their nodes' files.
+  var nodeViews: Table<ContainerID, NodeView> = [:]
   var nodeConditions: Table<ContainerID, MachineCondition> = [:]
-  /// Files that were written here, until their nodes have been told.
-  var writtenNodeFiles: Table<ContainerID, FileTree> = [:]
+  /// What was written through those containers, until it is sent to their nodes.
+  var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
   /// What mounts showed when a container's process last ran, so that changes on either side are told apart.
   var seenMounts: Table<ContainerNumber, [FileTree]> = [:]
   /// Files that are handed to a container from outside: secrets and configs. They are never on a disk.

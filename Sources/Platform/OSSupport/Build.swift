@@ -11,7 +11,7 @@ public enum Build {
   public static let version = "0.1.0"
 
   /// The format of the lab folders that it writes; `LabFormat` lists them.
-  public static let folderFormat: Int = 5
+  public static let folderFormat: Int = 6
 
   /// The version and the binary's size and date: what tells one build from another. A journal names the one that wrote it.
   public static let identity: String = {

@@ -5,12 +5,13 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// A node has one file system. Its engine stores it and mounts from it; its container on the laptop's Docker, where
-/// `docker exec` and `docker cp` go, works on a copy that is exchanged after each change.
+/// A node owns its files. Prompts, the editor and the node's container on the laptop's Docker, where `docker exec` and
+/// `docker cp` go, get a view and send their writes to `apply(_:to:)`. A view that is out of date cannot change the node.
 ///
-/// What `/var/lib/docker` shows of the swarm and of volumes is costly to make, so it is added only while somebody may look.
+/// What `/var/lib/docker` shows of the swarm and of volumes is costly to make, so a container's view has it only while a
+/// process may look.
 extension World {
-  /// A node's files, also while it is down. It is the same copy for as long as they do not change.
+  /// A view of a node's files, also while it is down. It is the same copy for as long as they do not change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].kept
     if let known = shownFiles[host], disk.showsSameFiles(as: known.disk) { return known.files }
@@ -20,54 +21,74 @@ extension World {
   }
 
   mutating func apply(_ changes: FileChanges, to host: HostID) {
-    changeFiles(of: host) { $0.apply(changes) }
+    sites[host].node.write(changes)
+    passOnFileChanges(at: host)
   }
 
   mutating func changeFiles(of host: HostID, _ change: (inout FileTree) -> Void) {
-    let shown = files(of: host)
-    var written = shown
-    change(&written)
-    sites[host].node.store(written, shown: shown)
-    exchangeFiles(after: host)
+    var files = files(of: host)
+    files.recordWrites()
+    change(&files)
+    apply(files.takeWrites(), to: host)
   }
 
-  /// Passes on what was written at a node, or through the laptop's Docker.
-  mutating func exchangeFiles(after host: HostID) {
-    if host == laptop { return takeWrittenFiles() }
-    guard let stored = sites[host].sharedFiles?.stored, !stored.isCopy(of: self[host].engine.machineFiles),
+  /// After a step of the laptop, sends nodes what was written through their containers. After a step of a node, renews its
+  /// container's view.
+  mutating func passOnFileChanges(at host: HostID) {
+    if host == laptop { return deliverNodeWrites() }
+    guard let viewed = sites[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)
     else { return }
-    shareFiles(of: host, with: container)
+    showFiles(of: host, in: container)
   }
 
-  /// Gives a container the files of its node; nil where the node is gone.
-  mutating func shareFiles(of host: HostID?, with container: ContainerID, as shown: FileTree? = nil) {
-    let (stored, now) = (host.map { self[$0].engine.machineFiles }, now)
-    if let host, let stored { sites[host].sharedFiles = (shown ?? stored, stored) }
-    sites[laptop].node.changeFiles { $0.setNodeFiles(shown ?? stored, of: container, at: now) }
-    takeWrittenFiles()
+  /// Gives a node's container a new view, and passes writes on between the node and the container's mounts.
+  mutating func showFiles(of host: HostID, in container: ContainerID) {
+    renewView(of: host, in: container)
+    let now = now
+    sites[laptop].node.changeFiles { $0.syncNodeMounts(of: container, at: now) }
+    deliverNodeWrites()
   }
 
+  /// Gives a node's container a view that has the swarm's folder and the volumes.
   mutating func showDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
-    let shown = files(of: host)
-    if sites[host].sharedFiles?.shown.isCopy(of: shown) != true { shareFiles(of: host, with: container, as: shown) }
+    let files = files(of: host)
+    if self[laptop].engine.showsNodeFiles(files, in: container) { return }
+    sites[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
   }
 
-  /// Does that for the container of a `docker cp`.
+  /// Does that for the container of a `docker cp` or a `docker export`.
   mutating func showDataRoot(copiedBy request: EngineRequest) {
     let parts = request.target.prefix { $0 != "?" }.split(separator: "/").suffix(2)
-    guard parts.last == "archive", let name = parts.first,
+    guard parts.last == "archive" || parts.last == "export", let name = parts.first,
       let container = try? self[laptop].engine.container(.typed(String(name)))
     else { return }
     showDataRoot(in: container.id)
   }
 
-  private mutating func takeWrittenFiles() {
-    for (container, files) in sites[laptop].node.changeFiles({ $0.drainWrittenNodeFiles() }) {
-      guard let host = fleet.machines[container], let shown = sites[host].sharedFiles?.shown else { continue }
-      sites[host].node.store(files, shown: shown)
-      sites[host].sharedFiles = (files, self[host].engine.machineFiles)
+  /// Repairs what lab format 5 may have left: see `SwarmNode.setAsideStaleCopy`.
+  mutating func setAsideStaleCopy(of host: HostID, in container: ContainerID) {
+    guard let copy = sites[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
+      let path = sites[host].node.setAsideStaleCopy(copy, at: now)
+    else { return }
+    migrationNotices.append(
+      "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "
+        + "/var/lib/docker/swarm in its place. That copy is now in \(path) on the node.")
+  }
+
+  private mutating func renewView(of host: HostID, in container: ContainerID) {
+    let files = self[host].engine.machineFiles
+    sites[host].filesInView = files
+    sites[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
+  }
+
+  private mutating func deliverNodeWrites() {
+    guard self[laptop].engine.hasNodeWrites else { return }
+    for (container, changes) in sites[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
+      guard let host = fleet.machines[container] else { continue }
+      sites[host].node.write(changes)
+      renewView(of: host, in: container)
     }
   }
 }

@@ -55,7 +55,7 @@ extension World {
     }
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
-      shareFiles(of: node.host, with: container)
+      showFiles(of: node.host, in: container)
       if !faults.active.isEmpty { updateCondition(of: node.host) }
       if isFrozen(node.host) { tellLaptop(of: node.host, isFrozen: true) }
     }
@@ -138,7 +138,7 @@ extension World {
     case .rewired(let container, let isConnected): rewire(container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
-      shareFiles(of: nil, with: container)
+      sites[laptop].node.changeFiles { $0.removeNodeView(of: container) }
       if let host = fleet.machines.removeValue(container) { remove(host) }
     }
   }
@@ -170,7 +170,7 @@ extension World {
     node.daemon = (try? DaemonFlags(words, isLenient: true)) ?? DaemonFlags()
     let host = add(node)
     fleet.machines[container] = host
-    shareFiles(of: host, with: container)
+    showFiles(of: host, in: container)
     // A `daemon.json` may have come with the container's mounts.
     if (try? node.daemon.configured(by: self[host].engine.machineFiles)) == node.daemon { return }
     switchOff(host, inGoodOrder: true)

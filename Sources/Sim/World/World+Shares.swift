@@ -106,12 +106,12 @@ extension World {
     case .outside: outsideFiles.graft(tree, at: mount.path, at: now)
     case .node(let host):
       sites[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
-      exchangeFiles(after: host)
+      passOnFileChanges(at: host)
     case .container(let host, let id):
       sites[host].node.changeFiles {
         try? $0.changeFiles(of: .id(id), at: now) { $0.graft(tree, at: mount.path, at: now) }
       }
-      exchangeFiles(after: host)
+      passOnFileChanges(at: host)
     }
   }
 }

@@ -95,8 +95,8 @@ public struct World: Sendable {
     var runsWithoutEngine: Bool = false
     /// Whether its container's networks were changed while it was off.
     var isRewired: Bool = false
-    /// Its files as its container on the laptop's Docker has them, and what it stored then; nil without such a container.
-    var sharedFiles: (shown: FileTree, stored: FileTree)?
+    /// The node's stored files when its container on the laptop's Docker last got a view; nil without such a container.
+    var filesInView: FileTree?
   }
 
   /// The clock.
@@ -123,6 +123,8 @@ public struct World: Sendable {
   var nodeCommands: Table<Int, NodeCommand> = [:]
   /// What shells have seen of nodes, and the disks that it was made from.
   var shownFiles: Table<HostID, (files: FileTree, disk: KeptNode)> = [:]
+  /// What the user should know of how the disks of an earlier build were migrated.
+  public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
   /// The faults that last now.
   public internal(set) var faults = FaultBook()
@@ -167,8 +169,11 @@ public struct World: Sendable {
     }
     if let kept {
       (now, outside, outsideFiles) = (kept.now, kept.outside, kept.outsideFiles)
+      for (container, host) in fleet.machines {
+        setAsideStaleCopy(of: host, in: container)
+        showFiles(of: host, in: container)
+      }
       restore(kept.faults)
-      for (container, host) in fleet.machines { shareFiles(of: host, with: container) }
     }
   }
 
@@ -451,7 +456,7 @@ public struct World: Sendable {
     if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
     if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
     if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }
-    exchangeFiles(after: host)
+    passOnFileChanges(at: host)
     publish(&out)
     scheduleNetwork(cause: cause)
     if let records = sites[host].node.takeSyncRequest() {

@@ -1,19 +1,32 @@
 import SimBase
 
-/// The difference between two states of a file tree. It can be applied to a tree that others have changed meanwhile.
+/// Writes to a file tree. They can be applied to a tree that others have changed meanwhile.
 public struct FileChanges: Sendable, Equatable, Archivable {
   /// By path; nil for what was removed.
   var entries: Table<String, FileEntry?> = [:]
+  /// New attributes of entries whose content stays whatever it is by then.
+  var attributes: Table<String, FileAttributes> = [:]
 
   public init() {}
 
+  /// The writes that turn one tree into another.
   public init(from old: FileTree, to new: FileTree) {
     new.entries.changes(since: old.entries) { path, before, after in
       if before != after { entries[path] = .some(after) }
     }
   }
 
-  public var isEmpty: Bool { entries.isEmpty }
+  /// The writes that give a tree what it lacks of another.
+  public init(adding other: FileTree, to tree: FileTree) {
+    for (path, entry) in other.entries where tree.entries[path] == nil { entries[path] = entry }
+  }
+
+  public var isEmpty: Bool { entries.isEmpty && attributes.isEmpty }
+
+  /// Whether a write is to this directory, or to a path above or below it.
+  public func overlaps(_ directory: String) -> Bool {
+    (entries.keys + attributes.keys).contains { FileTree.overlap($0, directory) }
+  }
 
   public mutating func archive(_ a: inout Archive) {
     var list = entries.map { (path: $0.key, entry: $0.value) }
@@ -25,6 +38,9 @@ public struct FileChanges: Sendable, Equatable, Archivable {
       item.entry = isThere ? entry : nil
     }
     entries = Table(list.map { ($0.path, $0.entry) })
+    // Journals before format 6 end here.
+    if a.isReading ? a.isAtEnd : attributes.isEmpty { return }
+    a.table(&attributes, "", FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }
 }
 
@@ -38,7 +54,18 @@ extension FileTree {
       guard path != "/", entries[parent]?.isDirectory == true else { continue }
       if entry?.isDirectory != true { try? remove(path, recursive: true) }
       entries[path] = entry
+      log(.content, at: path)
     }
+    for (path, attributes) in changes.attributes where entries.contains(path) {
+      attributes.apply(to: &entries[existing: path])
+      log(.attributes, at: path)
+    }
+  }
+
+  /// Whether two absolute paths are the same, or one is below the other.
+  public static func overlap(_ first: String, _ second: String) -> Bool {
+    let (first, second) = (normal(first), normal(second))
+    return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
   /// Takes over what another tree has beyond `base`. What it replaces is kept as `PATH.orig`, unless
@@ -50,13 +77,6 @@ extension FileTree {
       guard let old = entries[path], old.content != entry.content, old != fresh.entries[path] else { continue }
       try? move(path, to: path + ".orig")
     }
-    apply(changes)
-  }
-
-  /// Adds what another tree has and this one lacks.
-  public mutating func fill(from other: FileTree) {
-    var changes = FileChanges()
-    for (path, entry) in other.entries where entries[path] == nil { changes.entries[path] = entry }
     apply(changes)
   }
 

@@ -19,6 +19,8 @@ public struct FileTree: Sendable, Equatable {
   var user: UserIdentity?
   /// What lies beneath its own entries in `/proc` and `/sys`. Not archived, and no part of what it is.
   public var kernel: KernelFiles?
+  /// What was written since `recordWrites`; nil while nothing is recorded. Not archived, and ignored by `==`.
+  var writeLog: Table<String, WriteKind>?
 
   /// A tree with nothing but its root.
   public init() {
@@ -121,6 +123,7 @@ public struct FileTree: Sendable, Equatable {
         entry.modified = now
         if let mode { entry.mode = mode }
       }
+      log(.content, at: real)
     case .link, nil: try add(FileEntry(.file(bytes), mode: mode ?? 0o644, modified: now), at: real)
     }
   }
@@ -136,6 +139,7 @@ public struct FileTree: Sendable, Equatable {
       entry.content.append(bytes)
       entry.modified = now
     }
+    log(.content, at: real)
   }
 
   /// Makes a directory; with `parents`, those above it too, and one that is there already is no error.
@@ -197,7 +201,10 @@ public struct FileTree: Sendable, Equatable {
       drop(to)
     }
     for key in [from] + subtree(from) {
-      entries[to + key.dropFirst(from.count)] = entries.removeValue(key)
+      let newKey = to + key.dropFirst(from.count)
+      entries[newKey] = entries.removeValue(key)
+      log(.content, at: key)
+      log(.content, at: newKey)
     }
   }
 
@@ -207,6 +214,7 @@ public struct FileTree: Sendable, Equatable {
     try checkWritable(real)
     if !owns(real) { throw .notPermitted }
     if entries.update(real, { $0.mode = mode }) == nil { throw .notFound }
+    log(.attributes, at: real)
   }
 
   /// Changes who owns what is at `path`; a link itself, not what it points to.
@@ -216,6 +224,7 @@ public struct FileTree: Sendable, Equatable {
     if !mayGive(real, to: user, group) { throw .notPermitted }
     let found: Void? = entries.update(real) { ($0.user, $0.group) = (user, group) }
     if found == nil { throw .notFound }
+    log(.attributes, at: real)
   }
 
   // MARK: Room
@@ -261,11 +270,13 @@ public struct FileTree: Sendable, Equatable {
     try use(bytes)
     room = room.map { $0 - beside }
     entries[real] = entry
+    log(.content, at: real)
   }
 
   private mutating func drop(_ real: String) {
-    guard let entry = entries.removeValue(real), let room else { return }
-    self.room = room + FileTree.size(entry, at: real)
+    guard let entry = entries.removeValue(real) else { return }
+    log(.content, at: real)
+    if let room { self.room = room + FileTree.size(entry, at: real) }
   }
 
   /// Marks what is at `path` as changed now; makes an empty file if there is nothing.
@@ -273,6 +284,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try place(path)
     if !owns(real) { try check(.write, real) }
     if entries.update(real, { $0.modified = now }) == nil { try write(path, [], at: now) }
+    log(.attributes, at: real)
   }
 
   // MARK: Paths

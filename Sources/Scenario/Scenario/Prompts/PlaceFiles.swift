@@ -5,7 +5,7 @@ import SimBase
 
 /// The files that the shells and programs of a place work on.
 ///
-/// A node's are a copy of the backend's, which `sync` keeps up to date. The laptop's exist only here: a lab file reaches
+/// A node's are a view, which `sync` keeps up to date; the node gets only what is written to it. The laptop's exist only here: a lab file reaches
 /// none of the user's.
 package final class PlaceFiles {
   package var tree: FileTree
@@ -13,8 +13,8 @@ package final class PlaceFiles {
   var error: LabError?
   private let place: LabPlace
   private let backend: any ClusterBackend
-  /// The tree as the backend last had it.
-  private var base: FileTree?
+  /// Whether `tree` is a view of a node's files.
+  private var isView: Bool = false
   private let sizeLimit: Int
 
   init(at place: LabPlace, among prompts: Prompts, _ tree: FileTree?) {
@@ -48,11 +48,11 @@ package final class PlaceFiles {
     return error.take()?.description
   }
 
-  /// Hands the backend what was changed here.
+  /// Sends the node what was written here.
   func push() {
-    guard let base, !tree.isCopy(of: base) else { return }
-    let changes = FileChanges(from: base, to: tree)
-    self.base = tree
+    guard isView else { return }
+    let changes = tree.takeWrites()
+    tree.recordWrites()
     if changes.isEmpty { return }
     do { try backend.apply(changes, to: place.name) } catch { self.error = error }
   }
@@ -60,8 +60,9 @@ package final class PlaceFiles {
   /// Does that, and fetches what others have changed.
   package func sync() {
     push()
-    guard place != .laptop, let fresh = backend.files(of: place.name), base?.isCopy(of: fresh) != true else { return }
-    (tree, base) = (fresh, fresh)
-    tree.room = sizeLimit - fresh.size()
+    guard place != .laptop, let fresh = backend.files(of: place.name), !tree.isCopy(of: fresh) else { return }
+    replace(with: fresh)
+    tree.recordWrites()
+    isView = true
   }
 }

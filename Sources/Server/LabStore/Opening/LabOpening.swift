@@ -191,6 +191,7 @@ package struct LabOpening {
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = WorldHandle(plan, from: kept, epoch: serverState.epoch)
+    for notice in world.timeline?.box.world.migrationNotices ?? [] { remark(notice) }
     return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isWaking: true)
   }
 

@@ -50,14 +50,37 @@ extension SwarmNode {
   /// Lists the paths that were written or removed.
   private static let editsFile: String = "folder-edits"
 
-  private var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
+  var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
 
   public var hasFolderEdits: Bool { disk.count(Self.editsFile) > 0 }
 
   /// The machine's files as its shell sees them.
-  public var filesForShell: FileTree {
-    var files = engine.filesForShell
-    guard let identity = storedIdentity else { return files }
+  public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
+
+  /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a node.
+  public mutating func write(_ changes: FileChanges) {
+    guard changes.overlaps(SwarmFolder.root) else { return engine.write(changes) }
+    let (edited, own) = (editedPaths, engine.machineFiles)
+    let before = addingSwarmFolder(to: own)
+    engine.machineFiles = before
+    engine.write(changes)
+    for path in SwarmFolder.files where !edited.contains(path) {
+      // A file that is written with the bytes that it has stays the running engine's.
+      if engine.machineFiles.entry(path)?.content != before.entry(path)?.content {
+        disk.append(Array(path.utf8), to: Self.editsFile)
+        disk.sync(Self.editsFile)
+      } else if !own.exists(path) {
+        try? engine.machineFiles.remove(path)
+      }
+    }
+    for path in SwarmFolder.folders where before.exists(path) && !own.exists(path) {
+      try? engine.machineFiles.remove(path)
+    }
+  }
+
+  private func addingSwarmFolder(to machineFiles: FileTree) -> FileTree {
+    guard let identity = storedIdentity else { return machineFiles }
+    var files = machineFiles
     let edited = editedPaths
     for path in SwarmFolder.files where !edited.contains(path) {
       guard let bytes = contents(of: path, identity) else { continue }
@@ -65,22 +88,6 @@ extension SwarmNode {
       try? files.write(path, bytes, mode: 0o600, at: .zero)
     }
     return files
-  }
-
-  /// Stores what a shell has made of the files that it was shown.
-  public mutating func store(_ written: FileTree, shown: FileTree) {
-    var files = written
-    let (edited, own) = (editedPaths, engine.machineFiles)
-    for path in SwarmFolder.files where !edited.contains(path) {
-      if written.entry(path)?.content != shown.entry(path)?.content {
-        disk.append(Array(path.utf8), to: Self.editsFile)
-        disk.sync(Self.editsFile)
-      } else if !own.exists(path) {
-        try? files.remove(path)
-      }
-    }
-    for path in SwarmFolder.folders where shown.exists(path) && !own.exists(path) { try? files.remove(path) }
-    engine.store(files, shown: shown)
   }
 
   /// Makes the edited files the node's state. Nothing changes if one of them is damaged.
@@ -134,7 +141,7 @@ extension SwarmNode {
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
   }
 
-  private func contents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
+  func contents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
     if let name = SwarmFolder.recordFiles[path] {
       return disk.count(name) > 0 || name == Self.tasksFile ? SwarmFolder.bytes(of: disk.records(name)) : nil
     }

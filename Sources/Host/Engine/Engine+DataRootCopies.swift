@@ -1,0 +1,18 @@
+import Shell
+import SimBase
+
+/// Migration from lab format 5, in which the volume at a node container's `/var/lib/docker` held a copy of what a shell had
+/// last seen there.
+extension Engine {
+  /// Returns that copy if it can have been written over the node's files, which happened after a restart of the container.
+  /// An anonymous volume is emptied.
+  public mutating func takeDataRootCopy(of id: ContainerID) -> FileTree? {
+    guard let container = self.container(id),
+      let mount = container.mounts.first(where: { $0.kind == .volume && $0.target == Engine.dataRoot }),
+      let volume = disk.volumes[mount.source], volume.files.isDirectory("/swarm")
+    else { return nil }
+    if volume.isAnonymous { disk.volumes[existing: volume.name].files = FileTree() }
+    let wasRestarted = container.log.firstNumber(notBefore: container.state.startedAt ?? .zero) > 0
+    return wasRestarted ? volume.files : nil
+  }
+}

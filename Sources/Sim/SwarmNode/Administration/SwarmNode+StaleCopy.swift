@@ -1,0 +1,31 @@
+import Engine
+import Shell
+import SimBase
+
+/// Migration from lab format 5, which could take an outdated copy of the data root for a user's edit of the swarm's folder.
+extension SwarmNode {
+  /// Withdraws the pending edits of the swarm's folder if they came from this copy.
+  ///
+  /// Returns the folder in which the copy is kept, in case it was a backup that the user meant to restore.
+  public mutating func setAsideStaleCopy(_ dataRoot: FileTree, at now: Instant) -> String? {
+    guard hasFolderEdits, let identity = storedIdentity else { return nil }
+    let edited = editedPaths
+    let isFromCopy = edited.allSatisfy { path in
+      let entry = engine.machineFiles.entry(path)
+      // The copy's files have no date.
+      return (entry?.modified ?? .zero) == .zero
+        && entry == dataRoot.entry(String(path.dropFirst(Engine.dataRoot.count)))
+    }
+    // Only a user removes the root certificate and then puts the same one back.
+    let certificate = SwarmFolder.rootCertificate
+    let isRestore =
+      edited.contains(certificate)
+      && (try? engine.machineFiles.read(certificate)) == contents(of: certificate, identity)
+    guard isFromCopy, !isRestore else { return nil }
+    discardFolderEdits()
+    var path = "/var/backups/swarm"
+    while engine.machineFiles.exists(path) { path += ".old" }
+    engine.machineFiles.graft(dataRoot.subtree(at: "/swarm"), at: path, at: now)
+    return path
+  }
+}

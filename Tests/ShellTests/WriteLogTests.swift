@@ -1,0 +1,43 @@
+import Shell
+import SimBase
+import Testing
+
+@Suite struct WriteLogTests {
+  private var owner = FileTree()
+  private var view: FileTree
+
+  /// A view that has become out of date.
+  init() throws {
+    try owner.makeDirectory("/data", at: .zero)
+    try owner.write("/data/log", Array("old".utf8), at: .zero)
+    view = owner
+    view.recordWrites()
+    try owner.write("/data/log", Array("new".utf8), at: .zero)
+  }
+
+  @Test("reading records nothing") mutating func reading() throws {
+    _ = try view.read("/data/log")
+    #expect(view.takeWrites().isEmpty)
+  }
+
+  @Test("a new mode, owner or time leaves the owner's newer content, also after the journal's encoding")
+  mutating func attributes() throws {
+    try view.setMode("/data/log", 0o600)
+    try view.setOwner("/data/log", user: 7, group: 8)
+    try view.touch("/data/log", at: .zero + .seconds(1))
+    owner.apply(try #require(FileChanges(archived: view.takeWrites().archived())))
+    #expect(owner.text("/data/log") == "new")
+    #expect(owner.entry("/data/log")?.mode == 0o600)
+    #expect(owner.entry("/data/log")?.user == 7)
+  }
+
+  @Test("the recorded writes make the owner's files equal the view's") mutating func writes() throws {
+    try view.append("/data/log", Array("er".utf8), at: .zero)
+    try view.move("/data", to: "/moved")
+    try view.link("/link", to: "/moved", at: .zero)
+    try view.write("/gone", [], at: .zero)
+    try view.remove("/gone")
+    owner.apply(view.takeWrites())
+    #expect(owner == view)
+  }
+}

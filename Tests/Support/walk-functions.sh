@@ -1,0 +1,43 @@
+# Shell functions of the random walks (Tests/SwarmlabTests/RandomWalk), for what has no single command.
+# They act on the lab that SWARMLAB_LAB names.
+# shellcheck shell=bash
+
+# laptop_docker ARGUMENTS: runs docker at the laptop's engine, whose containers are the nodes.
+laptop_docker() (
+  eval "$(swarmlab env)"
+  swarmlab docker "$@"
+)
+
+# Serves the dashboard's terminals and editor, as lines of JSON on standard input and output.
+dashboard_session() (
+  cd "$SWARMLAB_HOME/$SWARMLAB_LAB" && exec swarmlab desk
+)
+
+# in_editor NODE PATH BASE64: saves a file in the dashboard's editor.
+in_editor() {
+  printf '{"do":"write","place":"%s","path":"%s","bytes":"%s"}\n' "$@" | dashboard_session | grep '"version"'
+}
+
+# at_prompt NODE SCRIPT: types a script into the node's terminal in the dashboard, and waits for the next prompt.
+at_prompt() (
+  coproc dashboard_session
+  printf '{"do":"enter","place":"%s","text":"%s; echo status=$?"}\n' "$1" "$2" >&"${COPROC[1]}"
+  screen=
+  while read -r -t 600 message <&"${COPROC[0]}"; do
+    if [[ $message =~ \"output\":\"([^\"]*)\" ]]; then screen+=$(base64 -d <<<"${BASH_REMATCH[1]}"); fi
+    if [[ $screen =~ status=[0-9] && $message == *'"prompt":"'* ]]; then break; fi
+    echo '{"do":"more"}' >&"${COPROC[1]}"
+  done
+  echo "$screen"
+  [[ $screen == *status=0* ]]
+)
+
+# Ends the lab's server as a crash would, and waits until it is gone.
+kill_server() {
+  kill -9 "$(cat "$SWARMLAB_HOME/$SWARMLAB_LAB/pid")"
+  for _ in $(seq 6000); do
+    swarmlab ls | grep -Eq "^$SWARMLAB_LAB .*running" || return 0
+    sleep 0.1
+  done
+  return 1
+}
