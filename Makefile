@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real backend browser \
-  screenshots kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind bench-class history proto docs
+  screenshots walk kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind bench-class history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
@@ -31,7 +31,7 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test --skip '$(SWEEPS)'
 
-test-all: test sweeps lint-scripts macos labs released history chaos fuzz kills clients real backend browser packages  ## `test`, then every other suite
+test-all: test sweeps lint-scripts macos labs released history chaos fuzz walk kills clients real backend browser packages  ## `test`, then every other suite
 
 sweeps:  ## the unit tests that go through many seeds
 	@sh scripts/unit --filter '$(SWEEPS)'
@@ -67,6 +67,10 @@ browser: build  ## test the dashboard in headless Chromium
 
 screenshots: build  ## take the pictures of the README anew
 	@sh scripts/browser screenshots.py
+
+walk: build  ## take random walks through all that a user can do to a lab; ARGS="FIRST-SEED LAST-SEED LENGTH"
+	@WALK="$(or $(ARGS),3 8 200)" WALK_BINARY="$(CURDIR)/$(OPTIMISED)" sh scripts/unit --filter RandomWalkTests
+	@grep -a '^walk [0-9]' .build/unit.log
 
 kills: build  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
 	@python3 -B Tests/Clients/kills.py $(OPTIMISED) $(or $(ARGS),40)

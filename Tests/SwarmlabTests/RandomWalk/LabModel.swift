@@ -1,0 +1,65 @@
+/// What must exist in a lab, by a name such as `config c1` or `file worker1:f0`, with its content.
+typealias Facts = [String: String]
+
+extension Facts {
+  static let objectKinds = ["config", "secret", "network", "service"]
+
+  /// The facts that the managers hold.
+  var swarmPart: Facts { filter { (Self.objectKinds + ["member"]).contains(String($0.key.prefix { $0 != " " })) } }
+}
+
+/// What a user has been told about a lab and its copy: the simple model that a random walk compares them with.
+struct LabModel {
+  /// All that a rewind brings back.
+  struct State {
+    var managers: [String]
+    var workers: [String]
+    var facts: Facts
+    /// The swarm's facts in the manager's backup, if there is one.
+    var backup: Facts?
+
+    var nodes: [String] { managers + workers }
+    var runningNodes: [String] { nodes.filter { facts["node \($0)"] == "up" } }
+    var runningManagers: [String] { runningNodes.filter(managers.contains) }
+    var hasQuorum: Bool { runningManagers.count > managers.count / 2 }
+  }
+
+  /// A state with the earlier ones that a rewind can reach, and their instants as `clock` prints them.
+  struct Timeline {
+    var state: State
+    var checkpoints: [(instant: String, state: State)] = []
+  }
+
+  struct Lab {
+    var name: String
+    var timeline: Timeline
+    /// Where `clock rewind` leads; nil unless the last action was exactly one command.
+    var beforeLastCommand: Timeline?
+    /// Where `clock rewind --undo` leads.
+    var beforeLastRewind: Timeline?
+
+    /// A rewind reaches back only to the server's last start.
+    mutating func forgetHistory() { self = Lab(name: name, timeline: Timeline(state: timeline.state)) }
+  }
+
+  /// The lab that commands go to.
+  var lab: Lab
+  /// The lab that it was copied from, or its copy. Nothing that is done to one may change the other.
+  var otherLab: Lab?
+  var savedFile: State?
+  var labCount = 1
+
+  var state: State {
+    get { lab.timeline.state }
+    set { lab.timeline.state = newValue }
+  }
+
+  init(managers: Int) {
+    var state = State(managers: (1...managers).map { "manager\($0)" }, workers: ["worker1"], facts: [:])
+    for node in state.nodes {
+      state.facts["node \(node)"] = "up"
+      state.facts["member \(node)"] = ""
+    }
+    lab = Lab(name: "lab1", timeline: Timeline(state: state))
+  }
+}

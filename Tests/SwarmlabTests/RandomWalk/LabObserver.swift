@@ -1,0 +1,71 @@
+import EngineTransport
+import EngineTypes
+import LabClient
+import LabStore
+import Shell
+import SimBase
+
+/// Reads the facts of a running lab. It starts no process in the lab, so it neither hides nor causes what `exec` may do.
+struct LabObserver {
+  struct ReadError: Error, CustomStringConvertible {
+    let description: String
+  }
+
+  private let folder: LabFolder
+  private let control: ControlClient
+
+  init(lab: String, home: String) throws {
+    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existing(lab)
+    control = try ControlClient(folder)
+  }
+
+  /// The present instant, as `clock` prints it.
+  func now() throws -> String { try control.get("/status")["now"].string ?? "" }
+
+  /// The facts of nodes and faults, and those of the swarm if a manager is named.
+  func facts(askingManager manager: String?) throws -> Facts {
+    let status = try control.get("/status")
+    var facts = try manager.map(swarmFacts) ?? [:]
+    for bug in status["bugs"].array ?? [] { facts["broken invariant"] = bug.text }
+    for node in status["nodes"].array ?? [] {
+      let name = node["name"].string ?? ""
+      facts["node \(name)"] = node["up"].bool == true ? "up" : "down"
+      facts.merge(try fileFacts(of: name)) { $1 }
+    }
+    for match in try control.get("/chaos").text.matches(of: /slow \w+/) { facts[String(match.output)] = "" }
+    return facts
+  }
+
+  private func swarmFacts(_ manager: String) throws -> Facts {
+    let client = try BlockingClient(host: folder.sockets.host(manager))
+    func list(_ kind: String) throws -> [JSON] {
+      let answer = try client.send(EngineRequest("GET", "/v1.51/\(kind)s"))
+      guard let objects = try JSON.parse(answer.body).array else {
+        throw ReadError(description: "\(manager) lists no \(kind)s: \(String(decoding: answer.body, as: UTF8.self))")
+      }
+      return objects
+    }
+    var facts = Facts()
+    for node in try list("node") { facts["member \(node["Description"]["Hostname"].string ?? "")"] = "" }
+    for kind in Facts.objectKinds {
+      for object in try list(kind) {
+        let spec = object["Spec"]
+        guard let name = spec["Name"].string ?? object["Name"].string, name.hasPrefix("walk") else { continue }
+        let data = spec["Data"].string.flatMap { Base64.bytes($0) }.map { String(decoding: $0, as: UTF8.self) }
+        facts["\(kind) \(name)"] = data?.trimmed() ?? spec["Mode"]["Replicated"]["Replicas"].int.map(String.init) ?? ""
+      }
+    }
+    return facts
+  }
+
+  private func fileFacts(of node: String) throws -> Facts {
+    let answer = try control.send(EngineRequest("GET", "/files", headers: [HTTPHeader("Swarmlab-Node", node)]))
+    guard let files = FileTree(archived: answer.body) else { throw ReadError(description: "\(node) shows no files") }
+    var facts = Facts()
+    for name in try files.list("/srv") { facts["file \(node):\(name)"] = files.text("/srv/\(name)")?.trimmed() ?? "" }
+    for name in try files.list("/var/lib/docker/volumes") {
+      facts["volume \(node):\(name)"] = files.text("/var/lib/docker/volumes/\(name)/_data/f")?.trimmed() ?? ""
+    }
+    return facts
+  }
+}
