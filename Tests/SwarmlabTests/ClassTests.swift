@@ -24,6 +24,23 @@ import Testing
       ])
   }
 
+  @Test("the labs of a class of format 1 open with what their students made") func format1Labs() throws {
+    let found = try command.script(
+      """
+      mkdir -p "$SWARMLAB_HOME"; tar -xzf \(Command.repository)/Tests/SavedClasses/format-1-with-labs.tar.gz -C "$SWARMLAB_HOME"
+      trap 'swarmlab class down >&2' EXIT
+      url=$(swarmlab class up --listen 127.0.0.1 --json | grep -o 'http://[0-9.:]*' | head -n 1)
+      ask() { curl -s --noproxy '*' "$@"; }
+      for key in u4yf2s33rgrbfyppsncnamfdnvvh 7mdhkyhqvp9v4nnftdgnjhecsv73; do
+        ask -d '{"for":"2m"}' "$url/lab/$key/clock/advance" >&2
+      done
+      for key in a6199d4c83a90e04d5dbc699990bb486 fa1007f9319455eed0eb6c8cc32a02f3; do ask "$url/site/$key/manager1/8088/"; done
+      swarmlab class status --csv | grep -c ',passed,'
+      """
+    ).lines
+    #expect(found == ["the file of one", "the file of two", "2"])
+  }
+
   @Test("a class of format 1 opens with its links, students and results") func format1() throws {
     let found = try command.script(
       """
