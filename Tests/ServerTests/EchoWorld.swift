@@ -173,7 +173,7 @@ extension WorldHandle {
     self.init(
       now: { box.world.now }, nextEventAt: { box.world.nextEventAt }, accept: { box.world.accept($0) },
       run: { box.world.run(until: $0, atMost: $1) }, drainOutputs: { box.world.drainOutputs() },
-      traceHash: { box.world.traceHash },
+      traceHash: { box.world.traceHash }, replayHash: { box.world.traceHash },
       isUp: { !box.world.dead.contains($0) },
       verdict: { $0.isEmpty ? .misspoken("which fault?") : .possible(.effective) }, faults: { [["ID"]] },
       portsMark: { box.world.mark + UInt64(box.world.dead.count) << 32 },

@@ -58,7 +58,7 @@ import Testing
     let lab = try TestLab()
     for _ in 0..<3 { _ = try lab.client().send(EngineRequest("POST", "/echo")) }
     var past = try lab.past()
-    past.records[1].traceHash ^= 1
+    past.records[1].replayHash ^= 1
     let world = WorldHandle(echo: EchoWorld())
     let outcome = try Replay(world: world, build: "older", report: { _ in }).run(
       past.records, to: .zero, parting: .accepted)
@@ -69,9 +69,9 @@ import Testing
   @Test("a replay tells which requests were left open, for their hang-up, and goes on to the instant noted last")
   func orphans() throws {
     let world = WorldHandle(echo: EchoWorld())
-    let hash = world.traceHash()
+    let hash = world.replayHash()
     let record = JournalRecord(
-      instant: .zero, traceHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
+      instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
     let outcome = try Replay(world: world, build: "b", report: { _ in }).run([record], to: .zero + .seconds(9))
     #expect(outcome == Replay.Outcome(lastRequest: 5, open: [RequestID(5)], partedAt: nil))
     #expect(world.now() == .zero + .seconds(9))

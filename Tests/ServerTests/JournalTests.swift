@@ -28,7 +28,7 @@ import Testing
 
   var records: [JournalRecord] {
     JournalTests.inputs.enumerated().map {
-      JournalRecord(instant: .zero + .seconds(Int64($0.offset)), traceHash: UInt64($0.offset) &* 77, input: $0.element)
+      JournalRecord(instant: .zero + .seconds(Int64($0.offset)), replayHash: UInt64($0.offset) &* 77, input: $0.element)
     }
   }
 
@@ -76,7 +76,7 @@ import Testing
   @Test("a body over 4 KiB lies once beside the journal, however often it comes")
   func largeBodies() throws {
     let body = [UInt8](repeating: 3, count: 100_000)
-    let record = JournalRecord(instant: .zero, traceHash: 0, input: .bytes(RequestID(1), body))
+    let record = JournalRecord(instant: .zero, replayHash: 0, input: .bytes(RequestID(1), body))
     try write(Array(repeating: record, count: 20))
     #expect(Files.names(in: folder + "/bodies").count == 1)
     #expect(try Files.read(path).count < 4_000)

@@ -147,6 +147,8 @@ public struct World: Sendable {
   private var outputs: [EngineOutput] = []
   var realOrders: [(host: HostID, order: RealOrder)] = []
   private var hasher = TraceHasher()
+  /// Covers what `hasher` leaves out of the inputs.
+  private var inputHasher: TraceHasher = TraceHasher()
 
   /// A world of machines that have just been switched on: new ones, in no swarm, or those that were kept.
   ///
@@ -212,10 +214,17 @@ public struct World: Sendable {
 
   /// When the next event happens; nil if nothing will ever happen by itself.
   public var nextEventAt: Instant? { queue.nextInstant }
-  /// The hash of the history so far.
-  public var traceHash: UInt64 { hasher.digest }
+  /// The hash of the history so far: every input, event and output.
+  public var traceHash: UInt64 { wholeHasher.digest }
+  /// The part of that which a journal records, to notice that a replay of the same inputs goes another way.
+  public var replayHash: UInt64 { hasher.digest }
   /// The hash of the history so far, as sixteen hexadecimal digits.
-  public var traceHex: String { hasher.hex }
+  public var traceHex: String { wholeHasher.hex }
+  private var wholeHasher: TraceHasher {
+    var whole = hasher
+    whole.mix(inputHasher.digest)
+    return whole
+  }
   /// What was handled last, in words, for comparing two histories event by event.
   public var lastEvent: String {
     switch last {
@@ -249,16 +258,8 @@ public struct World: Sendable {
     traffic.sightings = []
     hasher.mix(0xFFFF_0000)
     hasher.mix(UInt64(bitPattern: now.nanoseconds))
-    switch input {
-    case .request(_, _, let request):
-      hasher.mix(request.target.utf8)
-      hasher.mix(request.body)
-    case .bytes(_, let bytes): hasher.mix(bytes)
-    case .connect(_, _, let target, _): hasher.mix(UInt64(target.ip.raw) << 16 | UInt64(target.port))
-    case .run(_, _, let words): for word in words { hasher.mix(word.utf8) }
-    case .files(_, let changes): hasher.mix(changes.archived())
-    case .closeWriting, .hangUp, .fault, .daemon, .real: break
-    }
+    input.mixPayload(into: &hasher)
+    input.mixDetails(into: &inputHasher)
     if !hasLaptop, input.host == laptop { raiseLaptop() }
     perform(input)
     scheduleTraffic(cause: 0)

@@ -16,7 +16,7 @@ package struct JournalRecord: Sendable, Equatable {
   /// When the world took it in.
   package var instant: Instant
   /// The history's hash just before: replay compares it, and so finds the first input that went another way.
-  package var traceHash: UInt64
+  package var replayHash: UInt64
   /// What came in.
   var input: JournalInput
 }
@@ -118,7 +118,7 @@ package final class Journal {
     var archive = Archive()
     var record = record
     archive.field(&record.instant)
-    archive.field(&record.traceHash)
+    archive.field(&record.replayHash)
     try write(record.input, into: &archive)
     gathered += Frames.framed(archive.exactPieces)
   }
@@ -274,9 +274,9 @@ extension Journal {
 
   private static func record(_ bytes: [UInt8], bodies: Bodies, path: String) throws(LabError) -> JournalRecord {
     var archive = Archive(reading: bytes)
-    var record = JournalRecord(instant: .zero, traceHash: 0, input: .fault([]))
+    var record = JournalRecord(instant: .zero, replayHash: 0, input: .fault([]))
     archive.field(&record.instant)
-    archive.field(&record.traceHash)
+    archive.field(&record.replayHash)
     var kind: UInt64 = 0
     archive.field(&kind)
     var number: UInt64 = 0

@@ -66,7 +66,7 @@ package final class LabStore {
   /// Writes an input into the history, at the world's present instant. A request is there when this returns, for it can still
   /// be refused; other inputs are once `noteGathered` was called.
   package func note(_ input: JournalInput) throws(LabError) {
-    try journal.gather(JournalRecord(instant: world.now(), traceHash: world.traceHash(), input: input))
+    try journal.gather(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { noteGap() }
     if case .request = input { try journal.writeGathered() }
   }

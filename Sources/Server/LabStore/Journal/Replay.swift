@@ -49,7 +49,7 @@ package struct Replay {
     var open = Set(open)
     for (index, record) in records.enumerated() {
       runAll(to: record.instant, &open)
-      if outcome.partedAt == nil, world.traceHash() != record.traceHash {
+      if outcome.partedAt == nil, world.replayHash() != record.replayHash {
         if parting == .refused { throw divergence(index, records.count) }
         outcome.partedAt = index
       }

@@ -39,6 +39,8 @@ public struct WorldHandle {
   package var drainOutputs: () -> [EngineOutput]
   /// The hash of the whole history.
   package var traceHash: () -> UInt64
+  /// The part of that which the journal records with each input.
+  package var replayHash: () -> UInt64
   /// Whether a node's engine runs.
   package var isUp: (_ node: Int) -> Bool
   /// What these words come to as a fault, if they are accepted now.
@@ -101,7 +103,7 @@ extension WorldHandle {
       },
       run: { box.simulation.run(until: $0, atMost: $1) },
       drainOutputs: { box.simulation.drainOutputs() },
-      traceHash: { box.world.traceHash },
+      traceHash: { box.world.traceHash }, replayHash: { box.world.replayHash },
       isUp: { node in
         let host = HostID(node)
         // The laptop's own Docker is there for whoever asks it.
