@@ -25,6 +25,8 @@ package final class Bodies {
   private var codes: [[UInt8]: RepairCode] = [:]
   /// Written, and perhaps not yet on the disk.
   private var unsynced: [String] = []
+  /// Where it is not nil, `put` collects pieces here by digest, and nothing is written.
+  var collected: [[UInt8]: [UInt8]]?
 
   /// The bodies in this folder, which is made at the first.
   package init(_ folder: String, comeAgain: Bool = false) {
@@ -44,7 +46,9 @@ package final class Bodies {
     if let place { known[place] = comeAgain ? (bytes, digest) : nil }
     let path = path(digest)
     if used.contains(digest) { return digest }
-    if damaged.remove(digest) != nil || !Files.exists(path) {
+    if collected != nil {
+      collected?[digest] = bytes
+    } else if damaged.remove(digest) != nil || !Files.exists(path) {
       try Files.makeFolder(folder)
       try Files.write(bytes, to: path, synced: false)
       unsynced.append(path)
@@ -68,7 +72,7 @@ package final class Bodies {
   /// Stores a second copy of a piece, to stand in for the first.
   func duplicate(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
     let copy = path(digest) + Bodies.copySuffix
-    if Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
+    if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
   }
 
   /// The repair code of the piece with this digest.

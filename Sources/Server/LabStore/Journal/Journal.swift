@@ -178,7 +178,11 @@ package final class Journal {
 
   /// What a journal holds from a place on, by default from its first record.
   package static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(LabError) -> Past {
-    let bytes = try Files.read(path)
+    try read(Files.read(path), of: path, bodies: bodies, from: start)
+  }
+
+  /// The same for bytes that were read from the journal at `path`.
+  static func read(_ bytes: [UInt8], of path: String, bodies: Bodies, from start: Int) throws(LabError) -> Past {
     let headingEnd = try LabFormat.check(bytes, is: "journal", path)
     var frames = Frames(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }

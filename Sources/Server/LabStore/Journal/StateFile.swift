@@ -107,6 +107,17 @@ package final class StateFile {
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 
+  /// The file that `begin` would write, and its blobs by digest.
+  static func inMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
+    -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
+  {
+    let bodies = Bodies("")
+    bodies.collected = [:]
+    var written = 0
+    let record = try StateFile("", bodies: bodies).record(serverState, whole, isWhole: true, &written)
+    return (LabFormat.heading("disks") + record, bodies.collected ?? [:])
+  }
+
   /// Adds what has changed. It survives a killed process at once, and a power cut after `sync`.
   package func add(_ serverState: ServerState, _ changes: [[UInt8]]) throws(LabError) {
     var written = 0
