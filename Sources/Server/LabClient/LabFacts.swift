@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// What `diff` compares of a lab: its nodes, services, tasks and faults by name, each with a few fields as text.
+/// What `diff` compares of a lab: its objects by name, each with a summary in a few fields and with its whole spec.
 package struct LabFacts {
   package struct Difference {
     package let kind: String
@@ -13,11 +13,25 @@ package struct LabFacts {
 
   private typealias Fields = [(name: String, value: String?)]
 
-  private static let kinds: [String] = ["node", "service", "task", "fault"]
-  private var things: [String: [String: Fields]] = [:]
+  private struct Spec {
+    let fields: JSON
+    /// Of the data of a config or a secret.
+    let digest: String?
+  }
 
-  /// From the rows of a scene (docs/FEED.md).
-  package init(scene: JSON) {
+  private static let kinds: [String] = [
+    "node", "service", "task", "fault", "network", "volume", "config", "secret", "swarm",
+  ]
+  /// The parts of specs that a field of the summary shows too. They are left out when that field is listed.
+  private static let summarisedPaths: [String: String] = [
+    "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
+    "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
+  ]
+  private var things: [String: [String: Fields]] = [:]
+  private var specs: [String: [String: Spec]] = [:]
+
+  /// From the rows of a scene (docs/FEED.md), and the objects of `StoreSpecs`.
+  package init(scene: JSON, objects: [JSON]) {
     func rows(_ kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }
       return all.sorted { ($0.row["created"].double ?? 0, $0.id) < ($1.row["created"].double ?? 0, $1.id) }
@@ -49,6 +63,37 @@ package struct LabFacts {
         Self.fields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
     for (_, row) in rows("faults") { things["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")] }
+    let newestMembers = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
+    add(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
+  }
+
+  /// Adds the specs. `machines` has the machine's name for each node ID.
+  private mutating func add(_ objects: [JSON], machines: [String: String]) {
+    let names = Dictionary(objects.map { ($0["id"].string ?? "", $0["name"].string ?? "") }) { $1 }
+    for object in objects {
+      guard let kind = object["kind"].string, let id = object["id"].string,
+        var name = kind == "node" ? machines[id] : names[id]
+      else { continue }
+      // A lab may have several swarms, and each may have an object of this name.
+      let plainName = name
+      for number in 2... {
+        if specs[kind]?[name] == nil { break }
+        name = "\(plainName) (\(number))"
+      }
+      let fields = Self.replacingIDs(in: object["fields"], by: names)
+      specs[kind, default: [:]][name] = Spec(fields: fields, digest: object["digest"].string)
+      if things[kind]?[name] == nil { things[kind, default: [:]][name] = [("state", "exists")] }
+    }
+  }
+
+  /// Specs refer to networks, configs and secrets by ID, and labs match them by name.
+  private static func replacingIDs(in value: JSON, by names: [String: String]) -> JSON {
+    switch value {
+    case .string(let text): .string(names[text] ?? text)
+    case .array(let elements): .array(elements.map { replacingIDs(in: $0, by: names) })
+    case .object(let fields): .object(fields.map { JSON.Field($0.key, replacingIDs(in: $0.value, by: names)) })
+    case .null, .bool, .int, .double: value
+    }
   }
 
   private static func isWanted(_ task: JSON) -> Bool { ["ready", "running"].contains(task["desired"].string) }
@@ -68,14 +113,31 @@ package struct LabFacts {
       let sides = [things[kind] ?? [:], other.things[kind] ?? [:]]
       for name in Set(sides.flatMap(\.keys)).sorted() {
         let present = sides.compactMap { $0[name] }
-        for (index, field) in present[0].enumerated().prefix(present.count == 2 ? .max : 1) {
-          let values = sides.map { $0[name]?[index].value }
+        var rows: [Difference] = []
+        for field in present[0].prefix(present.count == 2 ? .max : 1) {
+          let values = sides.map { $0[name]?.first { $0.name == field.name }?.value }
           if values[0] != values[1] {
-            found.append(Difference(kind: kind, name: name, field: field.name, values: values))
+            rows.append(Difference(kind: kind, name: name, field: field.name, values: values))
           }
+        }
+        found += rows
+        guard let a = specs[kind]?[name], let b = other.specs[kind]?[name] else { continue }
+        let listed = rows.compactMap { Self.summarisedPaths[$0.field] }
+        for difference in Self.differences(a, b, isSecret: kind == "secret")
+        where !listed.contains(where: difference.path.hasPrefix) {
+          found.append(Difference(kind: kind, name: name, field: difference.path, values: difference.values))
         }
       }
     }
     return found
+  }
+
+  private static func differences(_ a: Spec, _ b: Spec, isSecret: Bool) -> [SpecDifference] {
+    let found = SpecDifference.between(a.fields, b.fields)
+    if a.digest == b.digest { return found }
+    // The digest of a short secret would give it away.
+    let values: [String?] =
+      isSecret ? ["(hidden)", "(different)"] : [a, b].map { "sha256:" + ($0.digest ?? "").prefix(12) }
+    return found + [SpecDifference(path: "Spec.Data", values: values)]
   }
 }

@@ -18,6 +18,7 @@ import World
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
 /// | `POST /save {"at":D}` | the lab as one file (`SavedLab`), by default as it is now |
 /// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
+/// | `GET /specs` | the specs of the swarm's objects (`StoreSpecs`), for `diff` |
 /// | `POST /wait {"for":D}` | answers once so much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, with `moot` and a `reason` where it changes nothing; the faults that last now |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
@@ -49,6 +50,7 @@ extension LabServer: DashboardHost {
     case ("POST", "/clock/rewind"): rewind(body, connection)
     case ("POST", "/save"): save(body, connection)
     case ("GET", "/scene"): scene(connection)
+    case ("GET", "/specs"): specs(connection)
     case ("POST", "/explain"): explain(body["name"].string ?? "", connection)
     case ("POST", "/wait"): wait(body["for"].string, connection)
     case ("GET", "/chaos"): answer(connection, faultsJSON)

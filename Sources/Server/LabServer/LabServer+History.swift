@@ -1,4 +1,5 @@
 import Dashboard
+import EngineAPI
 import EngineTypes
 import Explain
 import HTTP
@@ -10,7 +11,7 @@ import Simulation
 import Timeline
 import World
 
-/// The routes of the control API that work on copies of the world: rewind, save, scene and explain.
+/// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
 extension LabServer {
   /// Begins to keep snapshots. Real containers have no past that could be brought back.
   func keepHistory(in folder: LabFolder) {
@@ -67,6 +68,11 @@ extension LabServer {
   func scene(_ connection: HTTPConnection) {
     guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
     answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
+  }
+
+  func specs(_ connection: HTTPConnection) {
+    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(StoreSpecs.objects)).text.utf8))
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {

@@ -60,6 +60,9 @@ public struct TimelineRecorder: Sendable {
     swarms.values.map { SwarmRows(store: $0.store, world: world, roster: roster) }
   }
 
+  /// The store that each swarm has agreed on.
+  package var stores: [Store] { swarms.values.map(\.store) }
+
   /// Takes out the frames that are done.
   public mutating func takeFrames() -> [Frame] {
     defer { frames = [] }
@@ -112,7 +115,7 @@ public struct TimelineRecorder: Sendable {
       look(at: host, in: world)
     }
     for case .exchanged(let exchange) in world.sightings {
-      note(tally.count(exchange, in: world, stores: swarms.values.map(\.store)), at: world.now)
+      note(tally.count(exchange, in: world, stores: stores), at: world.now)
     }
     let recoveries = tally.takeRecoveries(at: world.now)
     if !recoveries.isEmpty { note(recoveries, at: world.now) }

@@ -8,8 +8,12 @@ import SimBase
 /// Compares two running labs.
 struct Diff: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "diff", abstract: "List the nodes, services, tasks and faults that differ between two running labs.",
-    discussion: "Things are matched by name. The exit status is 0 whether or not something differs.")
+    commandName: "diff", abstract: "List what differs between two running labs.",
+    discussion: """
+      Compares nodes, services, tasks, faults, networks, cluster volumes, configs, secrets and the swarm's settings, with \
+      their whole specs. Objects are matched by name, and a secret's data is never printed. The exit status is 0 whether \
+      or not something differs.
+      """)
 
   @Argument(help: "One lab.") var a: String
   @Argument(help: "The other.") var b: String
@@ -35,6 +39,15 @@ struct Diff: ParsableCommand {
 
   private func facts(of name: String) throws -> LabFacts {
     try LabName.check(name, "lab")
-    return LabFacts(scene: try ControlClient(LabFolders.current().existing(name)).get("/scene"))
+    let client = try ControlClient(LabFolders.current().existing(name))
+    do {
+      return LabFacts(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
+    } catch {
+      if error != .refused("page not found") { throw error }
+      let program = Terminal.program
+      throw LabError.refused(
+        "lab \(name) is served by an earlier build, which does not report specs. `\(program) stop --name \(name)` and "
+          + "`\(program) up --name \(name)` restart its nodes on this one.")
+    }
   }
 }

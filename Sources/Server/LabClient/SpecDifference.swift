@@ -1,0 +1,25 @@
+import EngineTypes
+
+/// A value that two JSON documents have differently, whatever their fields are.
+struct SpecDifference: Equatable {
+  /// `Spec.EndpointSpec.Ports[0].Protocol`.
+  let path: String
+  /// In the one document and in the other; nil where it has none.
+  let values: [String?]
+
+  /// All differences, in the order of the documents. A list without objects is one value.
+  static func between(_ a: JSON, _ b: JSON, at path: String = "") -> [SpecDifference] {
+    if a == b { return [] }
+    let present = [a, b].filter { !$0.isNull }
+    var seen: Set<String> = []
+    let keys = present.flatMap { $0.fields ?? [] }.map(\.key).filter { seen.insert($0).inserted }
+    if !keys.isEmpty, present.allSatisfy({ $0.fields != nil }) {
+      return keys.flatMap { between(a[$0], b[$0], at: path.isEmpty ? $0 : "\(path).\($0)") }
+    }
+    let lists = present.compactMap(\.array)
+    if lists.count == present.count, lists.joined().contains(where: { $0.fields != nil }) {
+      return (0..<(lists.map(\.count).max() ?? 0)).flatMap { between(a[$0], b[$0], at: "\(path)[\($0)]") }
+    }
+    return [SpecDifference(path: path, values: [a, b].map { $0.isNull ? nil : $0.string ?? $0.text })]
+  }
+}
