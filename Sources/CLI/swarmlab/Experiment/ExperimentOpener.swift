@@ -45,28 +45,35 @@ struct ExperimentOpener {
 
   private func start(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
     let folder = try lab.folder()
-    try folder.folders.prepare()
-    var lock: FileLock? = try folder.folders.lock()
-    guard !folder.isThere, let hold = try lock.flatMap({ try folder.take(under: $0) }) else {
-      throw LabError.refused(
-        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.typed)`.")
-    }
-    defer { withExtendedLifetime(hold) {} }
-    do {
-      let plan = LabPlan(
-        name: folder.name, seed: seed,
-        nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
-        managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), shelf: experiment.images.shelf)
-      try folder.create(plan)
-      try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
-        .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
-    } catch {
-      if let lock { _ = try? folder.remove(under: lock) }
-      throw error
-    }
-    lock = nil
+    let hold = try fill(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
       hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
     Terminal.progress("")
+    withExtendedLifetime(hold) {}
+  }
+
+  private func fill(
+    _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
+  ) throws -> LabLock {
+    try folder.folders.prepare()
+    let lock = try folder.folders.lock()
+    defer { withExtendedLifetime(lock) {} }
+    let plan = LabPlan(
+      name: folder.name, seed: seed,
+      nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
+      managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), shelf: experiment.images.shelf)
+    guard let hold = try folder.beginCopy(plan, under: lock) else {
+      throw LabError.refused(
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.typed)`.")
+    }
+    do {
+      try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
+        .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
+    } catch {
+      // What stays is an abandoned copy, and goes later.
+      _ = try? folder.remove(under: lock)
+      throw error
+    }
+    return hold
   }
 }

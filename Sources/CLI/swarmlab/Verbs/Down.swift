@@ -14,7 +14,7 @@ struct Down: ParsableCommand {
   @OptionGroup var lab: LabOption
 
   func run() throws {
-    let folder = try lab.existing()
+    let folder = try lab.folder().isAbandonedCopy ? lab.folder() : lab.existing()
     let engine = (try? folder.plan())?.realEngine
     let remainders = try folder.clear()
     do { try folder.contexts.removeAll() } catch {

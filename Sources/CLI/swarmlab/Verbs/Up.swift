@@ -117,7 +117,9 @@ struct Up: ParsableCommand {
     let book = try lesson.map(LabSources.lesson)
     func opened(_ plan: LabPlan, _ isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
-      if Files.exists(folder.progressPath) { _ = try? LiveSession(folder, lesson: nil) }
+      do { if Files.exists(folder.progressPath) { _ = try LiveSession(folder, lesson: nil) } } catch {
+        Terminal.complain("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
+      }
       ready(folder, plan, isNew)
     }
     let (hold, plan, isNew) = try take(folder, for: book, saved: saved)
@@ -163,21 +165,21 @@ struct Up: ParsableCommand {
   {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
-    var copy = saved?.plan
-    if copy != nil {
-      if folder.isThere {
+    if var plan = saved?.plan {
+      plan.name = folder.name
+      plan.block = try folder.folders.freeBlock()
+      guard let hold = try folder.beginCopy(plan, under: lock) else {
         throw LabError.refused(
           "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.typed)`."
         )
       }
-      copy?.name = folder.name
-      copy?.block = try folder.folders.freeBlock()
+      return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
     let kept = folder.hasContent ? try folder.plan() : nil
     if let kept { try checkMake(folder, kept, for: book) }
     let plan =
-      try kept ?? copy
+      try kept
       ?? newPlan(
         folder, for: book, block: folder.folders.freeBlock(),
         seed: seed ?? book.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
@@ -222,8 +224,10 @@ struct Up: ParsableCommand {
 
   /// Removes a new lab whose start has failed: a lab that never was leaves nothing behind.
   private func removeUnmade(_ folder: LabFolder, isCopy: Bool) {
-    guard let lock = try? folder.folders.lock(), isCopy || !Files.exists(folder.formedPath) else { return }
-    _ = try? folder.remove(under: lock)
+    do {
+      let lock = try folder.folders.lock()
+      if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
+    } catch { Terminal.complain("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
   private func sameMake(_ kept: LabPlan, _ asked: LabPlan) -> Bool {

@@ -81,7 +81,14 @@ public struct LabFolders: Sendable {
   }
 
   /// The lock that taking, making and removing a lab need. It is held for moments only.
-  public func lock() throws(LabError) -> FileLock { try FileLock(waitingFor: state + "/.lock") }
+  ///
+  /// Taking it removes what killed copies have left.
+  public func lock() throws(LabError) -> FileLock {
+    let lock = try FileLock(waitingFor: state + "/.lock")
+    // A leftover that cannot be removed must not block other labs. Whoever wants its name gets the error.
+    for name in Files.names(in: state) { try? lab(name).removeIfAbandonedCopy(under: lock) }
+    return lock
+  }
 
   /// The first block of loopback addresses, from 127.99.0.0/16 up, that no lab has and that answers to nobody, besides
   /// those that have been tried.
@@ -139,7 +146,7 @@ public struct LabFolder: Sendable {
   var recoveryPath: String { path + "/recovery" }
   /// The same from before the start that is under way, in case that crashes.
   package var beforeStartPath: String { recoveryPath + ".new" }
-  /// There from the unpacking of a saved lab until its first start.
+  /// There from the beginning of a copy until its first start.
   package var copiedPath: String { path + "/copied" }
   /// Holds the parts of a saved lab while that is put together.
   var draftPath: String { path + "/draft" }
@@ -171,17 +178,17 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, lessonPath,
-      progressPath, mountsPath, copiedPath,
-      socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath,
+      progressPath, mountsPath, socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }
 
   /// Whether there is a lab, or what is left of one whose making or removal was cut short.
-  public var isThere: Bool { hasContent || Files.exists(pidPath) }
+  public var isThere: Bool { !isAbandonedCopy && (hasContent || Files.exists(pidPath)) }
 
   /// Whether the folder holds a lab, be it a damaged one.
   public var hasContent: Bool {
-    [planPath, planCopyPath].contains(where: Files.exists)
+    if isAbandonedCopy { return false }
+    return [planPath, planCopyPath].contains(where: Files.exists)
       || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath)
   }
 
@@ -215,6 +222,7 @@ public struct LabFolder: Sendable {
 
   /// Takes the lab, there or not; nil while another process has it. Who wants it needs the folders' lock.
   public func take(under lock: FileLock) throws(LabError) -> LabLock? {
+    try removeIfAbandonedCopy(under: lock)
     try Files.makeFolder(path)
     return try LabLock.take(self, under: lock)
   }
@@ -269,6 +277,7 @@ public struct LabFolder: Sendable {
     let remainder = try sockets.clear(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
+    try Files.removeFile(formedPath + ".new")
     for folder in [bodiesPath, blobsPath, shellPath, recoveryPath, beforeStartPath, draftPath] {
       try Files.remove(folder)
     }

@@ -5,7 +5,8 @@ import Simulation
 import World
 
 extension LabOpening {
-  /// Fills a new lab's folder with a history that ran in process. Its server replays that, and begins paused at `end`.
+  /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
+  /// Its server replays that, and begins paused at `end`.
   package func adopt(_ history: [Recorder.Entry], end: Instant, traceHash: UInt64) throws(LabError) {
     let lab = try open()
     func advance(to instant: Instant) {
@@ -28,8 +29,7 @@ extension LabOpening {
     lab.store.serverState.isPaused = true
     lab.store.forgetWork()
     try lab.store.keep(synced: true)
-    try Files.removeFile(folder.unfinishedPath)
-    try Files.write([], to: folder.formedPath)
+    try folder.finishCopy()
   }
 }
 

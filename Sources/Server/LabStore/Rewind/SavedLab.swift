@@ -79,7 +79,7 @@ public struct SavedLab {
       && plan.nodes.allSatisfy { (try? LabName.check($0.name, "node")) != nil && IPv4Address($0.address) != nil }
   }
 
-  /// Fills a lab's folder that has just been created. A lab of the user's own, `original`, passes on which of the laptop's
+  /// Completes a copy (`LabFolder.beginCopy`). A lab of the user's own, `original`, passes on which of the laptop's
   /// files it may read.
   public func unpack(into folder: LabFolder, original: LabFolder?) throws(LabError) {
     // With this file there, containers see only those folders of the laptop that the user names from now on.
@@ -92,8 +92,7 @@ public struct SavedLab {
       guard let original, let bytes = try? Files.read(original[keyPath: path]) else { continue }
       try Files.write(bytes, to: folder[keyPath: path])
     }
-    for path in [folder.copiedPath, folder.formedPath] { try Files.write([], to: path) }
-    try Files.removeFile(folder.unfinishedPath)
+    try folder.finishCopy()
   }
 
   /// A lesson's record with its file's name in the place of its path.
