@@ -13,6 +13,8 @@ struct LabGrowth {
   private let status: JSON
   /// The words of `chaos ls` about frozen nodes, which would never answer.
   private let frozen: [Substring]
+  /// Makes all requests one command for `clock rewind`.
+  private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(ProcessFacts.pid)")
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
@@ -70,7 +72,9 @@ struct LabGrowth {
       } catch {
         // Ctrl+C only ends the wait for the answer: the join itself goes on.
         if Interrupt.isRaised { throw LabError.interrupted("interrupted at \(name); the same command goes on there.") }
-        if isNew { _ = try? ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") }
+        do { if isNew { _ = try ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
+          Terminal.complain("swarmlab: the machine \(name) could not be removed again: \(error)")
+        }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
       }
     }
@@ -116,7 +120,7 @@ struct LabGrowth {
   }
 
   private func ask(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
-    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let headers = [commandHeader] + (body == nil ? [] : [HTTPHeader("Content-Type", "application/json")])
     let answer: EngineResponse
     do {
       answer = try client.send(

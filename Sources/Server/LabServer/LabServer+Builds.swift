@@ -59,6 +59,7 @@ private struct NodeBuilds: BuildEngine {
       if let trouble { return LabServer.Reply.local(answer).refuse(500, "the build could not be kept: \(trouble)") }
       let number = server.number(.local(answer), request)
       id = number
+      server.pendingChanges[number] = server.rewinder?.note(request, isFromBuildKit: true)
       server.submit(.request(number, node: node, request))
     }
     return {

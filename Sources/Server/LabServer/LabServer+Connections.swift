@@ -19,18 +19,19 @@ extension LabServer: HTTPService {
   }
 
   private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
-    let isChange = rewinder?.note(request) ?? false
     if takeForBuildKit(request, from: connection, on: node) { return }
     storing(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // It has hung up meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.drop() }
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
+      let change = rewinder?.note(request)
       if connection.endpoint.pages == nil, !plan.isConfined { showFiles(before: request, on: node) }
-      let request = DateRewriting.rewrite(request, with: epoch)
+      var request = DateRewriting.rewrite(request, with: epoch)
+      request.headers.removeAll { $0.name == EngineRequest.commandHeader }
       let id = number(.connection(connection), request)
       connection.request = id
-      if isChange { lastChange = (id, world.now()) }
+      pendingChanges[id] = change
       submit(.request(id, node: node, request))
     }
   }

@@ -33,6 +33,7 @@ extension LabServer: DashboardHost {
 
   package func control(_ request: EngineRequest, _ connection: HTTPConnection) {
     pump()  // Facts are of this moment.
+    rewinder?.followProgress()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {

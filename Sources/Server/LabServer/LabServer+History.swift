@@ -22,7 +22,7 @@ extension LabServer {
 
   func rewind(_ body: JSON, _ connection: HTTPConnection) {
     guard let rewinder = idleRewinder("go back", connection) else { return }
-    let outcome: (reached: Snapshot, undone: String?)
+    let outcome: Rewinder.Outcome
     let before = world.now()
     do throws(LabError) {
       let target: Rewinder.Target =
@@ -44,10 +44,13 @@ extension LabServer {
     // Whoever was connected at that instant is gone.
     for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
     page?.restartFeed()
+    let warning = outcome.historyError.map(Self.historyWarning)
+    if let warning { log(warning) }
     let fields = json {
       clockFields(&$0)
       $0.field("from", before.description)
       if let undone = outcome.undone { $0.field("undone", undone) }
+      if let warning { $0.field("warning", warning) }
     }
     pump()
     onceListening { [self] in answer(connection, fields) }
@@ -96,6 +99,14 @@ extension LabServer {
     acceptAll()
     deliver()
     return rewinder
+  }
+
+  /// Leaves out the error's own advice to try again, which would rewind further.
+  private static func historyWarning(_ error: LabError) -> String {
+    let reason = if case .system(_, _, let code) = error { LabError.words(of: code) } else { error.description }
+    return
+      "the lab is rewound and its state is stored, but not its history (\(reason)). Further rewinds may be refused, "
+      + "and after a kill its nodes start from their disks."
   }
 
   private static func span(_ value: JSON) throws(LabError) -> Duration? {

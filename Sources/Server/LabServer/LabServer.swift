@@ -45,8 +45,8 @@ package final class LabServer {
   var page: DashboardServer?
   /// Brings back earlier states; nil where there are none to be had.
   var rewinder: Rewinder?
-  /// The last request that the rewinder has taken for a change.
-  var lastChange: (id: RequestID, at: Instant)?
+  /// The open requests that the rewinder has taken for changes.
+  var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
   /// Writes a line about a fault of swarmlab's into the server's log.
   var tellBug: (String) -> Void = { ProcessFacts.log($0) }
   /// Writes a line into the server's log.
@@ -195,7 +195,7 @@ package final class LabServer {
     while world.run(world.now(), LabServer.batch) == LabServer.batch {}
     let verdict = world.verdict(fault)
     if case .possible(let outcome) = verdict {
-      if !outcome.isMoot { rewinder?.note(change: "chaos " + fault.joined(separator: " ")) }
+      if outcome == .effective { rewinder?.note(fault: fault) }
       acceptNow(.fault(fault))
     }
     pump()
@@ -310,11 +310,10 @@ package final class LabServer {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):
-      forget(id)
-      // A change that has timed out may still take effect.
-      if let lastChange, id == lastChange.id, head.status >= 300, world.now() - lastChange.at < .seconds(5) {
-        rewinder?.noteRefusal()
+      if let change = pendingChanges[id], change.hadNoEffect(status: head.status, body: body, at: world.now()) {
+        rewinder?.withdraw(change)
       }
+      forget(id)
       if let trouble, head.status < 400 {
         reply.refuse(500, "it is done, but cannot be kept: \(trouble)")
       } else {
@@ -348,6 +347,7 @@ package final class LabServer {
   func forget(_ id: RequestID) {
     replies[id] = nil
     changes.remove(id)
+    pendingChanges[id] = nil
   }
 
   /// Looks at what has come to pass with the time.
@@ -461,6 +461,7 @@ extension LabServer {
   /// A change that could not be written down is refused before it is made; whether that can be done to this input.
   private func refuse(_ input: JournalInput, because trouble: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
+    if let change = pendingChanges[id] { rewinder?.withdraw(change) }
     forget(id)
     reply.refuse(500, "nothing was changed, for it could not be kept: \(trouble)")
     return true

@@ -62,7 +62,9 @@ final class LaptopFiles {
   private func name(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }
     named.formUnion(sources)
-    try? Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+    do {
+      try Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+    } catch { log("the list of mounted folders is not stored, so they may stop updating after a restart: \(error)") }
   }
 
   /// Whether a request may make a container look at its files.

@@ -33,6 +33,7 @@ extension LiveSession {
       case .solution, .wrong: continue
       }
       keep(item)
+      try checkStored()
     }
     if doubts.isEmpty { return }
     let head =
@@ -60,7 +61,12 @@ extension LiveSession {
     progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
     progress.done = progress.done.filter { progress.instants[$0] != nil }
     keep(progress)
+    try checkStored()
     return instant
+  }
+
+  private func checkStored() throws(LabError) {
+    if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
   }
 
   /// The command of the lesson that somebody has typed by hand, if it is the one that comes next.

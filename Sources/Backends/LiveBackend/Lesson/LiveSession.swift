@@ -21,13 +21,17 @@ package final class LiveSession: ProgressStore {
   private var stored: StoredProgress = StoredProgress()
   private var stamp: FileStamp?
   private var openedAt: Instant = .zero
+  /// Why the progress file lacks what this session has done; nil if it has all.
+  private(set) var storeError: LabError?
+  /// Tells the user that progress could not be stored.
+  var warn: (String) -> Void = ProcessFacts.log
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)
     prompts = Prompts(on: backend, labName: folder.name)
     if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
     // By this file the server knows that not all containers are the user's own, so it is there before any command.
-    if !Files.exists(folder.progressPath) { try stored.write(to: folder) }
+    if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
     catchUp()
     try moveFilesToNodes()
     prompts.storedState = { [unowned self] in stored.prompts[$0] }
@@ -51,7 +55,7 @@ package final class LiveSession: ProgressStore {
       try backend.apply(FileChanges(from: present, to: merged), to: place.name)
       stored.prompts[place]?.files = nil
     }
-    if stored != before { try stored.write(to: backend.folder) }
+    if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
   }
 
   var items: [LabItem] { lesson?.document.items ?? [] }
@@ -110,25 +114,36 @@ package final class LiveSession: ProgressStore {
   func keep(_ item: LabItem? = nil, printed: [String] = []) {
     catchUp()
     var progress = progress
+    var doneAt: Instant?
     if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
       let now = backend.exactNow
       if progress.done.isEmpty { progress.instants = [StoredProgress.Progress.beginning: min(openedAt, now)] }
       progress.done.insert(index)
       progress.instants[index] = now
+      doneAt = now
     }
     if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
       progress.printed[index] = printed
     }
-    keep(progress)
+    keep(progress, at: doneAt)
   }
 
-  func keep(_ progress: StoredProgress.Progress) {
+  func keep(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (place, session) in prompts.sessions { next.prompts[place] = session.state }
-    if next == stored || backend.failure != nil { return }
-    // With a full disk the work goes on from memory; the lab itself says so at the next change.
-    try? next.write(to: backend.folder)
-    (stored, stamp) = (next, FileStamp(backend.folder.progressPath))
+    if next == stored && storeError == nil { return }
+    let instant = instant ?? backend.exactNow
+    if backend.failure != nil { return }
+    do {
+      try next.write(to: backend.folder, at: instant)
+      storeError = nil
+    } catch {
+      // The work goes on from memory, and the next call tries again.
+      if error != storeError { warn("the lesson's progress and the prompts' files are not stored: \(error)") }
+      storeError = error
+    }
+    stored = next
+    stamp = FileStamp(backend.folder.progressPath)
   }
 }

@@ -6,12 +6,6 @@ import Scenario
 import Shell
 import SimBase
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// How far a lesson has come in a lab, and what its prompts remember. All sessions of the lab share it through a file.
 struct StoredProgress: Equatable {
   struct Progress: Equatable {
@@ -54,7 +48,8 @@ struct StoredProgress: Equatable {
     }
   }
 
-  func write(to folder: LabFolder) throws(LabError) {
+  /// `instant` is the lab's present one, just read: rewinds and forks go by it (`ProgressHistory`).
+  func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
     let states = Array(prompts)
     let prompts = states.map { place, prompt -> JSON in
       [
@@ -66,28 +61,11 @@ struct StoredProgress: Equatable {
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
       "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
+      ProgressHistory.instantKey: .int(instant.nanoseconds),
     ]
     var (archive, text) = (Archive(), Array(kept.text.utf8))
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
     try Files.write(archive.exactBytes, to: folder.progressPath, synced: false)
-  }
-}
-
-/// Tells one state of a plain file from the next.
-struct FileStamp: Equatable {
-  private let numbers: [Int]
-
-  var description: String { numbers.description }
-
-  init?(_ path: String) {
-    var facts = stat()
-    guard stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else { return nil }
-    #if canImport(Darwin)
-      let time = facts.st_mtimespec
-    #else
-      let time = facts.st_mtim
-    #endif
-    numbers = [Int(truncatingIfNeeded: facts.st_ino), Int(facts.st_size), time.tv_sec, time.tv_nsec]
   }
 }

@@ -104,7 +104,8 @@ package struct ClockVerb: ParsableCommand {
 
     func text(of answer: JSON) -> String {
       let undone = answer["undone"].string.map { " The first change that is undone: \($0.printable)." } ?? ""
-      return "\(undo ? "Returned" : "Rewound") from \(answer["from"].string ?? "?") s.\(undone)\n"
+      let warning = answer["warning"].string.map { "Warning: \($0.printable)\n" } ?? ""
+      return "\(undo ? "Returned" : "Rewound") from \(answer["from"].string ?? "?") s.\(undone)\n" + warning
         + "`swarmlab clock rewind\(lab.typed) --undo` goes back there.\n" + ClockVerb.text(of: answer)
     }
   }

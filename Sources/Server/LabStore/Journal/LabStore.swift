@@ -113,14 +113,20 @@ package final class LabStore {
   /// Writes down a world that has been replaced, with its journal from an offset on. Where it throws, the folder is as it was.
   ///
   /// A kill at any point leaves the old lab or the new one: until the journal fits the new state, that says it has a gap.
-  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) {
+  ///
+  /// - Returns: Why the history could not be stored, if only the state was.
+  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
     (marked.hasGap, marked.journalEnd) = (true, start)
     hasFailed = true
     try state.begin(marked, world.wholeState(), keeping: startBodies)
     hasFailed = false
-    do { try journal.replace(from: start, by: records) } catch { noteGap() }
-    try? keep(synced: true)
+    do { try journal.replace(from: start, by: records) } catch {
+      noteGap()
+      return error
+    }
+    do { try keep(synced: true) } catch { return error }
+    return nil
   }
 
   private func trouble(synced: Bool) -> LabError? {

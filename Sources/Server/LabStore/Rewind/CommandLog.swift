@@ -4,78 +4,92 @@ import SimBase
 /// Where the commands began that changed something: what `clock rewind` without a span goes back over.
 ///
 /// A command line makes several requests. It begins with `/_ping`, so the changes from one ping to the next are one
-/// command. Each change of another client, such as curl, is a command by itself.
+/// command. So are consecutive changes with the same `EngineRequest.commandHeader`. Each change of another client, such
+/// as curl, is a command by itself.
 package struct CommandLog {
-  struct Command {
+  /// A point of a lab's history.
+  struct Position {
     var instant: Instant
     var journalEnd: Int
+  }
+
+  struct Command {
+    let number: Int
+    let start: Position
     /// Its first change, for people.
-    var summary: String
-    /// The lesson's progress file as it was before.
-    var progress: [UInt8]
+    let summary: String
+    /// What later changes must have in common with it to be part of it; nil if none can be.
+    let group: Group?
     var changeCount: Int = 1
   }
 
+  enum Group: Equatable {
+    case ping(number: Int)
+    case header(String)
+  }
+
+  /// A request that counts as a change until its answer says otherwise.
+  package struct PendingChange {
+    fileprivate let command: Int
+    fileprivate let instant: Instant
+    fileprivate let isPrune: Bool
+
+    /// Whether an answer shows that nothing was changed.
+    package func hadNoEffect(status: Int, body: DatedBytes, at now: Instant) -> Bool {
+      // A change that has timed out may still take effect.
+      if status >= 500 { return now - instant < .seconds(5) }
+      if status >= 300 { return true }
+      guard isPrune, let report = (try? JSON.parse(body.bytes))?.fields else { return false }
+      return report.allSatisfy { $0.value.array?.isEmpty ?? true }
+    }
+  }
+
   private(set) var commands: [Command] = []
-  /// The user agent of the last ping, and whether the last command is that client's.
-  private var pinger: (agent: String?, hasCommand: Bool)?
-  private var progressBytes: Int = 0
+  /// The last ping, until another client changes something.
+  private var ping: (agent: String?, number: Int)?
+  private var lastNumber: Int = 0
 
   private static let countLimit: Int = 1_000
-  private static let byteLimit: Int = 16 << 20
-  private static let readingPrograms: Set<String> = [
-    "cat", "date", "dig", "echo", "env", "getent", "grep", "head", "hostname", "id", "journalctl", "ls", "netstat",
-    "nslookup", "ping", "printenv", "ps", "ss", "tail",
-  ]
 
-  /// Takes note of a client's request; whether it may change something.
-  mutating func note(_ request: EngineRequest, begin: (String) -> Command) -> Bool {
-    let (path, agent) = (request.target.prefix { $0 != "?" }, request.header("User-Agent"))
-    if path.hasSuffix("/_ping") { pinger = (agent, false) }
-    guard Self.mayChange(request, path) else { return false }
-    if let pinger, pinger.agent == agent, pinger.hasCommand, !commands.isEmpty {
+  /// Takes note of a client's request; nil if it changes nothing. A build belongs to the client that pinged last, since
+  /// BuildKit sends it on that client's behalf.
+  mutating func note(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
+    let agent = request.header("User-Agent")
+    if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
+    guard request.mayChangeLab else { return nil }
+    if ping?.agent != agent, !isFromBuildKit { ping = nil }
+    let group = request.header(EngineRequest.commandHeader).map(Group.header) ?? ping.map { .ping(number: $0.number) }
+    if group != nil, commands.last?.group == group {
       commands[commands.count - 1].changeCount += 1
-      return true
+    } else {
+      add(isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
     }
-    let isPinger = pinger.map { $0.agent == agent } ?? false
-    add(begin("\(request.method) \(path)"))
-    pinger = isPinger ? (agent, true) : nil
-    return true
+    let command = commands[commands.count - 1].number
+    return PendingChange(command: command, instant: position.instant, isPrune: request.path.hasSuffix("/prune"))
   }
 
-  mutating func add(_ command: Command) {
-    pinger?.hasCommand = false
-    commands.append(command)
-    progressBytes += command.progress.count
-    while commands.count > Self.countLimit || progressBytes > Self.byteLimit && commands.count > 1 {
-      progressBytes -= commands.removeFirst().progress.count
-    }
+  mutating func add(_ summary: String, at position: Position, group: Group? = nil) {
+    commands.append(Command(number: nextNumber(), start: position, summary: summary, group: group))
+    if commands.count > Self.countLimit { commands.removeFirst() }
   }
 
-  /// The last change was refused. A command that has no other is forgotten.
-  mutating func noteRefusal() {
-    guard let last = commands.last else { return }
-    commands[commands.count - 1].changeCount -= 1
-    if last.changeCount == 1 { _ = removeAll(from: last.journalEnd) }
+  /// Takes back a change that had no effect. A command that has no other is forgotten.
+  mutating func withdraw(_ change: PendingChange) {
+    guard let index = commands.lastIndex(where: { $0.number == change.command }) else { return }
+    commands[index].changeCount -= 1
+    if commands[index].changeCount == 0 { commands.remove(at: index) }
   }
 
-  /// Forgets the commands from a place of the journal on, and returns the first of them.
+  /// Forgets the commands from an offset of the journal on, and returns the first of them.
   mutating func removeAll(from journalEnd: Int) -> Command? {
-    pinger?.hasCommand = false
-    guard let index = commands.firstIndex(where: { $0.journalEnd >= journalEnd }) else { return nil }
-    let first = commands[index]
-    progressBytes -= commands[index...].reduce(0) { $0 + $1.progress.count }
-    commands.removeSubrange(index...)
-    return first
+    ping = nil
+    guard let index = commands.firstIndex(where: { $0.start.journalEnd >= journalEnd }) else { return nil }
+    defer { commands.removeSubrange(index...) }
+    return commands[index]
   }
 
-  private static func mayChange(_ request: EngineRequest, _ path: Substring) -> Bool {
-    if request.method == "GET" || request.method == "HEAD" { return false }
-    if request.method != "POST" { return true }
-    if path.includes("/exec/") || ["/attach", "/resize", "/wait", "/auth"].contains(where: path.hasSuffix) {
-      return false
-    }
-    guard path.hasSuffix("/exec"), let words = (try? JSON.parse(request.body))?["Cmd"].array else { return true }
-    return !readingPrograms.contains(words.first?.string ?? "")
+  private mutating func nextNumber() -> Int {
+    lastNumber += 1
+    return lastNumber
   }
 }

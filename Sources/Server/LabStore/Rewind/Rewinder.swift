@@ -16,6 +16,15 @@ package final class Rewinder {
     case undo
   }
 
+  /// What a rewind came to.
+  package struct Outcome {
+    package let reached: Snapshot
+    /// The first command that is undone.
+    package let undone: String?
+    /// Why the history could not be stored, although the state is.
+    package let historyError: LabError?
+  }
+
   /// The future that a rewind has left.
   private struct Branch {
     var tip: Snapshot
@@ -25,7 +34,7 @@ package final class Rewinder {
     /// Its part of the journal from there on.
     var journal: [UInt8]
     var log: CommandLog
-    var progress: [UInt8]
+    var progress: ProgressHistory
   }
 
   let store: LabStore
@@ -35,6 +44,7 @@ package final class Rewinder {
   /// Nil once the journal lacks something.
   private var snapshots: Snapshots?
   private var log: CommandLog = CommandLog()
+  private var progress: ProgressHistory
   private var left: Branch?
 
   /// More events than this are not replayed: the lab answers nobody meanwhile.
@@ -45,7 +55,9 @@ package final class Rewinder {
     _ store: LabStore, _ box: WorldHandle.Box, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
   ) {
     (self.store, self.box, self.folder, self.openRequests) = (store, box, folder, openRequests)
+    progress = ProgressHistory(of: folder)
     snapshots = Snapshots(first: present)
+    followProgress()
   }
 
   /// The lab as it is. No input may be waiting.
@@ -65,25 +77,36 @@ package final class Rewinder {
     if snapshots?.isDue(in: box.world) == true { snapshots?.add(present) }
   }
 
-  /// A client's request is about to come in; whether it may change something.
-  package func note(_ request: EngineRequest) -> Bool { log.note(request, begin: command) }
+  /// Takes note of the progress file if a session has written it.
+  package func followProgress() {
+    // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
+    try? progress.update(at: position)
+  }
 
-  /// A change that is no request is about to be made. Those that follow it at once under the same words belong to it.
+  /// A client's request is about to come in; nil if it changes nothing.
+  package func note(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog.PendingChange? {
+    let change = log.note(request, isFromBuildKit: isFromBuildKit, at: position)
+    if change != nil { followProgress() }
+    return change
+  }
+
+  /// A fault is about to change something.
+  package func note(fault arguments: [String]) { log.add("chaos " + arguments.joined(separator: " "), at: position) }
+
+  /// Another change is about to be made. Those that follow it at once with the same summary belong to it.
   package func note(change summary: String) {
-    if let last = log.commands.last, last.summary == summary, box.world.now - last.instant < .milliseconds(100) {
+    if let last = log.commands.last, last.summary == summary, box.world.now - last.start.instant < .milliseconds(100) {
       return
     }
-    log.add(command(summary))
+    log.add(summary, at: position)
   }
 
-  /// The last change was refused.
-  package func noteRefusal() { log.noteRefusal() }
+  /// A request has changed nothing after all.
+  package func withdraw(_ change: CommandLog.PendingChange) { log.withdraw(change) }
 
-  private func command(_ summary: String) -> CommandLog.Command {
-    .init(instant: box.world.now, journalEnd: store.journal.length, summary: summary, progress: progress)
+  private var position: CommandLog.Position {
+    CommandLog.Position(instant: box.world.now, journalEnd: store.journal.length)
   }
-
-  private var progress: [UInt8] { (try? Files.read(folder.progressPath)) ?? [] }
 
   // MARK: Going back
 
@@ -112,40 +135,58 @@ package final class Rewinder {
     return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
 
-  /// Makes an earlier state the present, on disk too. Returns it, and the first command that is undone.
-  package func rewind(to target: Target) throws(LabError) -> (reached: Snapshot, undone: String?) {
+  /// The progress file as it was at an instant.
+  func progress(at instant: Instant) throws(LabError) -> [UInt8] {
+    try progress.update(at: position)
+    return try progress.content(at: CommandLog.Position(instant: instant, journalEnd: .max))
+  }
+
+  /// Makes an earlier state the present, on disk too.
+  package func rewind(to target: Target) throws(LabError) -> Outcome {
     _ = try usableSnapshots()
-    var next: Branch
-    switch target {
-    case .undo:
-      guard let left else { throw .refused("there is no rewind to undo since the lab was last started.") }
-      next = left
-    case .instant(let instant): next = branch(endingAt: try snapshot(at: instant))
-    case .beforeLastCommand:
-      guard let last = log.commands.last else {
-        throw .refused("no command has changed the lab since it was last started. Give a span: `clock rewind 30s`.")
-      }
-      next = branch(endingAt: try snapshot(at: last.instant, journalEnd: last.journalEnd))
-    }
+    try progress.update(at: position)
+    var next = try branch(for: target)
     let undone = next.log.removeAll(from: next.tip.journalEnd)
     let old = Branch(
       tip: present, instant: next.instant, journalStart: next.journalStart,
       journal: try store.journal.bytes(in: next.journalStart..<store.journal.length), log: log, progress: progress)
+    let historyError: LabError?
     box.simulation = next.tip.simulation
-    do throws(LabError) { try store.replaceHistory(from: next.journalStart, by: next.journal) } catch {
+    do throws(LabError) {
+      // Progress first: after a kill between the two, a lesson repeats steps rather than skips them.
+      try next.progress.restoreFile()
+      historyError = try store.replaceHistory(from: next.journalStart, by: next.journal)
+    } catch {
       box.simulation = old.tip.simulation
+      do { try progress.restoreFile() } catch {
+        throw .refused("only the lesson's progress was rewound, and it could not be put back: \(error)")
+      }
       throw .refused("nothing was changed, for it could not be kept: \(error)")
     }
     snapshots?.removeAll(after: next.instant, journalEnd: next.journalStart)
-    (left, log) = (old, next.log)
-    let restored = undone?.progress ?? next.progress
-    // The file stays even if it was not there then: it tells that a lab file has been at work (`LaptopFiles`).
-    if restored != old.progress { try? Files.write(restored, to: folder.progressPath, synced: false) }
-    return (next.tip, undone?.summary)
+    left = old
+    log = next.log
+    progress = next.progress
+    return Outcome(reached: next.tip, undone: undone?.summary, historyError: historyError)
   }
 
-  private func branch(endingAt tip: Snapshot) -> Branch {
-    Branch(tip: tip, instant: tip.now, journalStart: tip.journalEnd, journal: [], log: log, progress: progress)
+  private func branch(for target: Target) throws(LabError) -> Branch {
+    let end: CommandLog.Position
+    switch target {
+    case .undo:
+      guard let left else { throw .refused("there is no rewind to undo since the lab was last started.") }
+      return left
+    case .instant(let instant): end = CommandLog.Position(instant: instant, journalEnd: .max)
+    case .beforeLastCommand:
+      guard let last = log.commands.last else {
+        throw .refused("no command has changed the lab since it was last started. Give a span: `clock rewind 30s`.")
+      }
+      end = last.start
+    }
+    let tip = try snapshot(at: end.instant, journalEnd: end.journalEnd)
+    var progress = progress
+    try progress.removeAll(after: end)
+    return Branch(tip: tip, instant: tip.now, journalStart: tip.journalEnd, journal: [], log: log, progress: progress)
   }
 
   private func usableSnapshots() throws(LabError) -> Snapshots {

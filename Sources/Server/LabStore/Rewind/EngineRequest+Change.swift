@@ -1,0 +1,44 @@
+import EngineTypes
+import SimBase
+
+/// Which requests `clock rewind` counts as changes.
+extension EngineRequest {
+  /// Has the same value in all requests of one command. The server removes it before the world sees the request.
+  package static let commandHeader: String = "Swarmlab-Command"
+
+  /// Programs that only read, whatever their arguments.
+  private static let readingPrograms: Set<Substring> = [
+    "cat", "df", "dig", "du", "echo", "free", "getent", "grep", "head", "id", "journalctl", "ls", "netstat", "nslookup",
+    "ping", "printenv", "ps", "pwd", "readlink", "sleep", "ss", "stat", "tail", "test", "true", "uname", "uptime", "wc",
+    "which", "whoami",
+  ]
+  /// Programs that only read when their first argument is one of these.
+  private static let readingSubcommands: [Substring: Set<String>] = [
+    "systemctl": ["cat", "is-active", "is-enabled", "show", "status"], "ufw": ["status"],
+  ]
+
+  /// The target without its query.
+  var path: Substring { target.prefix { $0 != "?" } }
+
+  var mayChangeLab: Bool {
+    if method == "GET" || method == "HEAD" { return false }
+    if method != "POST" { return true }
+    let parts = path.split(separator: "/").drop { $0.hasPrefix("v1.") }
+    // An exec counts when it is created, and a build when BuildKit sends it.
+    if ["exec", "auth", "grpc", "session"].contains(parts.first) { return false }
+    if ["attach", "resize", "wait", "cancel"].contains(parts.last) { return false }
+    guard parts.last == "exec", let command = (try? JSON.parse(body))?["Cmd"].array else { return true }
+    return !Self.onlyReads(command.compactMap(\.string))
+  }
+
+  private static func onlyReads(_ command: [String]) -> Bool {
+    guard let program = command.first?.split(separator: "/").last else { return false }
+    let arguments = command.dropFirst()
+    switch program {
+    case "env", "hostname": return arguments.allSatisfy { $0.hasPrefix("-") }
+    case "date": return !arguments.contains { $0.hasPrefix("-s") || $0.hasPrefix("--set") }
+    default:
+      return readingPrograms.contains(program) || readingSubcommands[program]?.contains(arguments.first ?? "") == true
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// The versions that a lab's progress file has had since the lab started, for rewinds and forks.
+///
+/// Sessions write that file in processes of their own. Each asks the server for the instant first and puts it into the
+/// file, so a server that looks at every control request sees every version.
+package struct ProgressHistory {
+  /// The key of that instant, in nanoseconds, in the JSON with which the file begins.
+  package static let instantKey: String = "at"
+
+  private struct Version {
+    let position: CommandLog.Position
+    /// The file in two parts. The second holds the prompts' files, and is shared with the version before if it is equal.
+    var content: (head: [UInt8], files: [UInt8])?
+    let sharesFiles: Bool
+  }
+
+  private let path: String
+  /// Oldest first. Before the first one there was no progress.
+  private var versions: [Version] = []
+  private var stamp: FileStamp?
+
+  /// Beyond this, the oldest versions lose their content.
+  private static let byteLimit: Int = 32 << 20
+
+  init(of folder: LabFolder) { path = folder.progressPath }
+
+  /// Adds the file as a version if it has changed.
+  mutating func update(at present: CommandLog.Position) throws(LabError) {
+    let found = FileStamp(path)
+    if found == stamp { return }
+    let bytes = found == nil ? [] : try Files.read(path)
+    stamp = found
+    var archive = Archive(reading: bytes)
+    var text: [UInt8] = []
+    archive.field(&text)
+    var position = present
+    // After a recovery, the file may be from an instant that the lab has not reached.
+    if let written = (try? JSON.parse(text))?[Self.instantKey].int {
+      position.instant = min(present.instant, Instant(nanoseconds: written))
+    }
+    var head = Archive()
+    head.field(&text)
+    let headSize = head.exactBytes.count
+    let files = Array(bytes.dropFirst(headSize))
+    let shared = versions.last?.content.flatMap { $0.files == files ? $0.files : nil }
+    let content = (head: Array(bytes.prefix(headSize)), files: shared ?? files)
+    versions.append(Version(position: position, content: content, sharesFiles: shared != nil))
+    enforceLimit()
+  }
+
+  /// The file as it was at a point; empty if there was none.
+  func content(at position: CommandLog.Position) throws(LabError) -> [UInt8] {
+    guard let index = index(at: position) else { return [] }
+    if let content = versions[index].content { return content.head + content.files }
+    let oldest = versions.first { $0.content != nil }?.position.instant ?? position.instant
+    throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: go back less far.")
+  }
+
+  /// Forgets the versions after a point. Throws if the one at that point has lost its content.
+  mutating func removeAll(after position: CommandLog.Position) throws(LabError) {
+    _ = try content(at: position)
+    versions.removeSubrange((index(at: position).map { $0 + 1 } ?? 0)...)
+  }
+
+  /// Makes the file the last version.
+  mutating func restoreFile() throws(LabError) {
+    let bytes = versions.last?.content.map { $0.head + $0.files } ?? []
+    // The file stays even if it was not there then: it tells that a lab file has been at work (`LaptopFiles`).
+    let present = Files.exists(path) ? try Files.read(path) : []
+    if bytes != present { try Files.write(bytes, to: path) }
+    stamp = FileStamp(path)
+  }
+
+  private func index(at position: CommandLog.Position) -> Int? {
+    versions.lastIndex { $0.position.instant <= position.instant && $0.position.journalEnd <= position.journalEnd }
+  }
+
+  private mutating func enforceLimit() {
+    var size = 0
+    var isCounted = false
+    for index in versions.indices.reversed() {
+      guard let content = versions[index].content else { return }
+      size += content.head.count + (isCounted ? 0 : content.files.count)
+      isCounted = versions[index].sharesFiles
+      if size > Self.byteLimit, index < versions.count - 1 { versions[index].content = nil }
+    }
+  }
+}
