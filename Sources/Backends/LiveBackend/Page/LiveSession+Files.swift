@@ -37,6 +37,7 @@ extension LiveSession {
     }
     if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
     keep()
+    if place == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
     return ["version": Self.version(of: path, in: files.tree)]
   }
 

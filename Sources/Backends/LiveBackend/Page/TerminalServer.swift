@@ -38,6 +38,7 @@ package final class TerminalServer {
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
     (session, self.write) = (try LiveSession(folder, lesson: nil), write)
     StudentLimits.limitProcess(for: session.backend.plan)
+    session.warn = { [unowned self] in complain($0) }
   }
 
   private var scheduler: Scheduler { session.backend.scheduler }
