@@ -20,8 +20,11 @@ struct Fork: ParsableCommand {
     try LabName.check(new, "lab")
     let original = try lab.existing()
     let (file, instant) = try ControlClient(original).save(at: at)
+    var saved = try SavedLab(file, from: "lab \(lab.name)")
+    // Machines hold certificates made from this secret, so with another one the history would not replay.
+    saved.plan.tlsSecret = try original.plan().tlsSecret
     let up = try Up.parse(["--name", new])
-    try up.start(saved: SavedLab(file, from: "lab \(lab.name)"), original: original) { _, _, _ in
+    try up.start(saved: saved, original: original) { _, _, _ in
       let program = Terminal.program
       Terminal.say("Lab \(new) is up: a fork of \(lab.name) at \(instant) s.")
       Terminal.say("Reach it with --name \(new); `\(program) diff \(lab.name) \(new)` compares the two.")
