@@ -120,10 +120,12 @@ import Testing
       """
       quiet swarmlab save good; mkdir parts; tar -xf good -C parts; cd parts; names=$(tar -tf ../good)
       refuse() { fails swarmlab up --name b --from ../bad | grep -o "$1"; tar -xf ../good; }
-      pack() { tar -cf ../bad "$@" $names; }
+      # Format 1 has no checksum, which would refuse them all.
+      manifest() { printf 'swarmlab save %s\\n%s\\n' $1 $(echo $names | wc -w) >swarmlab-save; }
+      pack() { manifest ${format:-1}; tar -cf ../bad "$@" $names; }
       head -c 3000 ../good >../bad; refuse 'cut short'
       : >../bad; refuse 'no saved lab'
-      sed -i 's/save 1/save 99/' swarmlab-save; pack; refuse 'newer swarmlab'
+      format=99 pack; refuse 'newer swarmlab'
       sed -i 's|"worker1"|"../worker1"|' lab.json; pack; refuse 'missing or wrong'
       sed -i 's|"block"|"real":{"engine":"unix:///nowhere","owner":"x"},&|' lab.json; pack; refuse 'real containers'
       pack -P --transform 's|^journal|../mounts|'; refuse 'it holds'
@@ -137,10 +139,10 @@ import Testing
       ])
   }
 
-  @Test("a file of format 1 opens") func format1() throws {
+  @Test("a file of each format opens", arguments: [1, 2]) func sample(format: Int) throws {
     let found = try command.script(
       """
-      gzip -dc \(Command.repository)/Tests/SavedLabs/format-1.swarmlab.gz >saved
+      gzip -dc \(Command.repository)/Tests/SavedLabs/format-\(format).swarmlab.gz >saved
       swarmlab up --from saved >&2; swarmlab clock advance 2m >&2; eval "$(swarmlab env manager1)"
       docker service ls --format '{{.Name}} {{.Replicas}}'; docker exec "$(docker ps -qf name=web | head -1)" cat /run/secrets/key
       swarmlab exec worker1 cat /srv/note; swarmlab chaos ls | grep -o 'slow worker1'

@@ -59,12 +59,11 @@ extension LabServer {
   func save(_ body: JSON, _ connection: HTTPConnection) {
     guard let rewinder = idleRewinder("be copied", connection) else { return }
     do throws(LabError) {
-      if let trouble = keep(synced: false) { throw trouble }
-      var snapshot = rewinder.present
-      if let at = try Self.span(body["at"]) { snapshot = try rewinder.snapshot(at: .zero + at) }
-      let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(snapshot.now)")]
-      let file = try SavedLab.pack(snapshot, of: rewinder, plan: plan)
-      connection.answer(EngineResponse(status: 200, headers: headers), file)
+      // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
+      keep(synced: false)
+      let saved = try SavedLab.pack(rewinder, at: Self.span(body["at"]).map { .zero + $0 }, plan: plan)
+      let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
+      connection.answer(EngineResponse(status: 200, headers: headers), saved.file)
     } catch { refuse(connection, error) }
   }
 

@@ -20,11 +20,11 @@ struct Save: ParsableCommand {
     if Files.exists(file), !Files.isPlain(file) {
       throw LabError.refused("\(file) is no plain file: name one, such as \(lab.name).swarmlab.")
     }
-    if Files.size(of: file) > 0, !force, (try? SavedLab(at: file)) == nil {
+    if Files.size(of: file) > 0, !force, try !SavedLabFile.isSavedLab(at: file) {
       throw LabError.refused("\(file) exists, and is no saved lab: name another file, or add --force.")
     }
     let (bytes, instant) = try client.save(at: nil)
-    try Files.write(bytes, to: file)
+    try SavedLabFile.write(bytes, to: file)
     Terminal.say("Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.")
     Terminal.say("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
   }

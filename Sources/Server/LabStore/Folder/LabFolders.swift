@@ -148,8 +148,8 @@ public struct LabFolder: Sendable {
   package var beforeStartPath: String { recoveryPath + ".new" }
   /// There from the beginning of a copy until its first start.
   package var copiedPath: String { path + "/copied" }
-  /// Holds the parts of a saved lab while that is put together.
-  var draftPath: String { path + "/draft" }
+  /// What an earlier build may have left of a `save` that was killed.
+  private var draftPath: String { path + "/draft" }
   /// There once the lab has been made to its end.
   public var formedPath: String { path + "/formed" }
   /// The lab's state: the nodes' disks, the faults that last, how the clock goes.

@@ -1,0 +1,59 @@
+import OSSupport
+import SimBase
+import Simulation
+import World
+
+extension SavedLab {
+  /// The file for a running lab as it was at an instant, or is now, with the history that leads there if there is one.
+  ///
+  /// The lab's folder is only read, so its disk may be full.
+  package static func pack(_ rewinder: Rewinder, at instant: Instant?, plan: LabPlan) throws(LabError) -> (
+    file: [UInt8], instant: Instant
+  ) {
+    let folder = rewinder.folder
+    let store = rewinder.store
+    let snapshot =
+      try instant.map { instant throws(LabError) in try rewinder.snapshot(at: instant) } ?? rewinder.present
+    var serverState = store.serverState
+    serverState.journalEnd = snapshot.journalEnd
+    serverState.work = Int64(Double(serverState.work) * Double(snapshot.events) / Double(rewinder.present.events + 1))
+    if serverState.hasGap {
+      serverState.journalStart = 0
+      serverState.journalEnd = 0
+    }
+
+    var world = snapshot.simulation.world
+    let state = try StateFile.inMemory(serverState, KeptWorld.whole(of: &world).1)
+    var entries = ["disks": state.file]
+    for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
+    if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progress(at: snapshot.now) }
+    if Files.exists(folder.lessonPath) { entries["book"] = withoutFolder(lesson: try Files.read(folder.lessonPath)) }
+
+    var storedNames: [String] = []
+    if !serverState.hasGap {
+      let journal = try store.journal.bytes(in: 0..<snapshot.journalEnd)
+      let bodies = Bodies(folder.bodiesPath)
+      _ = try Journal.read(journal, of: folder.journalPath, bodies: bodies, from: serverState.journalStart)
+      entries["journal"] = journal
+      storedNames = ["start"] + bodies.used.map { "bodies/" + hexText($0) }
+      storedNames += store.startBodies.map { "blobs/" + hexText($0) }
+    }
+    storedNames.removeAll { entries[$0] != nil || !Files.exists(folder.path + "/" + $0) }
+
+    var plan = plan
+    plan.tlsSecret = nil
+    try checkSize(
+      [plan.json.count] + entries.values.map(\.count) + storedNames.map { Files.size(of: folder.path + "/" + $0) })
+    for name in storedNames { entries[name] = try Files.read(folder.path + "/" + name) }
+    let sorted = entries.sorted { $0.key < $1.key }.map { (name: $0.key, bytes: $0.value) }
+    return (SavedLabFile.bytes(of: [(name: "lab.json", bytes: plan.json)] + sorted), snapshot.now)
+  }
+
+  private static func checkSize(_ entrySizes: [Int]) throws(LabError) {
+    // An entry's header and padding, the manifest and the archive's end take at most 1 KiB each.
+    let limit = SavedLabFile.byteLimit
+    if entrySizes.reduce(2_048, { $0 + $1 + 1_024 }) > limit {
+      throw .refused("the lab holds more than a saved lab may, \(limit >> 30) GiB: remove images or volumes.")
+    }
+  }
+}

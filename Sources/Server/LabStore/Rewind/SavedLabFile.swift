@@ -1,0 +1,149 @@
+import Archives
+import Crypto
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The container of a saved lab: a tar archive whose first entry, the manifest `swarmlab-save`, has two lines of text.
+///
+/// | Format | First line | Second line |
+/// |---|---|---|
+/// | 1 | `swarmlab save 1` | the number of entries |
+/// | 2 | `swarmlab save 2` | `sha256` and the digest of the whole file, computed with 64 zeros in the digest's place |
+///
+/// Every later build opens every earlier format.
+package enum SavedLabFile {
+  typealias Entry = (name: String, bytes: [UInt8])
+
+  /// How large a file may be.
+  static let byteLimit: Int = 2 << 30
+
+  private static let format: Int = 2
+  private static let manifestName: String = "swarmlab-save"
+  private static let signature: [UInt8] = Array(manifestName.utf8) + [0]
+  private static let heading: String = "swarmlab save "
+  private static let digestLength: Int = 2 * SHA256.size
+  private static let blankManifest: [UInt8] = manifest(digest: String(repeating: "0", count: digestLength))
+  /// The manifest follows the first tar header.
+  private static let manifestRange: Range<Int> = 512..<512 + blankManifest.count
+
+  // MARK: Reading
+
+  /// Whether the file at a path begins as a saved lab does. Only its first bytes are read.
+  package static func isSavedLab(at path: String) throws(LabError) -> Bool {
+    if Files.exists(path), !Files.isPlain(path) { return false }
+    let file = open(path, O_RDONLY | O_CLOEXEC)
+    if file < 0 { throw .system(doing: "read", path, errno) }
+    defer { close(file) }
+    var start = [UInt8](repeating: 0, count: signature.count)
+    let count = pread(file, &start, signature.count, 0)
+    if count < 0 { throw .system(doing: "read", path, errno) }
+    return start.prefix(count).elementsEqual(signature)
+  }
+
+  /// The bytes of the saved lab at a path.
+  static func read(_ path: String) throws(LabError) -> [UInt8] {
+    guard try isSavedLab(at: path) else { throw notSaved(path) }
+    if Files.size(of: path) > byteLimit {
+      throw .refused("\(path) is larger than a saved lab may be, \(byteLimit >> 30) GiB.")
+    }
+    return try Files.read(path)
+  }
+
+  /// The entries after the manifest, once the file is known to be whole. `source` names it in errors.
+  static func entries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
+    guard bytes.starts(with: signature) else { throw notSaved(source) }
+    guard bytes.count >= manifestRange.upperBound else { throw damaged(source, "it is cut short") }
+    let stored = bytes[manifestRange]
+    let lines = String(decoding: stored.prefix { $0 != 0 }, as: UTF8.self).split(separator: "\n")
+    let storedFormat = lines.first.flatMap { Int($0.dropFirst(heading.count)) } ?? 0
+    if storedFormat != 1 {
+      let expected = manifest(digest: digest(of: bytes))
+      // With this format's digest, a higher number is damage.
+      if storedFormat > format, !stored.suffix(digestLength).elementsEqual(expected.suffix(digestLength)) {
+        throw .refused("\(source) was saved by a newer swarmlab (format \(storedFormat)): update this one.")
+      }
+      guard stored.elementsEqual(expected) else {
+        throw damaged(source, "it is cut short or altered, for its checksum does not match")
+      }
+    }
+    guard let archive = try? TarArchive(reading: bytes) else { throw damaged(source, "it is cut short or altered") }
+    if storedFormat == 1, lines.last.flatMap({ Int($0) }) != archive.items.count {
+      throw damaged(source, "it is cut short or altered")
+    }
+    return try archive.items.dropFirst().map { item throws(LabError) in
+      guard case .file(let content) = item.kind else { throw damaged(source, "\(item.path) is no file") }
+      return (String(item.path.dropFirst()), content)
+    }
+  }
+
+  static func damaged(_ source: String, _ reason: String) -> LabError {
+    .refused("\(source) is damaged: \(reason). Get it again, as a binary file.".printable)
+  }
+
+  private static func notSaved(_ path: String) -> LabError {
+    .refused("\(path) is no saved lab. `swarmlab save FILE` makes one; if it was compressed since, unpack it first.")
+  }
+
+  // MARK: Writing
+
+  /// A file of the present format.
+  static func bytes(of entries: [Entry]) -> [UInt8] {
+    var archive = TarArchive()
+    for (name, content) in [(manifestName, blankManifest)] + entries {
+      archive.add(TarArchive.Item(path: name, kind: .file(content), mode: 0o600))
+    }
+    var bytes = archive.bytes
+    bytes.replaceSubrange(manifestRange, with: manifest(digest: digest(of: bytes)))
+    return bytes
+  }
+
+  /// Replaces the file at a path, or the one that a link there leads to, in one step.
+  ///
+  /// The draft is hidden and has a fixed name, so the next save of the same file takes over what a killed one left.
+  package static func write(_ bytes: [UInt8], to path: String) throws(LabError) {
+    let target = resolvingLinks(path)
+    let folder = Files.folder(of: target)
+    let draft = "\(folder)/.\(target.split(separator: "/").last ?? "").saving"
+    var lock: FileLock
+    do throws(LabError) {
+      // A save that held the lock before has renamed the file that it locked.
+      repeat { lock = try FileLock(waitingFor: draft) } while !lock.isOf(draft)
+    } catch {
+      guard case .system(_, _, let code) = error else { throw error }
+      throw .system(doing: "write", path, code)
+    }
+    defer { withExtendedLifetime(lock) {} }
+    let file = lock.descriptor
+    guard ftruncate(file, 0) == 0, Files.writeAll(file, bytes), fsync(file) == 0, rename(draft, target) == 0 else {
+      let code = errno
+      unlink(draft)
+      throw .system(doing: "write", path, code)
+    }
+    // Not every file system can sync a folder.
+    try? Files.sync(folder)
+  }
+
+  private static func resolvingLinks(_ path: String) -> String {
+    guard let resolved = realpath(path, nil) else { return path }
+    defer { free(resolved) }
+    return String(cString: resolved)
+  }
+
+  // MARK: The checksum
+
+  private static func manifest(digest: String) -> [UInt8] { Array("\(heading)\(format)\nsha256 \(digest)\n".utf8) }
+
+  private static func digest(of bytes: [UInt8]) -> String {
+    var hash = SHA256()
+    hash.update(bytes[..<manifestRange.lowerBound])
+    hash.update(blankManifest)
+    hash.update(bytes[manifestRange.upperBound...])
+    return hexText(hash.finalize())
+  }
+}
