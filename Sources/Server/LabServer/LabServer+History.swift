@@ -1,4 +1,5 @@
 import Dashboard
+import EngineAPI
 import EngineTypes
 import Explain
 import HTTP
@@ -10,7 +11,7 @@ import Simulation
 import Timeline
 import World
 
-/// The routes of the control API that work on copies of the world: rewind, save, scene and explain.
+/// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
 extension LabServer {
   /// Begins to keep snapshots. Real containers have no past that could be brought back.
   func keepHistory(in folder: LabFolder) {
@@ -21,7 +22,7 @@ extension LabServer {
 
   func rewind(_ body: JSON, _ connection: HTTPConnection) {
     guard let rewinder = idleRewinder("go back", connection) else { return }
-    let outcome: (reached: Snapshot, undone: String?)
+    let outcome: Rewinder.Outcome
     let before = world.now()
     do throws(LabError) {
       let target: Rewinder.Target =
@@ -43,10 +44,13 @@ extension LabServer {
     // Whoever was connected at that instant is gone.
     for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
     page?.restartFeed()
+    let warning = outcome.historyError.map(Self.historyWarning)
+    if let warning { log(warning) }
     let fields = json {
       clockFields(&$0)
       $0.field("from", before.description)
       if let undone = outcome.undone { $0.field("undone", undone) }
+      if let warning { $0.field("warning", warning) }
     }
     pump()
     onceListening { [self] in answer(connection, fields) }
@@ -55,18 +59,22 @@ extension LabServer {
   func save(_ body: JSON, _ connection: HTTPConnection) {
     guard let rewinder = idleRewinder("be copied", connection) else { return }
     do throws(LabError) {
-      if let trouble = keep(synced: false) { throw trouble }
-      var snapshot = rewinder.present
-      if let at = try Self.span(body["at"]) { snapshot = try rewinder.snapshot(at: .zero + at) }
-      let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(snapshot.now)")]
-      let file = try SavedLab.pack(snapshot, of: rewinder, plan: plan)
-      connection.answer(EngineResponse(status: 200, headers: headers), file)
+      // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
+      keep(synced: false)
+      let saved = try SavedLab.pack(rewinder, at: Self.span(body["at"]).map { .zero + $0 }, plan: plan)
+      let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
+      connection.answer(EngineResponse(status: 200, headers: headers), saved.file)
     } catch { refuse(connection, error) }
   }
 
   func scene(_ connection: HTTPConnection) {
     guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
     answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
+  }
+
+  func specs(_ connection: HTTPConnection) {
+    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(StoreSpecs.objects)).text.utf8))
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {
@@ -90,6 +98,14 @@ extension LabServer {
     acceptAll()
     deliver()
     return rewinder
+  }
+
+  /// Leaves out the error's own advice to try again, which would rewind further.
+  private static func historyWarning(_ error: LabError) -> String {
+    let reason = if case .system(_, _, let code) = error { LabError.words(of: code) } else { error.description }
+    return
+      "the lab is rewound and its state is stored, but not its history (\(reason)). Further rewinds may be refused, "
+      + "and after a kill its nodes start from their disks."
   }
 
   private static func span(_ value: JSON) throws(LabError) -> Duration? {

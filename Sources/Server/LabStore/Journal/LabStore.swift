@@ -66,7 +66,7 @@ package final class LabStore {
   /// Writes an input into the history, at the world's present instant. A request is there when this returns, for it can still
   /// be refused; other inputs are once `noteGathered` was called.
   package func note(_ input: JournalInput) throws(LabError) {
-    try journal.gather(JournalRecord(instant: world.now(), traceHash: world.traceHash(), input: input))
+    try journal.gather(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { noteGap() }
     if case .request = input { try journal.writeGathered() }
   }
@@ -113,14 +113,20 @@ package final class LabStore {
   /// Writes down a world that has been replaced, with its journal from an offset on. Where it throws, the folder is as it was.
   ///
   /// A kill at any point leaves the old lab or the new one: until the journal fits the new state, that says it has a gap.
-  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) {
+  ///
+  /// - Returns: Why the history could not be stored, if only the state was.
+  func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
     (marked.hasGap, marked.journalEnd) = (true, start)
     hasFailed = true
     try state.begin(marked, world.wholeState(), keeping: startBodies)
     hasFailed = false
-    do { try journal.replace(from: start, by: records) } catch { noteGap() }
-    try? keep(synced: true)
+    do { try journal.replace(from: start, by: records) } catch {
+      noteGap()
+      return error
+    }
+    do { try keep(synced: true) } catch { return error }
+    return nil
   }
 
   private func trouble(synced: Bool) -> LabError? {
