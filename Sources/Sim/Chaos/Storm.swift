@@ -43,9 +43,6 @@ public struct Storm: Sendable {
   /// Requests of those who use the services.
   var visits: [RequestID] = []
 
-  /// How long the swarm has to recover.
-  public static let patience = Duration.seconds(600)
-
   /// A storm over a swarm that has just been formed.
   public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(FormingFailure) {
     self.plan = plan
@@ -78,13 +75,22 @@ public struct Storm: Sendable {
   }
 
   private mutating func act(_ dice: inout Dice) {
+    let entryCount = diary.count
+    let reasonIfSkipped: String
     if dice.chance(plan.requestShare, in: 100) {
       if let note = users.request(&lab, dice: &dice) { write(note) }
+      reasonIfSkipped = "the drawn request has no target, or no manager is up"
     } else if dice.chance(plan.mendShare, in: 100) {
       mend(&dice)
+      reasonIfSkipped = "there is no fault to heal"
     } else {
       strike(&dice)
+      reasonIfSkipped = "the drawn fault has no target, is in effect already, or would destroy the swarm's data"
     }
+    // Every step that does something writes an entry.
+    if diary.count > entryCount { return }
+    report.skippedSteps += 1
+    write("skipped: \(reasonIfSkipped)")
   }
 
   /// Mends all that is broken.
@@ -97,7 +103,7 @@ public struct Storm: Sendable {
 
   /// Waits until the swarm is as its users wish, and notes what was found.
   public mutating func settle(between: (inout Storm) -> Void = { _ in }) {
-    let end = lab.now + Storm.patience
+    let end = lab.now + StormTimeouts.recovery(nodeCount: lab.world.hosts.count)
     let start = lab.now
     var unmet = ["the swarm was never asked"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {

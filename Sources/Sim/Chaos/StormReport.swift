@@ -19,6 +19,8 @@ public struct StormReport: Sendable, CustomStringConvertible {
   public var restarts = 0
   /// How many cables and ways were cut.
   public var cuts = 0
+  /// How many steps could not be taken. The diary has the reasons.
+  public internal(set) var skippedSteps: Int = 0
   /// What had to be done by hand for the swarm to recover.
   public var rescues: [String] = []
   /// How many requests of users were done.
@@ -72,7 +74,8 @@ public struct StormReport: Sendable, CustomStringConvertible {
   public var summary: String {
     "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
       + "requests done, \(watched.elections) elections, \(watched.entries) entries, \(watched.placements) placements, "
-      + "\(events) events, \(rescues.count) rescues by hand, recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
+      + "\(events) events, \(skippedSteps) steps skipped, \(rescues.count) rescues by hand, "
+      + "recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
   }
 
   mutating func finish(_ lab: Simulation, unmet: [String], acknowledged: Int, recovery: Duration, diary: [String]) {

@@ -25,8 +25,7 @@ extension StormUsers {
   private mutating func force(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     guard var service = dice.pick(services.values) else { return nil }
     service.forced += 1
-    update(service, at: host, &lab)
-    return "force an update of \(service.name)"
+    return update(service, at: host, &lab).map { "force an update of \($0.name)" }
   }
 
   /// Exchanges a secret, a config, a network or a constraint of a service for another, or for none.
@@ -46,19 +45,19 @@ extension StormUsers {
     default:
       // What the nodes cannot hold would never run.
       if service.hostPort > 0 || service.maxReplicas > 0 || service.nanoCPUs > 0 { return nil }
-      service.constraint = dice.pick(["node.labels.zone==a", "node.labels.zone!=b", "node.role==worker", ""]) ?? ""
-      what = "constraint \(service.constraint)"
+      service.constraint =
+        dice.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
+      what = "constraint \(capacity(lab).fitting(service).constraint)"
     }
-    update(service, at: host, &lab)
-    return "give \(service.name) \(what)"
+    return update(service, at: host, &lab).map { "give \($0.name) \(what)" }
   }
 
   private mutating func createGlobalJob(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     lastNumber += 1
     var job = StormService("everywhere\(lastNumber)", .globalJob)
-    if dice.chance(1, in: 2) { job.constraint = "node.role==worker" }
-    create(job, at: host, &lab)
-    return "create \(job.name), a global job \(job.constraint)"
+    if dice.chance(1, in: 2) { job.constraint = StormCapacity.workerConstraint }
+    let asked = create(job, at: host, &lab)
+    return "create \(asked.name), a global job \(asked.constraint)"
   }
 
   // MARK: The cluster

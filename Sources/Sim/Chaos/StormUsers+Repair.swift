@@ -10,9 +10,6 @@ import World
 
 /// What users do when the storm is over: they take back what the swarm cannot fulfil, and wait for the rest.
 extension StormUsers {
-  /// How long users watch an update before they ask for another.
-  private static let updatePatience = Duration.seconds(120)
-
   /// Asks for what is missing, one round of requests after another. A request that nobody answers is not waited for.
   mutating func repair(_ lab: inout Simulation) {
     guard isIdle, let leader = lab.leader, let store = store(lab) else { return }
@@ -42,7 +39,7 @@ extension StormUsers {
       missing.append("service \(name) was acknowledged and is gone")
     }
     for box in store.services.values {
-      guard let fault = fault(of: box.value, at: lab.world.now) else { continue }
+      guard let fault = fault(of: box.value, in: lab) else { continue }
       missing.append("service \(box.value.name) is not repaired: \(fault)")
     }
     if !missing.isEmpty && !lastRefusal.isEmpty { missing.append("the users' last refusal: \(lastRefusal)") }
@@ -93,17 +90,19 @@ extension StormUsers {
   /// ends.
   ///
   /// As in Docker, an update waits without end for a task that was deleted with its node, until the spec changes again.
-  private func fault(of service: Service, at now: Instant) -> String? {
+  private func fault(of service: Service, in lab: Simulation) -> String? {
     let spec = service.spec.value
     if spec.mode.isJob { return nil }
     switch service.updateStatus?.state {
     case .paused?, .rollbackPaused?: return "its update is paused"
     case .updating?, .rollbackStarted?:
-      if let since = service.updateStatus?.startedAt, now - since > Self.updatePatience {
+      let timeout = StormTimeouts.update(of: spec, nodeCount: lab.world.hosts.count)
+      if let since = service.updateStatus?.startedAt, lab.now - since > timeout {
         return "its update began at \(since)"
       }
     case .unknown?, .completed?, .rollbackCompleted?, nil: break
     }
+    if let obstacle = capacity(lab).obstacle(to: spec) { return obstacle }
     let image = spec.task.container?.image ?? ""
     if !image.hasPrefix("nginx") { return "its image is \(image)" }
     let condition = spec.task.restart?.condition ?? .any
@@ -113,7 +112,8 @@ extension StormUsers {
   private mutating func repair(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let isShort = !Convergence.unmet(service, in: store).isEmpty
     let span = lasted("service \(service.name) is short", isSo: isShort, lab.now)
-    let isStuck = span.map { $0 > Self.updatePatience } ?? false
+    let timeout = StormTimeouts.update(of: service.spec.value, nodeCount: lab.world.hosts.count)
+    let isStuck = span.map { $0 > timeout } ?? false
     if isStuck && hasHauntedSlot(service, in: store), let wanted = services[service.name] {
       return remake(repaired(wanted, store), at: leader, &lab)
     }
@@ -122,7 +122,7 @@ extension StormUsers {
       rescues.append("update \(service.name), of which two tasks run in one slot")
       since["service \(service.name) is short"] = nil
     }
-    if !isDoubled && fault(of: service, at: lab.now) == nil { return }
+    if !isDoubled && fault(of: service, in: lab) == nil { return }
     guard var wanted = services[service.name] else { return remove(service: service.name, at: leader, &lab) }
     wanted = repaired(wanted, store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }

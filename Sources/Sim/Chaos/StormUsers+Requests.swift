@@ -58,11 +58,10 @@ extension StormUsers {
   private mutating func scale(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     let scalable = services.values.filter { if case .replicated = $0.mode { true } else { false } }
     guard var service = dice.pick(scalable) else { return nil }
-    // What the nodes cannot hold would never run.
     let replicas = Int64(dice.below(service.maxReplicas > 0 || service.hostPort > 0 ? 4 : 8))
     service.mode = .replicated(replicas)
-    update(service, at: host, &lab)
-    return "scale \(service.name) to \(replicas)"
+    guard case .replicated(let asked)? = update(service, at: host, &lab)?.mode else { return nil }
+    return "scale \(service.name) to \(asked)"
   }
 
   private mutating func update(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
@@ -77,8 +76,8 @@ extension StormUsers {
     service.behaviour = .runs
     if dice.chance(1, in: 3) { service.behaviour = dice.chance(1, in: 3) ? .isMissing : .crashes }
     if dice.chance(1, in: 6) { service.restarts = dice.pick(["any", "on-failure", "none"]) ?? "any" }
-    update(service, at: host, &lab)
-    return "update \(service.name), \(service.behaviour), \(service.startsFirst ? "start" : "stop")-first, "
+    guard let asked = update(service, at: host, &lab) else { return nil }
+    return "update \(service.name), \(service.behaviour), \(asked.startsFirst ? "start" : "stop")-first, "
       + "\(service.parallelism) at a time, on failure \(service.failureAction)"
   }
 
@@ -99,7 +98,7 @@ extension StormUsers {
     service.startsFirst = startsFirst
     switch dice.below(7) {
     case 0: service.mode = .global
-    case 1: service.constraint = dice.pick(["node.role==worker", "node.role==manager"]) ?? ""
+    case 1: service.constraint = dice.pick([StormCapacity.workerConstraint, "node.role==manager"]) ?? ""
     case 2: service.constraint = "node.labels.zone==a"
     case 3: service.maxReplicas = 1 + Int64(dice.below(2))
     case 4: service.nanoCPUs = 250_000_000
@@ -111,8 +110,8 @@ extension StormUsers {
     if dice.chance(1, in: 2) { service.secret = dice.pick(secrets) }
     if dice.chance(1, in: 3) { service.config = dice.pick(configs) }
     if dice.chance(1, in: 3) { service.network = dice.pick(networks)?.id ?? "" }
-    create(service, at: host, &lab)
-    return "create \(service.name), \(service.mode) \(service.constraint)"
+    let asked = create(service, at: host, &lab)
+    return "create \(asked.name), \(asked.mode) \(asked.constraint)"
   }
 
   private mutating func createJob(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {

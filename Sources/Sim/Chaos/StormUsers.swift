@@ -113,6 +113,8 @@ struct StormUsers: Sendable {
     return lab.checker?.committedStore(of: cluster)
   }
 
+  func capacity(_ lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, store(lab)) }
+
   // MARK: Asking
 
   /// Sends a request and remembers what its answer would mean.
@@ -123,16 +125,22 @@ struct StormUsers: Sendable {
     asked.append(Asked(request: request, what: "\(method) \(path)", wish: wish))
   }
 
-  /// Asks for a service.
-  mutating func create(_ service: StormService, at host: HostID, _ lab: inout Simulation) {
+  /// Asks for as much of a service as the cluster can run, and returns that.
+  @discardableResult
+  mutating func create(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
+    let service = capacity(lab).fitting(wanted)
     ask("POST", "/services/create", service.json, .createService(service), at: host, &lab)
+    return service
   }
 
-  /// Asks for a service to become what `service` says, if it is still as the committed state has it.
-  mutating func update(_ service: StormService, at host: HostID, _ lab: inout Simulation) {
-    guard let known = store(lab)?.service(named: service.name)?.value else { return }
+  /// Asks for an update to as much of `wanted` as the cluster can run, and returns that; nil if the service is gone.
+  @discardableResult
+  mutating func update(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService? {
+    guard let known = store(lab)?.service(named: wanted.name)?.value else { return nil }
+    let service = capacity(lab).fitting(wanted)
     services[service.name] = service
     ask("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
+    return service
   }
 
   /// Asks for a service to be gone.

@@ -1,0 +1,64 @@
+import Engine
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmNode
+import SwarmStore
+import World
+
+/// What a storm's cluster can run once all faults are healed. A real swarm leaves anything more pending for ever.
+struct StormCapacity {
+  static let workerConstraint: String = "node.role==worker"
+
+  private let nodeCount: Int64
+  private let hasWorker: Bool
+  private let nanoCPUs: Int64
+  /// What the tasks of each service reserve in all, by the service's name.
+  private var reservedNanoCPUs: Table<String, Int64> = Table()
+
+  init(of world: World, _ store: Store?) {
+    nodeCount = Int64(world.hosts.count)
+    nanoCPUs = world.hosts.reduce(0) { $0 + Int64(world[$1].engine.config.cpus) * 1_000_000_000 }
+    // A machine outside the swarm joins again as a worker.
+    hasWorker = world.hosts.contains { host in
+      world[host].nodeID.flatMap { store?.nodes[$0] }?.value.spec.desiredRole != .manager
+    }
+    for box in store?.services.values ?? [] {
+      let spec = box.value.spec.value
+      guard case .replicated(let replicas) = spec.mode, let each = spec.task.resources?.reservations?.nanoCPUs else {
+        continue
+      }
+      reservedNanoCPUs[spec.name] = Int64(replicas) * each
+    }
+  }
+
+  /// The service, reduced to what the cluster can run and update.
+  func fitting(_ wanted: StormService) -> StormService {
+    var service = wanted
+    if service.constraint == Self.workerConstraint, !hasWorker { service.constraint = "" }
+    guard case .replicated(let replicas) = service.mode else { return service }
+    let tasksPerNode = service.hostPort > 0 ? 1 : service.maxReplicas
+    if tasksPerNode > 0, replicas >= tasksPerNode * nodeCount {
+      service.mode = .replicated(tasksPerNode * nodeCount)
+      // A start-first update needs room for one more task.
+      service.startsFirst = false
+    }
+    if !hasRoom(for: (replicas + 1) * service.nanoCPUs, besides: service.name) { service.nanoCPUs = 0 }
+    return service
+  }
+
+  /// Why a service no longer fits: a promotion, a rollback or two concurrent requests may have changed the conditions.
+  func obstacle(to spec: ServiceSpec) -> String? {
+    if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
+      return "it needs a worker, and all nodes are managers"
+    }
+    let each = spec.task.resources?.reservations?.nanoCPUs ?? 0
+    let needed = (reservedNanoCPUs[spec.name] ?? 0) + each
+    return each == 0 || hasRoom(for: needed, besides: spec.name) ? nil : "the nodes lack the CPUs that it reserves"
+  }
+
+  private func hasRoom(for needed: Int64, besides name: String) -> Bool {
+    let others = reservedNanoCPUs.values.reduce(0, +) - (reservedNanoCPUs[name] ?? 0)
+    return others + needed <= nanoCPUs
+  }
+}

@@ -1,0 +1,44 @@
+import SimBase
+import SwarmModel
+import Testing
+
+@testable import Chaos
+
+/// Storms over clusters that are smaller or larger than the usual one.
+@Suite struct StormShapeTests {
+  private func run(seed: UInt64, managers: Int, workers: Int) throws -> StormReport {
+    var plan = StormPlan(seed: seed)
+    plan.managers = managers
+    plan.workers = workers
+    var storm = try Storm(plan)
+    return storm.run()
+  }
+
+  @Test(
+    "a storm asks a cluster without workers only for what it can run",
+    arguments: [(820_103, 1), (820_104, 1), (1_016, 4)] as [(UInt64, Int)])
+  func smallCluster(seed: UInt64, managers: Int) throws {
+    let report = try run(seed: seed, managers: managers, workers: 0)
+    #expect(report.isClean, "\(report)")
+  }
+
+  @Test("each step is in the diary, and the summary counts those that were skipped")
+  func skippedSteps() throws {
+    let report = try run(seed: 1_000, managers: 1, workers: 0)
+    for step in 1...report.plan.steps { #expect(report.diary.contains { $0.includes("step \(step): ") }) }
+    let skipped = report.diary.count { $0.includes(": skipped: ") }
+    #expect(skipped > 0 && report.summary.includes(" \(skipped) steps skipped"))
+  }
+
+  @Test("an update of a global service has time for each of its batches, and the recovery outlasts two of them")
+  func timeouts() {
+    var spec = ServiceSpec()
+    spec.mode = .global
+    spec.update = UpdateConfig()
+    #expect(StormTimeouts.update(of: spec, nodeCount: 6) == .seconds(120))
+    #expect(StormTimeouts.recovery(nodeCount: 6) == .seconds(600))
+    let update = StormTimeouts.update(of: spec, nodeCount: 100)
+    #expect(update > .seconds(100 * 5))
+    #expect(StormTimeouts.recovery(nodeCount: 100) > update + update)
+  }
+}
