@@ -41,6 +41,15 @@ package struct ExperimentReport {
     var verdict: Verdict { !breaches.isEmpty ? .failed : undecided != nil ? .cannotTell : .passed }
     var worstRun: RunResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
 
+    /// How many of a storm's faults were skipped, with the first as an example; nil if none was.
+    var skippedStepsSummary: String? {
+      guard let first = runs.first(where: { !$0.skippedSteps.isEmpty }) else { return nil }
+      let skipped = runs.reduce(0) { $0 + $1.skippedSteps.count }
+      let drawn = runs.count * (scenario.storm?.count ?? 0)
+      return "\(title): skipped \(skipped) of \(counted(drawn, "fault")), first in seed \(first.seed): "
+        + first.skippedSteps[0]
+    }
+
     /// The time from the first missing replica until none was missing any more; nil where some never came back.
     func fullStrength(of service: String? = nil) -> Spread? {
       let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
@@ -119,7 +128,7 @@ package struct ExperimentReport {
     merged { plan in
       plan.gaps
         + sections.filter { $0.plan.design.variant == plan.design.variant }.flatMap { $0.runs.first?.gaps ?? [] }
-    }
+    } + sections.compactMap(\.skippedStepsSummary)
   }
 
   var imageLines: [String] {

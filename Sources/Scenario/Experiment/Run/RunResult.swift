@@ -45,6 +45,8 @@ package struct RunResult: Sendable, Archivable {
 
   package var seed: UInt64 = 0
   package var performedSteps: [PerformedStep] = []
+  /// For each of a storm's faults that could not be injected, the reason.
+  var skippedSteps: [String] = []
   /// Why there is no result.
   package var undecided: String?
   var window: Duration = .zero
@@ -70,6 +72,7 @@ package struct RunResult: Sendable, Archivable {
     a.field(&services)
     a.field(&findings)
     a.field(&gaps)
+    a.field(&skippedSteps)
   }
 }
 

@@ -18,6 +18,7 @@ final class ScenarioRun {
   private let observation: Observation
   private lazy var prompts: Prompts = Prompts(on: testbed)
   private var performedSteps: [RunResult.PerformedStep] = []
+  private var skippedSteps: [String] = []
   private var causes: Causes = Causes()
   private var drained: Set<HostID> = []
   /// The nodes that the probes keep away from.
@@ -56,9 +57,10 @@ final class ScenarioRun {
     }
     try watch { isOver }
     var result = try observation.finish()
-    (result.seed, result.performedSteps, result.hadEffect) = (
-      seed, performedSteps, hadEffect || testbed.haveFaultsHadEffect
-    )
+    result.seed = seed
+    result.performedSteps = performedSteps
+    result.skippedSteps = skippedSteps
+    result.hadEffect = hadEffect || testbed.haveFaultsHadEffect
     let after = observation.census.leader.flatMap { try? SwarmView(on: testbed, at: $0, nodeNames: steady.nodeNames) }
     result.findings =
       Analysis(
@@ -131,7 +133,9 @@ final class ScenarioRun {
       }
     } catch {
       // A storm's fault may find its node down already.
-      if scenario.storm != nil, testbed.failure == nil, testbed.summary.skips.isEmpty { return }
+      if scenario.storm != nil, testbed.failure == nil, testbed.summary.skips.isEmpty {
+        return skippedSteps.append(error.reason)
+      }
       throw .cannotTell(step.origin.map { "\($0): \(error.reason)" } ?? error.reason)
     }
   }
