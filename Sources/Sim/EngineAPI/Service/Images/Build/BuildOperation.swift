@@ -299,7 +299,11 @@ struct BuildOperation: EngineOperation {
     if let directory {
       let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
       var after = before
-      try? after.makeDirectory(directory, parents: true, at: now)
+      do throws(FileError) {
+        if !after.isDirectory(directory) { try after.makeDirectory(directory, parents: true, at: now) }
+      } catch {
+        throw BuildFault("Cannot mkdir: \(directory) is not a directory")
+      }
       layer = Image.Layer(from: before, to: after)
     }
     let container = try create(words, &turn, on: &node)
@@ -454,8 +458,12 @@ struct BuildOperation: EngineOperation {
     let now = turn.now
     for tag in wish.tags {
       guard let reference = try? ImageReference(tag) else { continue }
-      node.tellEngine(at: now) { engine, out in
-        try? engine.tag(image.id.description, as: reference, at: now, into: &out)
+      do throws(APIError) {
+        try node.ask(at: now) { engine, out throws(EngineError) in
+          try engine.tag(image.id.description, as: reference, at: now, into: &out)
+        }
+      } catch {
+        throw BuildFault(error.message)
       }
       say("Successfully tagged \(reference.withDefaultTag.familiar)\n", &turn)
     }

@@ -48,8 +48,7 @@ struct BuildContext {
     do { archive = try TarArchive.unpack(wish.context, limit: InputLimits.buildContextBytes).archive } catch {
       throw APIError(.system, error.message)
     }
-    var files = FileTree()
-    for item in archive.items { try? files.put(item, under: "", at: item.modified) }
+    var files = try FileTree(buildContext: archive)
     if FileCopy.leadsOut(wish.dockerfile) {
       throw APIError(.system, "forbidden path outside the build context: \(wish.dockerfile) ()")
     }

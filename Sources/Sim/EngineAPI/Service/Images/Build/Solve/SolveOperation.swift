@@ -58,7 +58,9 @@ struct SolveOperation: EngineOperation {
       throw APIError(.invalidParameter, "the body is no order for a build: clients build by POST /build or /grpc")
     }
     do throws(SolveFault) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
-    (self.order, sources, arguments) = (order, SolveSources(order.folders), graph.arguments)
+    self.order = order
+    sources = try SolveSources(order.folders)
+    arguments = graph.arguments
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {

@@ -15,12 +15,8 @@ struct SolveSources: Sendable {
   /// Why images did not come.
   private var refusals = Table<String, String>()
 
-  init(_ archives: Table<String, TarArchive>) {
-    for (name, archive) in archives {
-      var files = FileTree()
-      for item in archive.items { try? files.put(item, under: "", at: item.modified) }
-      folders[name] = files
-    }
+  init(_ archives: Table<String, TarArchive>) throws(APIError) {
+    for (name, archive) in archives { folders[name] = try FileTree(buildContext: archive) }
   }
 
   /// Sends for an image, unless it is here and that will do.
