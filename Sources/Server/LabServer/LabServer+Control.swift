@@ -37,7 +37,7 @@ extension LabServer: DashboardHost {
     switch (request.method, path) {
     case ("GET", "/status"): answer(connection, statusJSON)
     case ("GET", "/unmodelled"): answer(connection, json { $0.field("notModelled", world.unmodelled()) })
-    case ("GET", "/clock"): answer(connection, clockJSON)
+    case ("GET", "/clock"): answer(connection, clockAndWaitsJSON)
     case ("GET", "/ports"): answer(connection, portsJSON)
     case ("GET", "/links"): answer(connection, linksJSON)
     case ("GET", "/trace"): answer(connection, traceJSON)
@@ -77,6 +77,13 @@ extension LabServer: DashboardHost {
 
   /// The state of the clock.
   var clockJSON: [UInt8] { json { clockFields(&$0) } }
+
+  private var clockAndWaitsJSON: [UInt8] {
+    json {
+      clockFields(&$0)
+      $0.field("waitingRequests", waitingRequestCount)
+    }
+  }
 
   private var statusJSON: [UInt8] {
     noteBugs()

@@ -151,6 +151,17 @@ package final class LabServer {
   /// Whether what somebody is sent is held up, because he does not read it. Time goes on for all.
   var isHeldUp: Bool { behindCount > 0 }
 
+  /// How many clients' requests wait for virtual time to pass. Those that wait for the disk do not count.
+  var waitingRequestCount: Int {
+    waiting.count
+      + replies.count { id, reply in
+        switch reply {
+        case .connection, .command: unsaid[id] == nil
+        case .local, .caller: false
+        }
+      }
+  }
+
   /// What dates are written with now.
   var epoch: Epoch { pace.epoch(at: world.now(), clock) }
 
