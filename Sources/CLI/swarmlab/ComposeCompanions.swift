@@ -23,12 +23,15 @@ struct ComposeCompanions {
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
     let path = "/v1.51/containers/json?all=1&filters=" + DateRewriting.percentEncoded(filters)
     let containers = (try? laptop.send(EngineRequest("GET", path))).flatMap { try? JSON.parse($0.body) }?.array ?? []
-    for container in containers {
+    for container in containers where container["NetworkSettings"]["Networks"]["lab"].isNull {
       let service = container["Labels"]["com.docker.compose.service"]
       let body: JSON = ["Container": container["Id"], "EndpointConfig": ["Aliases": .array([service])]]
       let headers = [HTTPHeader("Content-Type", "application/json")]
-      _ = try? laptop.send(
+      let answer = try? laptop.send(
         EngineRequest("POST", "/v1.51/networks/lab/connect", headers: headers, body: Array(body.text.utf8)))
+      if let answer, answer.status < 300 { continue }
+      let reason = answer.flatMap { try? JSON.parse($0.body) }?["message"].string ?? "the lab does not answer"
+      Terminal.complain("\(service.string ?? "a service") runs, but is not on the nodes' network: \(reason)")
     }
   }
 }

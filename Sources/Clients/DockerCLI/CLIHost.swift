@@ -28,7 +28,9 @@ public protocol CLIHost: AnyObject {
   /// Whether this path is a folder, or leads to one.
   func isFolder(_ path: String) -> Bool
   /// Removes a file, or a folder with all that is in it. A host that only writes leaves empty files.
-  func remove(_ path: String)
+  func remove(_ path: String) throws(FileTrouble)
+  /// Whether the host has printed a line of its own, which progress bars must not draw over.
+  var hasPrintedNotice: Bool { get }
   /// The names in a folder, sorted; empty where there is none.
   func list(_ folder: String) -> [String]
   /// Where a path leads once its links are followed.
@@ -74,12 +76,14 @@ extension CLIHost {
     }
   }
 
+  public var hasPrintedNotice: Bool { false }
+
   /// Empties a file, or those in a folder: an empty record reads as none.
-  public func remove(_ path: String) {
+  public func remove(_ path: String) throws(FileTrouble) {
     if isFolder(path) {
-      for name in list(path) { remove(path + "/" + name) }
+      for name in list(path) { try remove(path + "/" + name) }
     } else if fileExists(path) {
-      try? writeFile(path, [])
+      try writeFile(path, [])
     }
   }
 

@@ -67,9 +67,12 @@ final class DataRoot {
   }
 
   /// Puts all on the disk, and lets go of the folder.
-  func close() {
-    for file in files.values { try? file.sync() }
-    (files, lock) = ([:], nil)
+  func close(onError report: (LabError) -> Void) {
+    for file in files.values {
+      do throws(LabError) { try file.sync() } catch { report(error) }
+    }
+    files = [:]
+    lock = nil
   }
 
   private static func identity(at path: String) throws(LabError) -> String {

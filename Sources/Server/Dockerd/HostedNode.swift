@@ -122,7 +122,7 @@ final class HostedNode {
   /// Takes the node out of the world, and gives back what it had of the machine.
   func end() {
     keep()
-    root.close()
+    root.close { log(.error, "the data root is not up to date: \($0)") }
     plugins.follow(node.engine)
     befall(.ended)
     holdManagerPort()

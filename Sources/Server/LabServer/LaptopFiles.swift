@@ -62,7 +62,11 @@ final class LaptopFiles {
   private func name(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }
     named.formUnion(sources)
-    try? Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+    do throws(LabError) {
+      try Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+    } catch {
+      log("the list of bind-mounted paths is not saved, so they may not be updated after the next `up`: \(error)")
+    }
   }
 
   /// Whether a request may make a container look at its files.

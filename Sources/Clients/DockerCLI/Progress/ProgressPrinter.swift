@@ -28,6 +28,7 @@ package struct ProgressPrinter {
   private(set) var held: String?
   /// The line, from the top, of each id since the last message without one.
   private var lines: [String: Int] = [:]
+  private var isBelowNotice: Bool = false
 
   package init(session: Session, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStream = .output) {
     self.session = session
@@ -56,6 +57,10 @@ package struct ProgressPrinter {
   /// Prints one message. `detail` nil is a message without progress, which ends the lines being drawn over.
   package mutating func show(id: String, status: String, detail: Detail?) {
     if isQuiet { return }
+    if session.host.hasPrintedNotice, !isBelowNotice {
+      isBelowNotice = true
+      lines = [:]
+    }
     let bar = detail.map(bar) ?? ""
     var text = ""
     var up = 0

@@ -43,7 +43,12 @@ struct ContextStore {
   /// in the settings either.
   func remove(_ name: String) throws(Failure) {
     if session.settings["currentContext"].string == name { try choose("default") }
-    for kind in ["meta", "tls"] { session.host.remove(session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))") }
+    for kind in ["meta", "tls"] {
+      let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))"
+      do throws(FileTrouble) { try session.host.remove(path) } catch {
+        throw Failure("failed to remove context \(name): remove \(path): \(error.reason)")
+      }
+    }
   }
 
   /// The engine's address in a context.

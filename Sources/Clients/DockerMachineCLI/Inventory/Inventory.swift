@@ -62,7 +62,7 @@ struct Inventory {
   /// Removes a machine with all that it holds, and what is written down of it.
   func remove(_ machine: Machine) throws(Failure) {
     if machine.container != nil { try engine.delete(try path(of: machine), ["force": "1", "v": "1"]) }
-    store.remove(machine.name)
+    try store.remove(machine.name)
   }
 
   /// The path of a machine's container; throws where it is none of the lab's.

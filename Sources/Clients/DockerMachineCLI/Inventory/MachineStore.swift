@@ -46,7 +46,11 @@ struct MachineStore {
   }
 
   /// Forgets a machine.
-  func remove(_ name: String) { host.remove(folder(of: name)) }
+  func remove(_ name: String) throws(Failure) {
+    do throws(FileTrouble) { try host.remove(folder(of: name)) } catch {
+      throw Failure("remove \(folder(of: name)): \(error.reason)")
+    }
+  }
 
   /// The engines elsewhere that were written down with the driver `none`.
   var strangers: [Machine] { host.list(root + "/machines").compactMap(stranger) }

@@ -68,7 +68,12 @@ struct Supplies: Sendable {
       let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
         guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isKeptBySystem(path) else { continue }
-        try? tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+        do throws(FileError) {
+          try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+        } catch {
+          assumptions.append("bind source \(path) is on no node: \(error.sentence.lowercased())")
+          continue
+        }
         // Only what lies beside the stack file is taken to be on the nodes too.
         var budget = Self.copyLimit
         if path.hasPrefix(folder + "/") || path == folder, Self.copy(path, from: input, to: &tree, within: &budget) {

@@ -38,7 +38,13 @@ extension Program {
     }
   }
 
-  func remove(_ path: String) { try? files.tree.remove(absolute(path), recursive: true) }
+  func remove(_ path: String) throws(FileTrouble) {
+    if files.tree.linkEntry(absolute(path)) == nil { return }
+    do { try files.tree.remove(absolute(path), recursive: true) } catch {
+      throw FileTrouble(reason: error.sentence.lowercased())
+    }
+  }
+
   func fileExists(_ path: String) -> Bool { files.tree.exists(absolute(path)) }
   func isFolder(_ path: String) -> Bool { files.tree.isDirectory(absolute(path)) }
   func list(_ folder: String) -> [String] { (try? files.tree.list(absolute(folder))) ?? [] }
