@@ -16,6 +16,8 @@ package final class LiveBackend: ClusterBackend {
   /// None where the lab file makes its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
+  /// Hears of waits that the session does not shorten by a jump of the clock.
+  var waitObserver: WaitObserver?
 
   private let control: ControlClient
   /// The clock as it was last read, and when that was on the wall.
@@ -141,6 +143,7 @@ package final class LiveBackend: ClusterBackend {
     if let hurry, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
         jump(atMost: min(pause, alarm.map { $0 - now } ?? pause))
+        if plan.real != nil { reportWait(isSleeping: alarm != nil) }
       }
       return
     }
@@ -149,7 +152,14 @@ package final class LiveBackend: ClusterBackend {
       let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
-    scheduler.wakeup.wait(atMost: min(pause, hurry.map { $0.from - wall } ?? pause))
+    if waitObserver != nil { pause = min(pause, ClientWait.reportInterval) }
+    if scheduler.wakeup.wait(atMost: min(pause, hurry.map { $0.from - wall } ?? pause)) { return }
+    if hurry == nil { reportWait(isSleeping: alarm != nil) }
+  }
+
+  private func reportWait(isSleeping: Bool) {
+    guard let waitObserver, isPaused else { return }
+    waitObserver(isSleeping ? .sleep : .response { [self] in exchanges.contains { $0.end == nil } })
   }
 
   private func jump(atMost limit: Duration) {

@@ -30,5 +30,8 @@ extension LabOption {
   }
 
   /// A client of a lab that runs.
-  func client() throws -> ControlClient { try ControlClient(existing()) }
+  func client() throws -> ControlClient {
+    let folder = try existing()
+    return try ControlClient(folder, observer: PausedClockNotice.observer(of: folder))
+  }
 }

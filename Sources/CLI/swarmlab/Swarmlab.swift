@@ -63,6 +63,9 @@ struct Swarmlab: ParsableCommand {
 
   private static func run(_ verb: any ControlVerb) throws {
     let client = try verb.lab.client()
+    if case .wait = verb.command {
+      try PausedClockNotice.refuseIfPaused(verb.lab.existing(), "the wait would never end")
+    }
     if case .clock(.advance(let span)) = verb.command, span >= .hours(24) { QuickBuild.suggestOptimising() }
     Terminal.write(try verb.text(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
   }

@@ -11,6 +11,8 @@ import OSSupport
 
 /// What the built-in docker runs in when a person calls it: this process's terminal, files and environment.
 final class TerminalHost: CLIHost {
+  private static let defaultHost: String = "unix:///var/run/docker.sock"
+
   private let variables: [String: String?]
   /// What is read in place of these files.
   var substitutes: [String: [UInt8]] = [:]
@@ -94,20 +96,26 @@ final class TerminalHost: CLIHost {
   }
 
   func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
-    try BlockingClient(host: host ?? "unix:///var/run/docker.sock")
+    try BlockingClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.observer(ofHost:)))
   }
 
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient {
-    try BlockingClient(host: host ?? "unix:///var/run/docker.sock", credentials: credentials, verifying: verifying)
+    try BlockingClient(
+      host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying,
+      observer: host.map(PausedClockNotice.observer(ofHost:)))
   }
 
   func converse(with stream: any EngineStream) { TerminalBridge.join(stream) }
 
-  func remove(_ path: String) { try? Files.remove(path) }
+  func remove(_ path: String) throws(FileTrouble) {
+    do { try Files.remove(path) } catch { throw FileTrouble(reason: TerminalHost.reason(error)) }
+  }
 
   var isInterrupted: Bool { Interrupt.isRaised }
+
+  var hasPrintedNotice: Bool { PausedClockNotice.isPrinted }
 
   private static func file(_ stream: CLIStream) -> Int32 {
     switch stream {

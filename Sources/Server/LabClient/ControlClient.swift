@@ -14,11 +14,11 @@ public struct ControlClient {
   package init(_ folder: LabFolder, by client: any EngineClient) { (self.folder, self.client) = (folder, client) }
 
   /// A client of this lab; an error says so where nothing serves it.
-  public init(_ folder: LabFolder) throws(LabError) {
+  package init(_ folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
     self.folder = folder
     try folder.checkRuns()
     do {
-      client = try BlockingClient(host: "unix://" + folder.sockets.control)
+      client = try BlockingClient(host: "unix://" + folder.sockets.control, observer: observer)
     } catch {
       throw .refused(error.reason)
     }
@@ -84,8 +84,14 @@ public struct ControlClient {
 extension LabFolders {
   /// Whether a `DOCKER_HOST` is a node of one of these labs.
   public func isOfLab(_ host: String) -> Bool {
-    if host.hasPrefix("unix://" + runtime + "/") { return true }
-    return labs.contains { lab in
+    host.hasPrefix("unix://" + runtime + "/") || lab(serving: host) != nil
+  }
+
+  /// The lab that a `DOCKER_HOST` is a node of.
+  package func lab(serving host: String) -> LabFolder? {
+    // A stopped lab may have had the same addresses.
+    let running = labs.filter(\.isRunning)
+    return (running + labs).first { lab in
       if host.hasPrefix("tcp://\(Loopback.localhost):") {
         let nodes = (try? ControlClient(lab).get("/status"))?["nodes"].array ?? []
         return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }

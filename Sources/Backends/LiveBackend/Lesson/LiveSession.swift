@@ -21,6 +21,8 @@ package final class LiveSession: ProgressStore {
   private var stored: StoredProgress = StoredProgress()
   private var stamp: FileStamp?
   private var openedAt: Instant = .zero
+  /// Whether the last write of the progress failed. The work then goes on from memory.
+  private var hasFailedToStore: Bool = false
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)
@@ -69,12 +71,17 @@ package final class LiveSession: ProgressStore {
   }
 
   /// What may keep a check from passing though the student has done well.
-  package var hindrance: String? {
+  var hindrance: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
     }
-    return lesson?.misfit(with: backend.plan)
+    return planMismatch
   }
+
+  /// How the lab's nodes differ from those that the lesson is written for.
+  package var planMismatch: String? { lesson?.misfit(with: backend.plan) }
+
+  package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Asks an engine for facts; null where it has none within two seconds.
   func get(_ path: String, at place: LabPlace) -> JSON {
@@ -127,8 +134,13 @@ package final class LiveSession: ProgressStore {
     if progress != self.progress { next.progress = progress }
     for (place, session) in prompts.sessions { next.prompts[place] = session.state }
     if next == stored || backend.failure != nil { return }
-    // With a full disk the work goes on from memory; the lab itself says so at the next change.
-    try? next.write(to: backend.folder)
+    do throws(LabError) {
+      try next.write(to: backend.folder)
+      hasFailedToStore = false
+    } catch {
+      if !hasFailedToStore { ProcessFacts.log("the lesson's progress and the prompts' files are not saved: \(error)") }
+      hasFailedToStore = true
+    }
     (stored, stamp) = (next, FileStamp(backend.folder.progressPath))
   }
 }

@@ -64,7 +64,7 @@ extension LabVerb {
       let seed = options.seed ?? LabSources.seed(of: document)
       let session = try name.map { try LiveOption.session(in: LiveOption.folder($0), for: LabSources.lesson(file)) }
       if let start { try session?.go(to: start) { _ in } }
-      if let hindrance = session?.hindrance { Terminal.complain(hindrance.printable) }
+      if let name { PausedClockNotice.printIfPaused(try LiveOption.folder(name)) }
       let performance = try LabPerformance(live: session?.runner) {
         LabRunner(
           document, file: file, on: try LabSources.simulation(document, seed: seed, shelf: shelf), options: settings)

@@ -45,8 +45,10 @@ extension LabVerb {
       let lesson = try LiveOption.lesson(file, of: folder)
       let checks = try Self.checks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
       let session = try LiveSession(folder, lesson: lesson)
+      session.observeWaits(with: PausedClockNotice.observer(of: folder))
       guard let code = session.runner.map({ Self.judge(checks, with: $0) }), !code.isSuccess else { return }
-      if let hindrance = session.hindrance { Terminal.complain(hindrance.printable) }
+      PausedClockNotice.printIfPaused(folder)
+      if let mismatch = session.planMismatch { Terminal.complain(mismatch.printable) }
       throw code
     }
 
@@ -138,6 +140,7 @@ struct LiveOption: ParsableArguments {
   /// A session that may act on the lab as the lesson says. The lab remembers the lesson from here on.
   static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
     let session = try LiveSession(folder, lesson: lesson)
+    session.observeWaits(with: PausedClockNotice.observer(of: folder))
     try session.checkFit()
     try lesson.remember(in: folder)
     return session

@@ -33,6 +33,8 @@ struct ShellVerb: ParsableCommand {
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
     let place = ShellPlace(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    // The user's own docker cannot tell why it waits.
+    PausedClockNotice.printIfPaused(folder)
     try place.enter()
   }
 }

@@ -1,0 +1,82 @@
+import EngineTransport
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import Synchronization
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Tells the user, once per process, that a command waits for a paused clock, and how to resume it.
+///
+/// It observes a client's waits and asks the lab for their cause, so a command that is merely slow prints nothing.
+final class PausedClockNotice {
+  private static let printed: Atomic<Bool> = Atomic(false)
+
+  private let findLab: () -> LabFolder?
+  /// The outer optional is nil until the first wait. Two threads may wait on one stream, hence the lock.
+  private let lab: Mutex<LabFolder??> = Mutex(nil)
+
+  private init(findLab: @escaping () -> LabFolder?) { self.findLab = findLab }
+
+  static var isPrinted: Bool { printed.load(ordering: .relaxed) }
+
+  /// An observer for the clients of a lab.
+  static func observer(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.observe }
+
+  /// An observer for a client of a `DOCKER_HOST`. It stays silent where that is no node of a lab.
+  static func observer(ofHost host: String) -> WaitObserver {
+    PausedClockNotice { try? LabFolders.current().lab(serving: host) }.observe
+  }
+
+  /// Prints the notice before a session whose commands may wait, if the clock is paused now.
+  static func printIfPaused(_ folder: LabFolder) {
+    if isPaused(folder) { printOnce(for: folder) }
+  }
+
+  /// Refuses a command that cannot begin while the clock is paused.
+  static func refuseIfPaused(_ folder: LabFolder, _ consequence: String) throws(LabError) {
+    if isPaused(folder) {
+      throw .refused("the clock is paused, so \(consequence): `\(resumeCommand(for: folder))` first")
+    }
+  }
+
+  private static func isPaused(_ folder: LabFolder) -> Bool { clock(of: folder)["paused"].bool == true }
+
+  /// The command that resumes this lab, also from another lab's shell.
+  private static func resumeCommand(for folder: LabFolder) -> String {
+    let isImplied = folder.name == LabName.standard && Terminal.environment("SWARMLAB_LAB") == nil
+    return "\(Terminal.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")
+  }
+
+  private func observe(_ wait: ClientWait) {
+    guard !Self.isPrinted, let folder = observedLab() else { return }
+    let clock = Self.clock(of: folder)
+    guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }
+    // The server of an earlier build does not count its waiting requests.
+    if case .response(let isPending) = wait, clock["waitingRequests"].int == 0 || !isPending() { return }
+    Self.printOnce(for: folder)
+  }
+
+  private func observedLab() -> LabFolder? {
+    if let known = lab.withLock({ $0 }) { return known }
+    let found = findLab()
+    lab.withLock { $0 = .some(found) }
+    return found
+  }
+
+  private static func clock(of folder: LabFolder) -> JSON { (try? ControlClient(folder).get("/clock")) ?? .null }
+
+  private static func printOnce(for folder: LabFolder) {
+    if printed.exchange(true, ordering: .relaxed) { return }
+    // The terminal may be in raw mode, where a line feed alone keeps the column.
+    let carriageReturn = isatty(2) == 1 ? "\r" : ""
+    Terminal.complain(
+      "swarmlab: the clock of lab \(folder.name) is paused, and whatever takes time waits for it. "
+        + "`\(resumeCommand(for: folder))` resumes it.\(carriageReturn)")
+  }
+}
