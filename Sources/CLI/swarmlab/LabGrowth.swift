@@ -16,7 +16,7 @@ struct LabGrowth {
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
-    laptop = try BlockingClient(host: folder.laptopHost())
+    laptop = try BlockingClient(host: folder.laptopHost(), observer: PausedClockNotice.observer(of: folder))
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -45,9 +45,7 @@ struct LabGrowth {
       return false
     }
     if missing.isEmpty { return [] }
-    if status["paused"].bool == true {
-      throw LabError.refused("nodes cannot join while the clock is paused: `\(Terminal.program) clock resume` first.")
-    }
+    try PausedClockNotice.refuseIfPaused(folder, "nodes cannot join")
     let (manager, tokens) = try workingManager()
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
@@ -89,7 +87,9 @@ struct LabGrowth {
       "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
   }
 
-  private func client(of name: String) throws -> BlockingClient { try BlockingClient(host: folder.sockets.host(name)) }
+  private func client(of name: String) throws -> BlockingClient {
+    try BlockingClient(host: folder.sockets.host(name), observer: PausedClockNotice.observer(of: folder))
+  }
 
   private func swarmInfo(of name: String) throws -> JSON { try ask(client(of: name), "GET", "/v1.51/info")["Swarm"] }
 
