@@ -144,6 +144,7 @@ let package = Package(
       path: "Sources/CLI/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
+    support("Deadlines", []),
     support("LeaderRig", ["SwarmManager"]),
     support("Transcripts", []),
     tests("AddressesTests", ["Addresses"]),
@@ -171,13 +172,13 @@ let package = Package(
     tests("RealSwarmBackendTests", ["RealSwarmBackend"]),
     tests("ScenarioTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
-    tests("ServerTests", ["Dockerd"]),
+    tests("ServerTests", ["Deadlines", "Dockerd"]),
     tests("ShellTests", ["Shell"]),
     tests("SimBaseTests", ["Archives", "Crypto"]),
     tests("SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),
     tests("SimServersTests", ["SimServers"]),
     tests("SimulationTests", ["Simulation"]),
-    tests("SwarmlabTests", ["swarmlab"]),
+    tests("SwarmlabTests", ["Deadlines", "swarmlab"]),
     // SwiftPM warns of a pinned package that no target names.
     tests("TidyTests", [library("Atomics", "swift-atomics")]),
     tests("TimelineTests", ["Simulation"]),

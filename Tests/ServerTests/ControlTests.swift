@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import SimBase
 import Testing
@@ -30,10 +31,9 @@ import Testing
     try connection.write(
       Array("POST /clock/advance HTTP/1.1\r\nHost: swarmlab\r\nContent-Length: \(request.body.count)\r\n\r\n".utf8)
         + request.body)
-    var status = try lab.control("GET", "/clock")
-    while status.document["advancingTo"].isNull { status = try lab.control("GET", "/clock") }
+    try eventually("the advance begins") { try !lab.control("GET", "/clock").document["advancingTo"].isNull }
     connection.hangUp()
-    while !(try lab.control("GET", "/clock").document["advancingTo"].isNull) {}
+    try eventually("the advance ends") { try lab.control("GET", "/clock").document["advancingTo"].isNull }
     #expect(try lab.onLoop { $0.world.now() } < .zero + .hours(24 * 30_000))
     events.close()
   }
@@ -75,12 +75,15 @@ import Testing
 
   @Test("a wait ends when its virtual time has passed, at ten times the pace of the wall")
   func wait() throws {
-    let lab = try TestLab(speed: 10, realClock: true)
-    let before = WallClock.system.monotonic()
-    #expect(try lab.control("POST", "/wait", ["for": "1s"]).status == 200)
-    let took = WallClock.system.monotonic() - before
-    #expect(took >= 99_000_000)
-    #expect(try lab.onLoop { $0.world.now() } >= .zero + .seconds(1))
+    let lab = try TestLab(speed: 10)
+    let connection = try SocketConnection(to: EngineAddress("unix://" + lab.folder.sockets.control))
+    let head = "POST /wait HTTP/1.1\r\nHost: swarmlab\r\nConnection: close\r\nContent-Length: 12\r\n\r\n"
+    try connection.write(Array((head + #"{"for":"1s"}"#).utf8))
+    try eventually("the wait begins") { try lab.control("GET", "/clock").document["waitingRequests"] == 1 }
+    try lab.pass(.milliseconds(99))
+    #expect(try lab.control("GET", "/clock").document["waitingRequests"] == 1)
+    try lab.pass(.milliseconds(1))
+    #expect(connection.readAllText().hasPrefix("HTTP/1.1 200 "))
   }
 
   @Test(

@@ -90,8 +90,9 @@ private final class ImpatientClient: Sendable {
     #else
       let file = socket(family, Int32(SOCK_STREAM.rawValue), 0)
     #endif
-    var patience = timeval(tv_sec: 0, tv_usec: 100_000)
-    setsockopt(file, SOL_SOCKET, SO_SNDTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
+    // A full queue makes `connect` block. A thousand such waits add up to less than the watchdog's limit.
+    var timeout = timeval(tv_sec: 1, tv_usec: 0)
+    setsockopt(file, SOL_SOCKET, SO_SNDTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
     let result = withUnsafePointer(to: place) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { connect(file, $0, socklen_t(MemoryLayout<Place>.size)) }
     }

@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import SimBase
 import Testing
@@ -75,7 +76,7 @@ import Testing
     let lab = try TestLab()
     let connection = try lab.connect()
     try connection.write(Array("GET /flood?2 HTTP/1.0\r\n\r\n".utf8))
-    while try lab.onLoop({ $0.world.nextEventAt() }) == nil {}
+    try eventually("the request arrives") { try lab.onLoop { $0.world.nextEventAt() } != nil }
     try lab.pass(.milliseconds(2))
     let text = connection.readAllText()
     #expect(!text.includes("chunked"))
@@ -98,7 +99,7 @@ import Testing
     while end < 4_500_000 {
       end += 50_000
       stream.write(Array(sent[end - 50_000..<end]))
-      while received.count < end { received += stream.read() ?? [] }
+      while received.count < end { received += try #require(stream.read()) }
     }
     stream.write(Array(sent[end...]))
     stream.closeWriting()
@@ -177,11 +178,6 @@ import Testing
     #expect(try lab.onLoop { $0.world.nextEventAt() } != nil)
     stream.close()
     // The world's next tick is taken out by the hang-up alone: time stands still here.
-    var isGone = false
-    for _ in 0..<2_000 where !isGone {
-      isGone = try lab.onLoop { $0.world.nextEventAt() } == nil
-      if !isGone { try lab.client().sleep(.milliseconds(1)) }
-    }
-    #expect(isGone)
+    try eventually("the tick is gone") { try lab.onLoop { $0.world.nextEventAt() } == nil }
   }
 }

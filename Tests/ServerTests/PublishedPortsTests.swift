@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import NIOCore
 import SimBase
@@ -67,7 +68,7 @@ import Testing
     for start in stride(from: 0, to: sent.count, by: 60_000) {
       let piece = Array(sent[start..<min(sent.count, start + 60_000)])
       try client.write(piece)
-      while received.count < start + piece.count { received += client.read() }
+      while received.count < start + piece.count, case let more = client.read(), !more.isEmpty { received += more }
     }
     client.closeWriting()
     #expect(client.readAll().isEmpty && received == sent)
@@ -80,7 +81,7 @@ import Testing
     let client = try lab.published()
     try lab.ask("/cut?1")
     try client.write([UInt8](repeating: 7, count: 300_000))
-    while try lab.onLoop({ $0.heldUp.count }) == 0 {}
+    try eventually("the client is held up") { try lab.onLoop { !$0.heldUp.isEmpty } }
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
     try client.write([UInt8](repeating: 7, count: 10_000))
     try lab.ask("/cut?0")
@@ -106,9 +107,10 @@ import Testing
   @Test("a datagram port has a flow for each client")
   func datagrams() throws {
     let lab = try TestLab()
-    let number = PublishedPortsTests.number()
-    try lab.ask("/publish-udp?port=\(number)")
-    #expect(try lab.answers(of: 0)[0].count == 2)
+    try lab.ask("/publish-udp?port=\(PublishedPortsTests.number())")
+    let places = try lab.answers(of: 0)[0]
+    #expect(places.count == 2)
+    let number = try #require(places[0].split(separator: ":").last.flatMap { UInt16($0) })
     let clients = try (0..<3).map { _ in try DatagramClient(to: lab.plan.loopback(of: 0), number) }
     for (index, client) in clients.enumerated() { client.send("client \(index)") }
     for (index, client) in clients.enumerated() { #expect(client.receive() == "client \(index)") }

@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import NIOCore
 import SimBase
@@ -33,7 +34,10 @@ import Testing
     // All of it before a byte is read: the echo waits for its reader.
     stream.write(sent)
     stream.closeWriting()
-    while try lab.onLoop({ $0.world.nextEventAt() }) != nil { try lab.pass(.zero) }
+    try eventually("the world has nothing left to do") {
+      try lab.pass(.zero)
+      return try lab.onLoop { $0.world.nextEventAt() } == nil
+    }
     var received: [UInt8] = []
     while let more = stream.read() { received += more }
     #expect(received == sent)
@@ -95,8 +99,7 @@ extension TestLab {
     let end = try onLoop { $0.world.now() } + span
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
-      // It is given as long as it needs, but for one that stands still.
-      for _ in 0..<10_000 where try onLoop({ $0.world.now() < $0.pace.due($0.clock) }) {}
+      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.due($0.clock) } }
     }
   }
 }

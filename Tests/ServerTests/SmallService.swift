@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import NIOCore
 import NIOPosix
@@ -57,13 +58,15 @@ final class SmallService: HTTPService {
 final class SmallDoor {
   static let authority = DockerAuthority(.seed(7))
   let port: Int
+  private let watchdog: Watchdog
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
   /// Opens it; port 0 draws one.
   init(
     port: Int = 0, folder: String = "/tmp", credentials: DockerCredentials? = nil,
-    log: @escaping @Sendable (String) -> Void = { _ in }
+    log: @escaping @Sendable (String) -> Void = { _ in }, file: StaticString = #fileID, line: UInt = #line
   ) throws {
+    watchdog = Watchdog(file: file, line: line)
     let credentials =
       credentials
       ?? SmallDoor.authority.server(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])

@@ -1,3 +1,4 @@
+import Deadlines
 import Dispatch
 import EngineTypes
 import NIOCore
@@ -69,7 +70,7 @@ import Testing
       try upload.write(request)
       for _ in 0..<20 { try lab.onLoop { _ in } }
       upload.hangUp()
-      while try lab.onLoop({ $0.limiter.count }) > 0 {}
+      try eventually("the hang-up arrives") { try lab.onLoop { $0.limiter.count } == 0 }
     }
     // The next body is stored behind that one.
     #expect(try lab.client().send(EngineRequest("GET", "/_ping", body: body)).status == 200)

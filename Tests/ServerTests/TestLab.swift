@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import NIOCore
 import NIOPosix
@@ -19,6 +20,7 @@ final class TestLab {
   private let loop: any EventLoop
   private let group: MultiThreadedEventLoopGroup
   private let server: NIOLoopBound<LabServer>
+  private let watchdog: Watchdog
 
   private static let counter = Mutex(0)
 
@@ -26,8 +28,9 @@ final class TestLab {
   /// `isReal` makes a whole swarm of it, instead of a world that echoes.
   init(
     nodes: Int = 1, managers: Int = 0, speed: Double = 1, realClock: Bool = false, journaled: Bool = true,
-    isReal: Bool = false
+    isReal: Bool = false, file: StaticString = #fileID, line: UInt = #line
   ) throws {
+    watchdog = Watchdog(file: file, line: line)
     let number = TestLab.counter.withLock {
       $0 += 1
       return $0

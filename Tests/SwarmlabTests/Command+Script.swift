@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import Testing
 
@@ -13,6 +14,21 @@ extension Command {
       || path.split(separator: ":").contains { FileManager.default.isExecutableFile(atPath: "\($0)/\(program)") }
   }
 
+  /// `eventually 'CONDITION'` polls until the condition succeeds. It gives up before the script's own deadline.
+  /// Background jobs end with the script, as `Process` would wait for them. They inherit a blocked SIGTERM.
+  private static let scriptPrelude: String = """
+    cd; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+    trap 'for job in $(jobs -rp); do kill -KILL $job || true; done 2>/dev/null' EXIT
+    eventually() {
+      local deadline=$((SECONDS + \(Deadline.seconds / 2)))
+      until eval "$1"; do
+        [ $SECONDS -lt $deadline ] || { echo "waited in vain until: $1" >&2; exit 1; }
+        sleep 0.05
+      done
+    }
+
+    """
+
   /// Runs a bash script that must succeed, in the test's folder, with swarmlab and its built-in programs on the PATH.
   @discardableResult
   func script(
@@ -23,7 +39,7 @@ extension Command {
     }
     let own = ["HOME": home, "PATH": "\(home):\(Command.path)", "SHELL": "/bin/sh"]
     let result = try run(
-      ["-ec", "cd; trap 'echo \"failed: $BASH_COMMAND\" >&2' ERR\n" + text],
+      ["-ec", Command.scriptPrelude + text],
       environment: own.merging(environment) { $1 },
       program: "/bin/bash")
     try #require(result.code == 0, "\(result.out)\(result.error)", sourceLocation: sourceLocation)

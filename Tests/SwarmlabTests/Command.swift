@@ -1,4 +1,6 @@
+import Deadlines
 import Foundation
+import Testing
 
 /// The binary, run as a person runs it, over labs of its own in a folder that is gone afterwards.
 final class Command {
@@ -43,11 +45,18 @@ final class Command {
     let process: Process
     fileprivate let out: String
     fileprivate let error: String
+    fileprivate let ended: DispatchSemaphore
 
-    /// Waits until it has ended.
+    /// Waits until it has ended. At the deadline it is killed, and the test fails.
     func wait() -> Result {
-      process.waitUntilExit()
       func text(_ path: String) -> String { (try? String(contentsOfFile: path, encoding: .utf8)) ?? "" }
+      if ended.wait(timeout: .now() + .seconds(Deadline.seconds)) == .timedOut {
+        // Where it leads a process group, its children end too.
+        if kill(-process.processIdentifier, SIGKILL) != 0 { kill(process.processIdentifier, SIGKILL) }
+        Issue.record("not ended after \(Deadline.seconds) s: \(process.arguments ?? [])\n\(text(out))\(text(error))")
+        return Result(code: -1, out: text(out), error: text(error))
+      }
+      ended.signal()  // For the next call.
       return Result(code: process.terminationStatus, out: text(out), error: text(error))
     }
   }
@@ -67,8 +76,10 @@ final class Command {
     for path in [out, error] { try Data().write(to: URL(fileURLWithPath: path)) }
     process.standardOutput = FileHandle(forWritingAtPath: out)
     process.standardError = FileHandle(forWritingAtPath: error)
+    let ended = DispatchSemaphore(value: 0)
+    process.terminationHandler = { _ in ended.signal() }
     try process.run()
-    return Started(process: process, out: out, error: error)
+    return Started(process: process, out: out, error: error, ended: ended)
   }
 
   /// A fact of `status --json`, as JSON's own types.

@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTransport
 import EngineTypes
 import Foundation
@@ -10,11 +11,15 @@ final class Daemon {
   /// Where it listens as a manager. Each has a loopback address of its own where there are many, as tests run side by side.
   let address: String
   private let command: Command
+  private let watchdog: Watchdog
   private var started: Command.Started?
 
   /// One that runs.
-  init(_ command: Command, _ name: String, _ arguments: [String] = []) throws {
+  init(_ command: Command, _ name: String, _ arguments: [String] = [], file: StaticString = #fileID, line: UInt = #line)
+    throws
+  {
     self.command = command
+    watchdog = Watchdog(file: file, line: line)
     (root, socket) = (command.home + "/" + name, command.home + "/\(name).sock")
     #if os(Linux)
       let ip = "127.77.\(Int.random(in: 0...255)).\(Int.random(in: 1...254))"
@@ -100,13 +105,4 @@ final class Daemon {
   func credential(_ name: String) -> String {
     (try? String(contentsOfFile: root + "/swarm/certificates/" + name, encoding: .utf8)) ?? ""
   }
-}
-
-/// Waits for what other processes bring about, with more patience than any machine needs.
-func eventually(_ what: Comment, at place: SourceLocation = #_sourceLocation, _ isSo: () throws -> Bool) throws {
-  for _ in 0..<3_000 {
-    if try isSo() { return }
-    usleep(40_000)
-  }
-  try #require(Bool(false), what, sourceLocation: place)
 }

@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTypes
 import Foundation
 import NIOCore

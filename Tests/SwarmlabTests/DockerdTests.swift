@@ -1,4 +1,5 @@
 import Crypto
+import Deadlines
 import EngineTypes
 import Foundation
 import SimBase

@@ -13,7 +13,7 @@ import Testing
     let commands = lines.filter { $0.hasPrefix("$ ") && !$0.hasPrefix("$ make") }.map { $0.dropFirst(2) }
     try #require(commands.count > 10)
     // Tests run side by side, and lessons publish 8080 too.
-    let result = try Command().script(commands.joined(separator: "\n").replacing("8080", with: "28419"))
+    let result = try Command().script(commands.joined(separator: "\n").replacing("8080", with: "\(try freePort())"))
     for line in lines where !line.hasPrefix("$ ") { #expect(result.out.contains(line)) }
   }
 

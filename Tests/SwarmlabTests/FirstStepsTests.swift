@@ -78,7 +78,7 @@ import Testing
       """
       swarmlab up --workers 0 >&2
       docker run --rm alpine sh -c 'trap "echo bye; exit 7" INT; echo hello; while :; do sleep 0.1; done' >said &
-      until grep -q hello said; do kill -0 $!; sleep 0.1; done; sleep 0.2
+      eventually 'grep -q hello said || ! kill -0 $!'
       kill -INT $!; wait $! || echo $?; cat said; docker ps -aq
       """)
     #expect(result.lines == ["7", "hello", "bye"])

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import Testing
 
@@ -120,9 +121,7 @@ import Testing
   func removed() throws {
     #expect(try up().code == 0)
     try FileManager.default.removeItem(atPath: path("labs/lab"))
-    let end = Date() + 20
-    while try !names("run/swarmlab").isEmpty && Date() < end { usleep(20_000) }
-    #expect(try names("run/swarmlab") == [])
+    try eventually("its sockets are gone") { try names("run/swarmlab").isEmpty }
     #expect(try up().code == 0)
   }
 
@@ -200,13 +199,22 @@ import Testing
     arguments: ["down", "stop"])
   func interrupted(verb: String) throws {
     let up = try command.start(["up", "--workers", "5000"])
-    while try !command.run("ls").out.contains("starting") && up.process.isRunning {}
+    var server: Int32?
+    try eventually("the lab is starting") {
+      server = try command.run("status").out.firstMatch(of: /is starting \(process (\d+)/).flatMap { Int32($0.1) }
+      return server.map { $0 != up.process.processIdentifier } == true || !up.process.isRunning
+    }
+    // A suspended server is still starting, however long the checks take.
+    let pid = try #require(server)
+    kill(pid, SIGSTOP)
+    defer { kill(pid, SIGCONT) }
     up.process.interrupt()
     let end = up.wait()
     #expect(end.code == 130 && end.error.contains("lab lab goes on starting in the background"), "\(end.error)")
     #expect(try command.run("status").lines.first?.hasPrefix("Lab lab is starting (process ") == true)
     #expect(try command.run("env", "manager1").error.contains("lab lab is still starting"))
     #expect(try command.run("up").error.contains("lab lab is running already"))
+    kill(pid, SIGCONT)
     #expect(try command.run(verb).code == 0)
     if verb == "stop" {
       #expect(try command.run("ls").out.contains("stopped"))

@@ -26,7 +26,7 @@ import Testing
       """
       cd "$SWARMLAB_HOME/lab"; coproc swarmlab desk
       printf '%s\\n' "$MESSAGE" >&${COPROC[1]}
-      while read -r -t 300 news <&${COPROC[0]}; do
+      while read -r news <&${COPROC[0]}; do
         printf '%s\\n' "$news"
         case $news in *'"prompt":"'*) ! grep -q '"output":"[^"]' <<<"$news" || break ;; esac
         echo '{"do":"more"}' >&${COPROC[1]}

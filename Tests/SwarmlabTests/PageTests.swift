@@ -1,3 +1,4 @@
+import Deadlines
 import EngineTransport
 import EngineTypes
 import Foundation
@@ -10,6 +11,8 @@ import Testing
 
   @Test("up names the page, and its feed, its history and the report tell of a kill")
   func feed() throws {
+    let watchdog = Watchdog()
+    defer { withExtendedLifetime(watchdog) {} }
     let up = try command.run("up", "--workers", "1", "--seed", "7")
     let address = try command.run("dashboard").out
     #expect(up.out.contains("Dashboard: \(address)"))
@@ -35,6 +38,8 @@ import Testing
 
   @Test("the terminals' web socket answers a ping, runs a command, and ends without harm to the lab")
   func webSocket() throws {
+    let watchdog = Watchdog()
+    defer { withExtendedLifetime(watchdog) {} }
     try command.run("up", "--workers", "0")
     let (_, place, key) = try #require(
       try command.run("dashboard").out.firstMatch(of: /http:..(127.0.0.1:\d+)(.\w{24}.)/)

@@ -7,7 +7,7 @@ import Testing
     var result = try Command().script(
       """
       exec 3>&1 >/dev/null; ulimit -c 0; F=$SWARMLAB_HOME/lab
-      signal() { kill -$1 "$(head -n 1 $F/pid)"; while swarmlab ls | grep -q running; do sleep 0.1; done; }
+      signal() { kill -$1 "$(head -n 1 $F/pid)"; eventually '! swarmlab ls | grep -q running'; }
       services() { swarmlab clock advance 30s; docker service ls --format '{{.Name}}' >&3; }
       swarmlab up --workers 1 --seed 7 --speed 10; swarmlab stop; swarmlab up
       docker service create -d --name web --replicas 2 -p 18090:80 nginx
@@ -75,7 +75,7 @@ import Testing
   func addedNode() throws {
     let result = try run(
       """
-      swarmlab up --workers 2; docker events --since 1h >events & until [ -s events ]; do sleep 0.1; done
+      swarmlab up --workers 2; docker events --since 1h >events & eventually '[ -s events ]'
       signal KILL; swarmlab up; swarmlab exec worker2 docker info -f '{{.Name}}' >&3
       """)
     #expect(result.lines == ["worker2"])
@@ -96,10 +96,10 @@ import Testing
     let result = try run(
       """
       head -c 70000000 /dev/zero >large; docker create --name box alpine; docker cp large box:/; docker rm box
-      for _ in $(seq 300); do [ $(du -sm $F | cut -f 1) -gt 5 ] || { echo small >&3; break; }; sleep 0.1; done
+      eventually '[ $(du -sm $F | cut -f 1) -le 5 ]'
       docker service create -d --name later nginx; swarmlab replay; signal KILL; swarmlab up; services
       """)
-    #expect(result.lines == ["small", "later", "web"] && result.error.contains("limit of 64 MiB"))
+    #expect(result.lines == ["later", "web"] && result.error.contains("limit of 64 MiB"))
   }
 
   @Test("a build that cannot be stored fails")
@@ -128,7 +128,7 @@ import Testing
       """
       swarmlab clock advance 30s; swarmlab chaos restart all; swarmlab clock advance 1m
       swarmlab load http://manager1:18090/ --for 1s | grep -c ' 0 lost' >&3
-      swarmlab clock advance 9000d & until swarmlab clock | grep -q advancing; do :; done
+      swarmlab clock advance 9000d & eventually 'swarmlab clock | grep -q advancing'
       swarmlab chaos kill worker1; swarmlab chaos ls | grep -c 'kill worker1' >&3; swarmlab clock pause
       """)
     #expect(result.lines == ["1", "1"])

@@ -23,13 +23,15 @@ import Testing
   @Test("a removed service is back with its IDs and its port, streams end, and the rewind can be undone") func service()
     throws
   {
+    let port = try freePort()
     let found = try lines(
       """
-      ask() { curl -s -o /dev/null -w '%{http_code}\\n' 127.0.0.1:28431 || true; }
-      quiet docker service create -q --name web --replicas 3 -p 28431:80 nginx; docker service ps -q web >before
-      timeout 300 docker events --since 1h >events & watcher=$!
-      timeout 300 swarmlab wait 1d 2>&1 & sleeper=$!
-      for _ in $(seq 600); do [ -s events ] || sleep 0.1; done
+      ask() { curl -s -o /dev/null -w '%{http_code}\\n' 127.0.0.1:\(port) || true; }
+      quiet docker service create -q --name web --replicas 3 -p \(port):80 nginx; docker service ps -q web >before
+      docker events --since 1h >events & watcher=$!
+      swarmlab wait 1d 2>&1 & sleeper=$!
+      clock() { curl -s --unix-socket run/swarmlab/lab/.control.sock http://localhost/clock; }
+      eventually '[ -s events ] && clock | grep -q waitingRequests.:2'
       quiet docker service rm web; quiet swarmlab clock advance 1h; ask
       quiet docker service ls; quiet fails docker service rm other; quiet swarmlab exec worker1 hostname
       swarmlab clock rewind >rewound; wait $watcher; wait $sleeper || true; grep -o 'DELETE.*' rewound | sed 's|/v1...||'

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import Testing
 
@@ -97,7 +98,7 @@ import Testing
     _ = try command.run("chaos", "restart", "node1")
     let before = try command.status()
     kill(try #require(before["pid"] as? Int32), SIGKILL)
-    while try command.run("ls").out.contains("running") {}
+    try eventually("the server is gone") { try !command.run("ls").out.contains("running") }
     let stopped = try command.run("env", "node1")
     #expect(stopped.code == 1 && stopped.error.contains("lab lab is not running"))
     let up = try command.run("up")
