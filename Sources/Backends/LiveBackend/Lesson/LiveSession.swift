@@ -73,12 +73,17 @@ package final class LiveSession: ProgressStore {
   }
 
   /// What may keep a check from passing though the student has done well.
-  package var hindrance: String? {
+  var hindrance: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
     }
-    return lesson?.misfit(with: backend.plan)
+    return planMismatch
   }
+
+  /// How the lab's nodes differ from those that the lesson is written for.
+  package var planMismatch: String? { lesson?.misfit(with: backend.plan) }
+
+  package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Asks an engine for facts; null where it has none within two seconds.
   func get(_ path: String, at place: LabPlace) -> JSON {
