@@ -49,7 +49,7 @@ package struct BackendFile {
       switch key {
       case "nodes": for (name, field) in try value.pairs() { nodes.append(try node(name, field)) }
       case "faults": common = try Self.faults(value)
-      case "host-access": allowsHostAccess = try value.flag()
+      case "host-access": allowsHostAccess = value.isNothing ? false : try value.flag()
       default: throw value.unknown(["nodes", "faults", "host-access"])
       }
     }
@@ -66,12 +66,12 @@ package struct BackendFile {
     }
     if nodes.contains(where: { $0.name == name }) { throw field.trouble("this node is named twice.") }
     let pairs = field.isText && !field.isNothing ? [(key: "host", value: field)] : try field.pairs()
-    let ways = pairs.filter { ["host", "context", "command"].contains($0.key) }
+    let ways = pairs.filter { ["host", "context", "command"].contains($0.key) && !$0.value.isNothing }
     let keys = ["host", "context", "command", "tls", "address", "faults"]
     for (key, value) in pairs where !keys.contains(key) { throw value.unknown(keys) }
     guard ways.count == 1 else { throw field.trouble("give one of `host`, `context` and `command`.") }
     var node = try Self.node(name, reachedBy: ways[0].key, ways[0].value)
-    for (key, value) in pairs {
+    for (key, value) in pairs where !value.isNothing {
       switch key {
       case "tls":
         guard case .tcp = node.engine else { throw value.trouble("only a tcp:// host speaks TLS.") }

@@ -50,8 +50,12 @@ package struct YAMLField {
     throw trouble("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
   }
 
-  /// `true` or `false`.
-  package func flag() throws(YAMLFileError) -> Bool { try choice([("true", true), ("false", false)]) }
+  /// `true` or `false`, in any of YAML's three spellings.
+  package func flag() throws(YAMLFileError) -> Bool {
+    let word = try text()
+    guard case .bool(let value) = YAMLScalar(plain: word) else { throw trouble("'\(word)' is none of true, false.") }
+    return value
+  }
 
   /// A whole number of this range.
   package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {

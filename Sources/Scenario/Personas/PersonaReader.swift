@@ -117,7 +117,7 @@ struct PersonaReader {
 
   private func healthCheck(_ field: YAMLField) throws(YAMLFileError) -> HealthCheck {
     var check = HealthCheck()
-    for (key, value) in try field.pairs() {
+    for (key, value) in try field.pairs() where !value.isNothing || key == "test" {
       switch key {
       case "test":
         if value.isText {

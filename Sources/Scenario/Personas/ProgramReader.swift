@@ -10,7 +10,7 @@ struct ProgramReader {
 
   func program() throws(YAMLFileError) -> Program {
     var program = Program()
-    for (key, value) in try field.pairs() {
+    for (key, value) in try field.pairs() where !value.isNothing {
       switch key {
       case "start": program.prologue = try steps(value)
       case "loop": program.rounds = try steps(value)
@@ -45,7 +45,7 @@ struct ProgramReader {
     if field.isText { return try field.choice([("ignore", .none)]) }
     var code: Int32 = 0
     var span = Duration.zero
-    for (key, value) in try field.pairs() {
+    for (key, value) in try field.pairs() where !value.isNothing {
       switch key {
       case "exit": code = Int32(try value.number(in: 0...255))
       case "after": span = try value.span()

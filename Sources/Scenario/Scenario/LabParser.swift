@@ -2,6 +2,7 @@ import Control
 import Engine
 import Shell
 import SimBase
+import YAML
 
 /// Reads a lab's Markdown: front matter, headings, fences.
 ///
@@ -67,6 +68,10 @@ struct LabParser {
 
   // MARK: Front matter
 
+  private static let settings: [String] = [
+    "title", "nodes", "dockerd", "seed", "images", "personas", "prompts", "exercises",
+  ]
+
   private mutating func readFrontMatter() throws(LabFileError) {
     at = 1
     while at < lines.count, lines[at] != "---" {
@@ -89,6 +94,8 @@ struct LabParser {
           at += 1
         }
       }
+      // A setting without a value is as good as absent.
+      if value.isEmpty, inner.isEmpty, Self.settings.contains(key) { continue }
       switch key {
       case "title": document.title = unquoted(value)
       case "seed":
@@ -116,7 +123,7 @@ struct LabParser {
       case "prompts":
         for (prefix, place) in inner { prompts.append((prefix, place == "laptop" ? .laptop : .node(place))) }
       default:
-        let known = "title, nodes, dockerd, seed, images, personas, prompts, exercises"
+        let known = Self.settings.joined(separator: ", ")
         throw LabFileError(line: number, "no such setting: \(key) (there are \(known))")
       }
     }
@@ -129,11 +136,14 @@ struct LabParser {
     if let quote = line.first, quote == "\"" || quote == "'", let end = line.dropFirst().firstIndex(of: quote) {
       let rest = line[line.index(after: end)...]
       guard rest.hasPrefix(":") else { return nil }
-      return (String(line[line.index(after: line.startIndex)..<end]), unquoted(rest.dropFirst().trimmed()))
+      return (String(line[line.index(after: line.startIndex)..<end]), scalar(rest.dropFirst().trimmed()))
     }
     guard let colon = line.firstIndex(of: ":") else { return nil }
-    return (line[..<colon].trimmed(), unquoted(line[line.index(after: colon)...].trimmed()))
+    return (line[..<colon].trimmed(), scalar(line[line.index(after: colon)...].trimmed()))
   }
+
+  /// A value's text, which is empty for YAML's spellings of null.
+  private func scalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : unquoted(text) }
 
   private func unquoted(_ text: String) -> String {
     guard text.count > 1, let quote = text.first, quote == "\"" || quote == "'", text.last == quote else { return text }

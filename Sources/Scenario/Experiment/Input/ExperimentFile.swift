@@ -12,6 +12,9 @@ package struct ExperimentFile {
     "update-to", "scenarios", "variants",
   ]
 
+  /// Null empties these lists, which a variant may want. Any other key with a null value is as good as absent.
+  private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
+
   /// One design for each variant.
   package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [Design] {
     let text = try input.text(path)
@@ -41,6 +44,7 @@ package struct ExperimentFile {
     for (key, value) in pairs where !keys.contains(key) { throw value.unknown(keys) }
     // In the order of `keys`: probes and scenarios take defaults from what comes before them.
     for (key, value) in keys.flatMap({ key in pairs.filter { $0.key == key } }) {
+      if value.isNothing, !Self.listKeys.contains(key) { continue }
       switch key {
       case "cluster": try readCluster(value)
       case "stacks": design.stacks = try stacks(value)
@@ -71,6 +75,7 @@ package struct ExperimentFile {
 
   private mutating func readCluster(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() {
+      if value.isNothing, !Self.listKeys.contains(key) { continue }
       switch key {
       case "managers": design.managers = try value.number(in: Design.managerCounts)
       case "workers": design.workers = try value.number(in: Design.workerCounts)
@@ -103,7 +108,7 @@ package struct ExperimentFile {
   }
 
   private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
-    for (key, value) in try field.pairs() {
+    for (key, value) in try field.pairs() where !value.isNothing {
       guard ["max-outage", "max-lost"].contains(key) else { throw value.unknown(["max-outage", "max-lost"]) }
       let text = try value.text()
       do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
@@ -114,7 +119,7 @@ package struct ExperimentFile {
 
   private func probe(_ field: YAMLField) throws(YAMLFileError) -> Probe {
     var probe = Probe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
-    for (key, value) in field.isText ? [("port", field)] : try field.pairs() {
+    for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNothing {
       switch key {
       case "port": probe.port = UInt16(try value.number(in: 1...65_535))
       case "path", "host":
@@ -142,6 +147,8 @@ package struct ExperimentFile {
     for element in try field.elements() {
       var scenario = FaultScenario(name: element.isText ? try element.text() : "scenario \(scenarios.count + 1)")
       for (key, value) in element.isText ? [("steps", element)] : try element.pairs() {
+        // A `storm` without settings is one with the defaults.
+        if value.isNothing, key != "storm" { continue }
         switch key {
         case "name": scenario.name = try value.text()
         case "steps": scenario.steps = try value.elements().map(step)
@@ -162,7 +169,7 @@ package struct ExperimentFile {
   private func step(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Step {
     var step = FaultScenario.Step(action: .partition, origin: field.origin)
     var actions: [FaultScenario.Action] = []
-    for (key, value) in field.isText ? [("fault", field)] : try field.pairs() {
+    for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNothing {
       switch key {
       case "at": step.time = try span(value)
       case "after": step.delay = try span(value)
@@ -201,6 +208,7 @@ package struct ExperimentFile {
   private func storm(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Storm {
     var storm = FaultScenario.Storm()
     for (key, value) in try field.pairs() {
+      if value.isNothing, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.number(in: 1...1_000)
       case "over": storm.span = try span(value, least: .seconds(1))
