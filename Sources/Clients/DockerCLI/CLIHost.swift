@@ -15,8 +15,10 @@ public protocol CLIHost: AnyObject {
   var terminalSize: (columns: Int, rows: Int)? { get }
   /// The bytes of a file; throws why not, in the words of Go's `os` package: `no such file or directory`.
   func readFile(_ path: String) throws(FileTrouble) -> [UInt8]
-  /// Replaces a file's bytes, making its folders as needed.
+  /// Writes a file as a shell's `>` does, making its folders as needed.
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble)
+  /// Puts a new file in the place of a file or a link, in one step and for its owner alone.
+  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble)
   /// Makes a folder and those above it; one that is there already stays as it is.
   func makeFolder(_ path: String) throws(FileTrouble)
   /// The permission bits of a file or folder; nil where there is none.
@@ -60,6 +62,9 @@ extension CLIHost {
   public func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient { try client(for: host) }
+
+  /// A plain write, where that cannot fail halfway.
+  public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { try writeFile(path, bytes) }
 
   /// The path itself, where a write follows links anyway.
   public func resolved(_ path: String) -> String { path }

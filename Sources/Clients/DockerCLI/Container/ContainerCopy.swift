@@ -119,7 +119,7 @@ package enum ContainerCopy {
         try host.makeFolder(path)
         try host.setMode(path, item.mode)
       case .file(let bytes):
-        try host.writeFile(path, bytes)
+        try host.replaceFile(path, bytes)
         try host.setMode(path, item.mode)
       // What a link leads to in the container is not here.
       case .link, .hardLink: break

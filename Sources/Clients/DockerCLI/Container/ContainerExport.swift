@@ -47,7 +47,7 @@ struct ArchiveOutput {
     }
     if path.isEmpty { return }
     do throws(FileTrouble) {
-      try session.host.writeFile(session.host.absolute(path), bytes)
+      try session.host.replaceFile(session.host.resolved(session.host.absolute(path)), bytes)
     } catch {
       throw Failure("\(refusal): open \(path): \(error.reason)")
     }

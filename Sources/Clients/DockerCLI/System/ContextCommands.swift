@@ -193,7 +193,7 @@ enum ContextCommands {
     record[field: "Name"] = .string(name)
     record[field: "Metadata"] = metadata
     do throws(FileTrouble) {
-      try session.host.writeFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
+      try session.host.replaceFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
     } catch {
       throw Failure(error.reason)
     }

@@ -56,7 +56,7 @@ enum ContextTransfer {
     let path = session.host.absolute(target)
     if session.host.fileExists(path) { throw Failure("open \(target): file exists") }
     do throws(FileTrouble) {
-      try session.host.writeFile(path, archive.bytes)
+      try session.host.replaceFile(path, archive.bytes)
     } catch {
       throw Failure("open \(target): \(error.reason)")
     }

@@ -158,7 +158,7 @@ package final class Session {
   func save(settings: JSON) throws(FileTrouble) {
     let path = host.resolved(configFolder + "/config.json")
     let mode = host.mode(path)
-    try host.writeFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
+    try host.replaceFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
     if let mode { try host.setMode(path, mode) }
     self.settings = settings
   }

@@ -38,7 +38,7 @@ struct MachineStore {
         try host.makeFolder(folder)
         try host.setMode(folder, 0o700)
       }
-      try host.writeFile(path, bytes)
+      try host.replaceFile(path, bytes)
       try host.setMode(path, 0o600)
     } catch {
       throw Failure("open \(path): \(error.reason)")
