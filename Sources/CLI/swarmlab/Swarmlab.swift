@@ -51,8 +51,16 @@ struct Swarmlab: ParsableCommand {
       }
       var command = try parseVerbs(words)
       if let verb = command as? any ControlVerb { try run(verb) } else { try command.run() }
+      try Terminal.checkOutput()
     } catch let code as ExitCode {
+      do { try Terminal.checkOutput() } catch {
+        Terminal.complain("swarmlab: \(error)")
+        if code.isSuccess { exit(withError: ExitCode.failure) }
+      }
       exit(withError: code)
+    } catch let error as OutputFileError {
+      Terminal.complain("swarmlab: \(error)")
+      exit(withError: ExitCode.failure)
     } catch let error as LabError {
       Terminal.complain("swarmlab: \(error)")
       exit(withError: ExitCode(error.exitCode))

@@ -1,4 +1,5 @@
 import EngineTypes
+import NIOConcurrencyHelpers
 import OSSupport
 import SimBase
 
@@ -25,7 +26,20 @@ enum Terminal {
   private static func put(_ text: String, _ file: Int32) { put(Array(text.utf8), file) }
 
   /// Bytes on a descriptor, all of them unless nobody reads any more.
-  static func put(_ bytes: [UInt8], _ file: Int32) { _ = Files.writeAll(file, bytes) }
+  static func put(_ bytes: [UInt8], _ file: Int32) {
+    if Files.writeAll(file, bytes) { return }
+    let code = errno
+    if file == STDOUT_FILENO, code != EPIPE { outputFailure.withLockedValue { $0 = code } }
+  }
+
+  /// The error number of the last write to the standard output that failed.
+  private static let outputFailure: NIOLockedValueBox<Int32?> = NIOLockedValueBox(nil)
+
+  /// Throws, once, if some of the standard output could not be written.
+  static func checkOutput() throws(LabError) {
+    guard let code = outputFailure.withLockedValue({ $0.take() }) else { return }
+    throw .refused("cannot write the standard output: \(LabError.words(of: code)).")
+  }
 
   /// Rows with their columns aligned, three blanks apart, as docker prints tables.
   static func table(_ rows: [[String]]) {

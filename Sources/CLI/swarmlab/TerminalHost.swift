@@ -44,12 +44,15 @@ final class TerminalHost: CLIHost {
   }
 
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
-    do {
-      if let slash = path.lastIndex(of: "/"), slash != path.startIndex { try Files.makeFolder(String(path[..<slash])) }
-      try Files.write(bytes, to: path)
-    } catch {
+    do { try Files.makeFolder(Files.folder(of: path), mode: 0o777) } catch {
       throw FileTrouble(reason: TerminalHost.reason(error))
     }
+    do { try OutputFile(path: path).write(bytes) } catch { throw FileTrouble(reason: error.reason) }
+  }
+
+  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+    try makeFolder(Files.folder(of: path))
+    do { try OutputFile(path: path).replace(with: bytes) } catch { throw FileTrouble(reason: error.reason) }
   }
 
   func makeFolder(_ path: String) throws(FileTrouble) {
@@ -62,6 +65,7 @@ final class TerminalHost: CLIHost {
   }
 
   func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {
+    if OutputFile(path: path).isSpecial { return }
     if chmod(path, mode_t(mode)) != 0 { throw FileTrouble(reason: LabError.words(of: errno)) }
   }
 

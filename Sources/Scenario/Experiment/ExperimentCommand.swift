@@ -43,7 +43,8 @@ package struct ExperimentCommand: ParsableArguments {
     let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in
       path.map { ($0, text) }
     }
-    for (path, _) in files where host.isFolder(input.absolute(path)) || !host.isFolder(input.absolute(path + "/..")) {
+    for (path, _) in files where host.isFolder(host.absolute(path)) || !host.isFolder(parentFolder(host.absolute(path)))
+    {
       throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
     }
     let plans = try options.plans(input, isReal: isReal)
@@ -52,7 +53,7 @@ package struct ExperimentCommand: ParsableArguments {
       plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: opening)
     host.write(Array((json ? report.json.text + "\n" : report.text).utf8), to: .output)
     for (path, text) in files {
-      do { try host.writeFile(input.absolute(path), Array(report[keyPath: text].utf8)) } catch {
+      do { try host.writeFile(host.absolute(path), Array(report[keyPath: text].utf8)) } catch {
         throw ExperimentError.cannotTell("cannot write \(path): \(error.reason).")
       }
     }

@@ -55,6 +55,7 @@ struct ExperimentVerb: ParsableCommand {
       {
         try run($0, seeds: $1, input.recorded)
       }
+      try Terminal.checkOutput()
       if code != 0 { throw ExitCode(code) }
     } catch let error as ExperimentError {
       throw error.labError

@@ -87,7 +87,7 @@ extension LabVerb {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
       }
       // Open for reading too, a named pipe never lacks a reader.
-      let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o644)
+      let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
       if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
       return { lines in Terminal.put(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
     }

@@ -26,7 +26,7 @@ struct Report: ParsableCommand {
 
   func validate() throws {
     if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or say --json.") }
-    if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix) {
+    if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix), !OutputFile(path: file).isStream {
       throw ValidationError("'\(file)' does not end in .html, so a browser would not show it. Try \(file).html.")
     }
   }
@@ -38,11 +38,10 @@ struct Report: ParsableCommand {
     Terminal.progress("")
     guard let file else { return Terminal.put(history.json + [0x0A], STDOUT_FILENO) }
     let page = DashboardPage.report(history.json)
-    let path = Terminal.resolved(file)
-    try Files.write(page, to: path)
-    // It is for others to read, as far as the user's mask lets them.
-    chmod(path, 0o666 & ~umask(0))
+    let output = OutputFile(path: file)
+    try output.write(page)
     for remark in history.remarks { Terminal.complain(remark) }
+    if output.isStream { return }
     Terminal.say("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
   }
 }

@@ -24,7 +24,7 @@ struct StormVerb: ParsableCommand {
     let code = try command.conduct(say: Terminal.say) { report in
       let path = "storm-\(report.plan.seed).lab.md"
       if Files.exists(path) { return Terminal.say("not written: \(path) is there already") }
-      do throws(LabError) { try Files.write(Array(report.labFile.utf8), to: path, mode: 0o644) } catch {
+      do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {
         return Terminal.complain("not written: \(error)")
       }
       Terminal.say("written: `\(Terminal.program) lab run \(path)` fails in the same way")

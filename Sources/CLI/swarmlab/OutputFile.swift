@@ -1,0 +1,85 @@
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// A file that a verb writes for the user. No other file is touched, unlike by `Files.write`, which is for a lab's own.
+struct OutputFile {
+  let path: String
+
+  /// Whether the path leads to a pipe, a device or a socket.
+  var isSpecial: Bool { FileIdentity(at: path) != nil && !Files.isPlain(path) && !Files.isFolder(path) }
+
+  /// Whether the bytes go to a reader and not into a file of their own.
+  var isStream: Bool { isSpecial || standardStream != nil }
+
+  /// The standard output or error, if the path leads there.
+  private var standardStream: Int32? {
+    guard let identity = FileIdentity(at: path) else { return nil }
+    return [STDOUT_FILENO, STDERR_FILENO].first { FileIdentity(of: $0) == identity }
+  }
+
+  /// Writes as a shell's `>` does: through links and into pipes. A new file gets its mode from the umask.
+  func write(_ bytes: [UInt8]) throws(OutputFileError) {
+    // Opening it again would truncate what has been printed there.
+    if let stream = standardStream {
+      if !Files.writeAll(stream, bytes) { throw lastError }
+      return
+    }
+    try writeAndClose(openFile(O_TRUNC), bytes)
+  }
+
+  /// Writes a file that must not exist yet, and leaves none if that fails.
+  func create(with bytes: [UInt8]) throws(OutputFileError) {
+    let file = try openFile(O_EXCL)
+    do { try writeAndClose(file, bytes) } catch {
+      unlink(path)
+      throw error
+    }
+  }
+
+  /// Puts a file of mode 0600 there in one step, so that a failure leaves the old one. A pipe or a device is written to.
+  func replace(with bytes: [UInt8]) throws(OutputFileError) {
+    if isSpecial { return try write(bytes) }
+    var draft = Array((Files.folder(of: path) + "/.swarmlab-XXXXXX").utf8CString)
+    let file = mkstemp(&draft)
+    if file < 0 { throw lastError }
+    do throws(OutputFileError) {
+      try writeAndClose(file, bytes, synced: true)
+      if rename(draft, path) != 0 { throw lastError }
+    } catch {
+      unlink(draft)
+      throw error
+    }
+  }
+
+  private func openFile(_ flag: Int32) throws(OutputFileError) -> Int32 {
+    let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | flag, 0o666)
+    if file < 0 { throw lastError }
+    return file
+  }
+
+  private func writeAndClose(_ file: Int32, _ bytes: [UInt8], synced: Bool = false) throws(OutputFileError) {
+    guard Files.writeAll(file, bytes), !synced || fsync(file) == 0 else {
+      let error = lastError
+      close(file)
+      throw error
+    }
+    // A network file system may report a full disk only now.
+    if close(file) != 0 { throw lastError }
+  }
+
+  private var lastError: OutputFileError { OutputFileError(code: errno, path: path) }
+}
+
+/// Why a file of the user's could not be written.
+struct OutputFileError: Error, CustomStringConvertible {
+  let code: Int32
+  let path: String
+
+  var reason: String { LabError.words(of: code) }
+  var description: String { "cannot write \(path): \(reason). Name another file, or try again when that is put right." }
+}
