@@ -48,11 +48,4 @@ import Workloads
     engine.take(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
     #expect(state?.status == .exited && state?.exitCode == 137)
   }
-
-  @Test("a shared folder covers what is below it, and nothing beside it")
-  func shared() {
-    let settings = RealSettings(host: "", choice: .all, shared: ["/srv/app/"], owner: "")
-    let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
-    #expect(paths.filter(settings.shares) == ["/srv/app", "/srv/app/x"])
-  }
 }

@@ -60,9 +60,15 @@ struct RealOptions: ParsableArguments {
       throw LabError.refused(
         "\(host) is a node of a lab, and no real engine: unset DOCKER_HOST, or name one with --engine.")
     }
-    return RealSettings(
+    let settings = RealSettings(
       host: host, choice: containers == .real ? .all : RealChoice(patterns: realImage), shared: share,
       owner: kept?.owner ?? RealSettings.owner(of: folder.address))
+    let binds = BindPolicy(settings, labSockets: folder.folders.socketFolders)
+    for path in share where binds.exposesEngine(path) {
+      Terminal.complain(
+        "--share \(path) would expose the real engine: containers can bind only those parts of it that do not.")
+    }
+    return settings
   }
 
   private var usualEngine: String {

@@ -11,7 +11,9 @@ extension LabServer {
   /// Begins to run containers on a real engine.
   package func open(_ engine: RealEngine) {
     let server = NIOLoopBound(self, eventLoop: loop)
-    real = RealRuntime(engine, build: Build.identity, on: loop, log: { ProcessFacts.log($0) }) { [loop] node, report in
+    let labSockets = (try? LabFolders.current())?.socketFolders ?? []
+    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { ProcessFacts.log($0) }) {
+      [loop] node, report in
       loop.execute { server.value.gather(.real(node: node, report)) }
     }
     real?.showImages(dated: epoch) {}

@@ -108,7 +108,7 @@ import SimBase
   /// Its ID on the real engine, where it is made if it is not there.
   func made() async throws -> String {
     if let realID { return realID }
-    if let objection = plan.objection(engine.settings, on: node) { throw RealEngineError(objection) }
+    if let objection = plan.objection(runtime.binds, on: node) { throw RealEngineError(objection) }
     if plan.namespace == id {
       plugID = try await findOrMake(name + "-plug") { plan.plugRequest(image: try await runtime.plugImage.id()) }
     }

@@ -17,13 +17,11 @@ extension RealPlan {
   }
 
   /// Why it cannot be real; nil if it can.
-  func objection(_ settings: RealSettings, on node: RealNode) -> String? {
+  func objection(_ binds: BindPolicy, on node: RealNode) -> String? {
     let host = container.host.value
-    if let bind = container.mounts.first(where: { $0.kind == .bind && !settings.shares($0.source) }) {
-      return
-        "a real container may bind only what is shared with its lab, and \(bind.source) is not: use a volume, or make "
-        + "the lab with `--share FOLDER`"
-    }
+    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusal(toBind: $0.source) }
+    // Advice to share a folder helps only if that is all that stands in the way.
+    if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
     let capability = added.first { !RealPlan.harmless.contains($0) }

@@ -51,7 +51,7 @@ public struct RealRequest: Sendable {
   /// about images holds only once the node knows the real engine's.
   public static func verdict(on request: EngineRequest, at engine: Engine) -> Verdict? {
     guard let choice = engine.config.real else { return nil }
-    let parts = request.target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.map(String.init)
+    let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
     let query = Query(String(tail.dropFirst()))
     let (key, verb) = (parts.dropFirst().dropLast().joined(separator: "/"), parts.last ?? "")
@@ -102,6 +102,29 @@ public struct RealRequest: Sendable {
       return .simulate
     default: return nil
     }
+  }
+
+  /// Passes a `docker login` on, unless its registry is in the lab; nil for any other request.
+  ///
+  /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines` gives
+  /// the names and addresses of the lab's machines.
+  public static func verdict(onLogin request: EngineRequest, machines: () -> [String]) -> Verdict? {
+    guard request.method == "POST", request.pathParts == ["auth"] else { return nil }
+    let fields = (try? JSON.parse(request.body))?.fields ?? []
+    let server = fields.last { $0.key.lowercased() == "serveraddress" }?.value.string ?? ""
+    let address = server.replacing("https://", with: "").replacing("http://", with: "")
+    let name = String(address.prefix { $0 != "/" && $0 != ":" })
+    // A name without a dot is never looked up outside the lab.
+    if !name.isEmpty, !name.contains(".") || name.hasPrefix("127.") || machines().contains(name) { return nil }
+    let passed = EngineRequest("POST", "/auth", headers: request.headers.endToEnd, body: request.body)
+    return .pass(RealRequest(subject: .engine, request: passed, upgrade: nil))
+  }
+}
+
+extension EngineRequest {
+  /// The segments of its path, without the API version.
+  fileprivate var pathParts: [String] {
+    target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.map(String.init)
   }
 }
 

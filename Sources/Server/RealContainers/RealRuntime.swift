@@ -29,6 +29,7 @@ public struct RealNode: Sendable {
 /// swept away, so a removal, a node's crash, a killed lab and an engine that was gone for a while are all the same case.
 @RealActor public final class RealRuntime {
   let engine: RealEngine
+  let binds: BindPolicy
   let loop: any EventLoop
   let report: @Sendable (_ node: Int, RealReport) -> Void
   let log: @Sendable (String) -> Void
@@ -48,12 +49,15 @@ public struct RealNode: Sendable {
   /// How many containers start at a time: more only make an engine slower.
   private static let mostStarting = 6
 
-  /// A runtime that has yet to see its first picture. `build` tells this build of swarmlab from others.
+  /// A runtime that has yet to see its first picture. `build` tells this build of swarmlab from others, and
+  /// `labSockets` are the folders with the sockets of labs.
   public nonisolated init(
-    _ engine: RealEngine, build: String, on loop: any EventLoop, log: @escaping @Sendable (String) -> Void,
+    _ engine: RealEngine, build: String, labSockets: [String], on loop: any EventLoop,
+    log: @escaping @Sendable (String) -> Void,
     report: @escaping @Sendable (_ node: Int, RealReport) -> Void
   ) {
     (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
+    binds = BindPolicy(engine.settings, labSockets: labSockets)
     plugImage = PlugImage(engine, build: build)
     Task { @RealActor in for await work in inbox.stream { work() } }
   }

@@ -48,10 +48,4 @@ public struct RealSettings: Sendable, Equatable {
       $0.field("owner", owner)
     }
   }
-
-  /// Whether a path is in a shared folder.
-  func shares(_ path: String) -> Bool {
-    let parts = path.split(separator: "/")
-    return !parts.contains("..") && shared.contains { parts.starts(with: $0.split(separator: "/")) }
-  }
 }

@@ -75,6 +75,9 @@ public struct LabSockets: Sendable {
     var isKept: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
+  /// Whether the sockets here are this lab's. While a lab does not run, another of its name may take their place.
+  package func belong(to lab: LabFolder) -> Bool { Mark(at: markPath)?.isOf(lab) == true }
+
   private static func names(_ plan: LabPlan) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
   }
@@ -137,6 +140,11 @@ public struct LabSockets: Sendable {
     try Files.removeFile(markPath)
     return try Files.removeEmpty(folder)
   }
+}
+
+extension LabFolders {
+  /// Where the sockets of these labs are, and where those of the next ones will be.
+  package var socketFolders: [String] { [runtime] + labs.filter(\.isRunning).map(\.sockets.folder) }
 }
 
 /// Asks whether somebody listens on a unix socket.

@@ -1,6 +1,7 @@
 import Engine
 import EngineTypes
 import RealContainers
+import SimBase
 import SimKernel
 import Simulation
 import SwarmNode
@@ -37,8 +38,23 @@ extension RealHandle {
       }
     }
     verdict = { request, node in
-      guard node < box.world.plan.nodes.count, box.world[HostID(node)].isUp else { return nil }
+      let isPlanned = node < box.world.plan.nodes.count
+      if isPlanned, !box.world[HostID(node)].isUp { return nil }
+      // Also on the laptop, whose containers are simulated: its client has the same config.json.
+      if let login = RealRequest.verdict(onLogin: request, machines: { box.world.machineNamesAndAddresses }) {
+        return login
+      }
+      if !isPlanned { return nil }
       return RealRequest.verdict(on: request, at: box.world.node(HostID(node)).engine)
+    }
+  }
+}
+
+extension World {
+  fileprivate var machineNamesAndAddresses: [String] {
+    hosts.flatMap { host in
+      let engine = node(host).engine
+      return [plan.nodes[host.index].name, engine.hostname] + (engine.config.address.map { [$0.description] } ?? [])
     }
   }
 }

@@ -1,0 +1,124 @@
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Decides which paths a real container may bind: those in a shared folder that do not expose the real engine.
+///
+/// Whoever reaches the engine's socket is root on its machine, and a lab's sockets lead to that engine too. Links and
+/// mounts are followed on this machine; for an engine on another one, only the usual paths are known.
+public struct BindPolicy: Sendable {
+  /// Why a path cannot be bound.
+  struct Refusal {
+    let message: String
+    /// Whether no `--share` would allow it.
+    let isFinal: Bool
+  }
+
+  private let shared: [String]
+  /// Sockets, and folders all of whose content counts as one.
+  private let ownPaths: [String]
+
+  /// `/proc` has the root folder of every process.
+  private static let systemPaths: [String] =
+    ["/proc"]
+    + ["/run/", "/var/run/"].flatMap { run in ["docker.sock", "docker", "containerd", "podman"].map { run + $0 } }
+  private static let socketNames: [Substring] = ["docker.sock", "containerd.sock", "podman.sock"]
+
+  /// The policy of a lab. `labSockets` are the folders with the sockets of labs.
+  public init(_ settings: RealSettings, labSockets: [String]) {
+    shared = settings.shared
+    let isUnix = settings.host.hasPrefix("unix://")
+    ownPaths = labSockets + (isUnix ? [String(settings.host.dropFirst("unix://".count))] : [])
+  }
+
+  /// Nil if the path may be bound.
+  func refusal(toBind source: String) -> Refusal? {
+    if source.split(separator: "/").contains("..") {
+      return Refusal(message: "a real container cannot bind \(source): write the path without `..`", isFinal: true)
+    }
+    if exposesEngine(source) {
+      return Refusal(
+        message: "a real container cannot bind \(source), which would give it control of the real engine and its "
+          + "machine: leave that mount out, or keep its image simulated", isFinal: true)
+    }
+    if isShared(source) { return nil }
+    return Refusal(
+      message: "a real container may bind only what is shared with its lab, and \(source) is not, or is a link out of "
+        + "it: use a volume, or make the lab with `--share \(source.shellWord)`", isFinal: false)
+  }
+
+  private func isShared(_ path: String) -> Bool {
+    let targets = shared.map(\.resolvingLinks)
+    return (shared + targets).contains(where: path.isWithin) && targets.contains(where: path.resolvingLinks.isWithin)
+  }
+
+  /// Whether a container that binds this path could reach a container engine through it.
+  public func exposesEngine(_ path: String) -> Bool {
+    let target = path.resolvingLinks
+    let protected = protectedPaths.flatMap { [$0, $0.resolvingLinks] }
+    for spelling in [path, target] {
+      if Self.socketNames.contains(spelling.segments.last ?? "") { return true }
+      if protected.contains(where: { $0.isWithin(spelling) || spelling.isWithin($0) }) { return true }
+    }
+    // A bind mount shows the same folder under another name, and a container's bind includes the mounts below it.
+    let identities = protectedPaths.flatMap(\.resolvingLinks.lineage).compactMap(FileIdentity.init(at:))
+    let shown = [target] + Self.mountPoints.filter { $0.isWithin(target) }
+    if shown.compactMap(FileIdentity.init(at:)).contains(where: identities.contains) { return true }
+    let linked = protectedPaths.filter(Self.isHardLinkedSocket).compactMap(FileIdentity.init(at:))
+    return !linked.isEmpty && Self.folder(target, holdsAnyOf: linked)
+  }
+
+  private var protectedPaths: [String] {
+    let runtimeFolders = Files.names(in: "/run/user").map { "/run/user/" + $0 }
+    let runtime = ProcessFacts.environment("XDG_RUNTIME_DIR").map { [$0] } ?? []
+    let rootless = (runtimeFolders + runtime).flatMap { [$0 + "/docker.sock", $0 + "/podman/podman.sock"] }
+    let home = ProcessFacts.environment("HOME") ?? "/root"
+    let desktop = [home + "/.docker/run/docker.sock", home + "/.docker/desktop/docker.sock"]
+    return ownPaths + Self.systemPaths + (rootless + desktop).filter(Files.exists)
+  }
+
+  private static var mountPoints: [String] {
+    let table = String(decoding: (try? Files.read("/proc/self/mounts")) ?? [], as: UTF8.self)
+    return table.split(separator: "\n").compactMap { line in
+      line.split(separator: " ").dropFirst().first.map { String($0).replacing("\\040", with: " ") }
+    }
+  }
+
+  private static func isHardLinkedSocket(_ path: String) -> Bool {
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK && facts.st_nlink > 1
+  }
+
+  /// Searches without following symbolic links, which lead elsewhere in a container.
+  private static func folder(_ path: String, holdsAnyOf sockets: [FileIdentity]) -> Bool {
+    var facts = stat()
+    if lstat(path, &facts) != 0 { return false }
+    if facts.st_mode & S_IFMT == S_IFSOCK { return FileIdentity(at: path).map(sockets.contains) == true }
+    if facts.st_mode & S_IFMT != S_IFDIR { return false }
+    return Files.allNames(in: path).contains { folder(path + "/" + $0, holdsAnyOf: sockets) }
+  }
+}
+
+extension String {
+  fileprivate var segments: [Substring] { split(separator: "/").filter { $0 != "." } }
+
+  fileprivate func isWithin(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
+
+  /// The root, each folder on the way, and the path itself.
+  fileprivate var lineage: [String] { (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") } }
+
+  /// The path with its links followed, as far as it exists.
+  fileprivate var resolvingLinks: String {
+    for (count, start) in lineage.enumerated().reversed() {
+      guard let found = realpath(start, nil) else { continue }
+      defer { free(found) }
+      return "/" + (String(cString: found).segments + segments.dropFirst(count)).joined(separator: "/")
+    }
+    return self
+  }
+}

@@ -1,0 +1,63 @@
+"""mock_engine.py SOCKET LOG: stands in for a real engine. It has the image `app`, knows one password, and starts nothing.
+
+Each request becomes a line of LOG, which is created once the socket listens. It ends with the process that started it.
+"""
+
+import json
+import os
+import platform
+import re
+import socketserver
+import sys
+from http.server import BaseHTTPRequestHandler
+
+IMAGE = {"Id": "sha256:" + "a" * 64, "RepoTags": ["app:latest"], "Config": {"Cmd": ["app"]}}
+ARCHITECTURE = "amd64" if platform.machine() == "x86_64" else "arm64"
+
+
+def response(path, query, body):
+    if path == "/version":
+        return 200, {"ApiVersion": "1.51", "Os": "linux", "Arch": ARCHITECTURE}
+    if path == "/auth":
+        if json.loads(body)["password"] == "right":
+            return 200, {"Status": "Login Succeeded"}
+        return 401, {"message": "unauthorized: incorrect username or password"}
+    if path == "/images/json":
+        return 200, [] if "filters" in query else [IMAGE]
+    if path in ("/containers/json", "/volumes"):
+        return 200, []
+    if path in ("/images/app:latest/json", f"/images/{IMAGE['Id']}/json"):
+        return 200, IMAGE
+    if path.endswith("/tag") or "fromSrc" in query:
+        return 200, {"status": "sha256:" + "b" * 64}
+    if path == "/containers/create":
+        return 201, {"Id": "c" * 64}
+    return 404, {"message": "the mock engine starts nothing"}
+
+
+class Handler(BaseHTTPRequestHandler):
+    def log_message(self, *_):
+        pass
+
+    def answer(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        path, _, query = re.sub(r"^/v1\.\d+", "", self.path).partition("?")
+        with open(sys.argv[2], "a") as log:
+            print(self.command, path, body.decode() if body.startswith(b"{") else "", file=log)
+        status, document = response(path, query, body)
+        text = json.dumps(document).encode()
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", len(text))
+        self.end_headers()
+        self.wfile.write(text)
+
+    do_GET = do_POST = do_DELETE = answer
+
+
+parent = os.getppid()
+with socketserver.ThreadingUnixStreamServer(sys.argv[1], Handler) as server:
+    server.timeout = 1
+    open(sys.argv[2], "w").close()
+    while os.getppid() == parent:
+        server.handle_request()

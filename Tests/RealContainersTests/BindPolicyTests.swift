@@ -1,0 +1,43 @@
+import Engine
+import Foundation
+import Testing
+
+@testable import RealContainers
+
+@Suite struct BindPolicyTests {
+  private func policy(sharing shared: [String], host: String = "unix:///srv/engine/api") -> BindPolicy {
+    BindPolicy(RealSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
+  }
+
+  @Test("a shared folder covers what is below it, and nothing beside it") func shared() {
+    let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
+    #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusal(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
+  }
+
+  @Test(
+    "what leads to an engine is refused whatever is shared, without advice to share it",
+    arguments: [
+      "/", "/var", "/run", "/var/run/", "/var/run/docker.sock", "//run/./docker.sock", "/run/containerd/x", "/srv",
+      "/srv/engine", "/srv/engine/api", "/srv/labs/lab/manager1.sock", "/proc/1/root", "/home/far/docker.sock",
+      "/srv/app/../engine",
+    ])
+  func sockets(path: String) throws {
+    for shared in [[], ["/"], [path]] {
+      #expect(try !#require(policy(sharing: shared).refusal(toBind: path)).message.contains("--share"))
+    }
+  }
+
+  @Test("links count by where they lead") func links() throws {
+    let root = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
+    defer { try? FileManager.default.removeItem(atPath: root) }
+    for folder in ["share/data", "engine", "private"] {
+      try FileManager.default.createDirectory(atPath: "\(root)/\(folder)", withIntermediateDirectories: true)
+    }
+    for (link, target) in ["alias": "engine", "share/up": "..", "share/out": "../private", "share/in": "data"] {
+      try FileManager.default.createSymbolicLink(atPath: "\(root)/\(link)", withDestinationPath: target)
+    }
+    let policy = policy(sharing: [root + "/share"], host: "unix://\(root)/alias/api")
+    let verdicts = ["engine", "share/up", "share/out", "share/in"].map { policy.refusal(toBind: "\(root)/\($0)") }
+    #expect(verdicts.map(\.?.isFinal) == [true, true, false, nil])
+  }
+}

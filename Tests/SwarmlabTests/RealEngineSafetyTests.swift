@@ -1,0 +1,53 @@
+import Foundation
+import Testing
+
+/// What a lab asks of its real engine, which is a mock here. Real containers need Linux.
+@Suite(.enabled(if: Command.has("python3") && FileManager.default.fileExists(atPath: "/proc/self")))
+struct RealEngineSafetyTests {
+  private func lines(of script: String) throws -> [String] {
+    try Command().script(
+      """
+      mkdir -p share/engine share/data other; export DOCKER_HOST=unix://$HOME/share/engine/api
+      python3 \(Command.repository)/Tests/Clients/mock_engine.py share/engine/api requests &
+      for _ in $(seq 3000); do [ -e requests ] || sleep 0.1; done
+      up() { swarmlab up --workers 0 --containers real "$@" >&2; }
+      trap 'swarmlab down >&2' EXIT
+
+      """ + script
+    ).lines
+  }
+
+  @Test("no shared folder exposes the engine's socket, and only a harmless --share is advised") func binds() throws {
+    let found = try lines(
+      of: """
+        ln -s ../engine share/data/link; up --share "$HOME/share" --share /var/run --share "$HOME/run"
+        try() { (docker run -d "$@" app 2>&1 || true) | grep -oE 'control of the real|--share [^`]*|options for|starts nothing'; }
+        for path in /var/run/docker.sock /run "$HOME/share" "$HOME/share/data/link" "$HOME/run/swarmlab/lab"; do
+          try -v "$path:/x"
+        done
+        try --mount "type=bind,src=$HOME/share/engine/api,dst=/x"
+        try --mount "dst=/x,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=$HOME/share/engine"
+        try -v "$HOME/other:/x" | sed "s|$HOME||"
+        try -v "$HOME/share/data:/x"
+        grep -o '"Source":"[^"]*' requests | sed "s|.*$HOME||"
+        """)
+    #expect(
+      found == Array(repeating: "control of the real", count: 6) + [
+        "options for", "--share /other", "starts nothing", "/share/data",
+      ])
+  }
+
+  @Test("a login is checked by the real engine, unless its registry is in the lab") func login() throws {
+    let found = try lines(
+      of: """
+        up
+        login() { echo "$1" | docker login -u me --password-stdin $2 >/dev/null 2>&1 && echo accepted || echo refused; }
+        login right registry.example.com; cp .docker/config.json good
+        login wrong registry.example.com; login wrong
+        DOCKER_HOST=unix://$XDG_RUNTIME_DIR/swarmlab/lab/host.sock login wrong registry.example.com
+        login right localhost:5000; login right 192.168.99.100:5000
+        cmp good .docker/config.json; grep -c 'POST /auth' requests
+        """)
+    #expect(found == ["accepted", "refused", "refused", "refused", "refused", "refused", "4"])
+  }
+}
