@@ -58,6 +58,7 @@ package final class LiveBackend: ClusterBackend {
   }
 
   private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachable) -> any EngineExchange {
+    if plan.isConfined, !folder.sockets.belong(to: folder) { throw EngineUnreachable(reason: "the lab does not run") }
     let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
     exchanges = exchanges.filter { $0.end == nil } + [exchange]
     return exchange
