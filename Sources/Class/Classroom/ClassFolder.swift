@@ -1,5 +1,6 @@
 import LabClient
 import LabStore
+import LiveBackend
 import OSSupport
 
 #if canImport(Darwin)
@@ -19,13 +20,37 @@ package struct ClassFolder: Sendable {
     labs = LabFolders(state: server.address + "/labs", runtime: folders.runtime)
   }
 
-  package var recordPath: String { server.address + "/class.json" }
-  package var exists: Bool { Files.exists(recordPath) }
+  var recordFile: MirroredFile { MirroredFile(path: server.address + "/class.json") }
+  /// Whether there is a class, be it one that has lost its record.
+  package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
+
+  /// The numbers of the students of whom there is a lab or results.
+  var storedNumbers: Set<Int> {
+    let names = Files.names(in: labs.state).filter { $0.hasPrefix("student") }
+    return Set(names.compactMap { Int($0.dropFirst("student".count).prefix { $0 != "." }) })
+  }
 
   /// The names of all classes beside this one.
   package var knownNames: [String] { Files.names(in: server.folders.state) }
 
   package func lab(of number: Int) -> LabFolder { labs.lab("student\(number)") }
+
+  /// Repairs what has a copy, brings it to this build's format, and returns what the teacher should know of that.
+  /// The caller holds the class.
+  package func repair(_ record: ClassRecord) throws(LabError) -> [String] {
+    let files = [recordFile] + record.students.map { StudentResults.file(of: lab(of: $0.number)) }
+    var damagedPaths: [String] = []
+    for file in files { if let path = try file.read().damagedPath { damagedPaths.append(path) } }
+    try record.write(to: self)
+    try labs.prepare()
+    for student in record.students {
+      let lab = lab(of: student.number)
+      try StudentResults.update(of: lab) { results in
+        if StudentLabRepair.isLost(lab, results) { results.add(notice: StudentLabRepair.missingLabNotice) }
+      }
+    }
+    return damagedPaths.map { "\($0) was damaged or missing, and has been repaired." }
+  }
 
   /// Ends the server and all labs, also those that a killed server has left running.
   package func stop() throws(LabError) {

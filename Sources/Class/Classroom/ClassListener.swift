@@ -14,7 +14,7 @@ import TLS
 
 /// The class's port, with or without TLS.
 final class ClassListener {
-  private let classroom: Classroom
+  let classroom: Classroom
   private let gateway: Gateway
   private let tls: TLSContext?
   private let limiter: ConnectionLimiter
@@ -63,6 +63,7 @@ final class ClassListener {
   /// Hangs up on everybody, and succeeds when no lab is being started any more.
   func close() -> EventLoopFuture<Void> {
     socket?.close(promise: nil)
+    classroom.restoreRecord()
     for channel in clients.values.flatMap(\.values) { channel.close(promise: nil) }
     return .andAllComplete(classroom.labs.values.map(\.idle), on: classroom.loop)
   }

@@ -41,6 +41,7 @@ package struct ClassProcess {
     loop.scheduleRepeatedAsyncTask(initialDelay: .seconds(3), delay: .seconds(3)) { [folder] _ in
       // The folder was removed by hand, and no verb finds this process any more.
       if hold.isAbandoned { kill(getpid(), SIGTERM) }
+      listener.value.classroom.restoreRecord()
       return loop.offload { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
     }
     hold.note(.running)

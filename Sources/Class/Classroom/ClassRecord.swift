@@ -1,6 +1,8 @@
 import Control
 import Crypto
 import EngineTypes
+import LabStore
+import LiveBackend
 import OSSupport
 import SimBase
 
@@ -15,8 +17,6 @@ package struct ClassRecord: Sendable {
     /// Opens only the student's published ports. The pages there can read their own address.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
-
-  package static let format: Int64 = 1
 
   package var listen: ListenAddress = ListenAddress()
   /// Where students reach the class, if that is not where it listens. It ends in a slash.
@@ -43,9 +43,15 @@ package struct ClassRecord: Sendable {
     return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
   }
 
-  mutating func addStudent(named name: String) -> Student {
-    lastNumber += 1
-    let student = Student(number: lastNumber, name: name, key: Self.newKey(length: 28))
+  /// A number of which the folder has no files, even if this record was put back from an old backup.
+  func nextNumber(in folder: ClassFolder) -> Int {
+    let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0
+    return max(lastNumber, highest) + 1
+  }
+
+  mutating func addStudent(named name: String, number: Int) -> Student {
+    lastNumber = number
+    let student = Student(number: number, name: name, key: Self.newKey(length: 28))
     students.append(student)
     return student
   }
@@ -57,13 +63,11 @@ package struct ClassRecord: Sendable {
   // MARK: The file
 
   package init(reading folder: ClassFolder) throws(LabError) {
-    let stored = (try? JSON.parse(Files.read(folder.recordPath))) ?? .null
-    if let format = stored["format"].int, format > Self.format {
-      throw .refused("\(folder.recordPath) is of format \(format), which a later swarmlab wrote. Use that version.")
-    }
+    let stored = try folder.recordFile.read().content ?? .null
     let damage = LabError.refused(
-      "\(folder.recordPath) cannot be read as a class. Put it back from a copy; `swarmlab class down` removes the class."
-    )
+      "\(folder.recordFile.path) is damaged or missing, and no copy can take its place, so nobody's link is known. Put it "
+        + "back from a backup, or begin another class with `swarmlab class up --name OTHER`. The students' labs and "
+        + "results stay in \(folder.labs.state).")
     func key(_ value: JSON) throws(LabError) -> String {
       guard let key = value.string, key.count >= 10 else { throw damage }
       return key
@@ -80,6 +84,9 @@ package struct ClassRecord: Sendable {
       guard let number = student["number"].int, let name = student["name"].string else { throw damage }
       self.students.append(Student(number: Int(number), name: name, key: try key(student["key"])))
     }
+    // Format 1 has no checksum, and a changed digit must not lead a student to another's lab.
+    let numbers = Set(self.students.map(\.number))
+    if numbers.count < students.count || numbers.contains(where: { $0 < 1 || $0 > lastNumber }) { throw damage }
   }
 
   package func write(to folder: ClassFolder) throws(LabError) {
@@ -87,12 +94,12 @@ package struct ClassRecord: Sendable {
       ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key)] as JSON
     }
     let stored: JSON = [
-      "format": .int(Self.format), "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,
+      "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,
       "tls": tls.map { .strings([$0.certificate, $0.key]) } ?? .null, "seats": .int(Int64(seats)),
       "lessonPaths": .strings(lessonPaths), "lesson": .string(lesson), "open": .bool(isOpen),
       "joinKey": .string(joinKey), "teacherKey": .string(teacherKey), "lastNumber": .int(Int64(lastNumber)),
       "students": .array(students),
     ]
-    try Files.write(Array((stored.text + "\n").utf8), to: folder.recordPath)
+    try folder.recordFile.write(stored)
   }
 }

@@ -1,4 +1,5 @@
 import EngineTypes
+import LabStore
 import LiveBackend
 import OSSupport
 
@@ -6,17 +7,34 @@ import OSSupport
 package struct ClassReport: Sendable {
   package let rows: [(student: ClassRecord.Student, results: StudentResults)]
   private let record: ClassRecord
+  private let folder: ClassFolder
 
   package init(_ record: ClassRecord, in folder: ClassFolder) {
     self.record = record
+    self.folder = folder
     rows = record.students.map { ($0, StudentResults(of: folder.lab(of: $0.number))) }
   }
 
-  /// `extra` gives more fields for a student.
-  package func json(extra: (ClassRecord.Student) -> JSON = { _ in [:] }) -> JSON {
+  /// Losses and damage, a line each, for the teacher's terminal.
+  package var problems: [String] {
+    let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
+    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.lab(of:))
+    let ownerless = unknown.filter(\.hasContent).map {
+      "\($0.address) is the lab of a student whom class.json does not name. It and its results are given to nobody."
+    }
+    let damagedPath = (try? folder.recordFile.read())?.damagedPath
+    let ofRecord = damagedPath.map { ["\($0) is damaged or missing; the next start of the class repairs it."] } ?? []
+    return ofRecord + ofStudents + ownerless
+  }
+
+  /// `extra` gives more fields for a student, and `startFailure` why that student's lab does not run.
+  package func json(
+    extra: (ClassRecord.Student) -> JSON = { _ in [:] }, startFailure: (ClassRecord.Student) -> String? = { _ in nil }
+  ) -> JSON {
     let students = rows.map { student, results in
       JSON.merging(
-        ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student))
+        ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student),
+        ["problem": results.problem(after: startFailure(student))])
     }
     return [
       "joinURL": .string(record.joinURL), "open": .bool(record.isOpen), "seats": .int(Int64(record.seats)),
@@ -31,6 +49,7 @@ package struct ClassReport: Sendable {
       // A spreadsheet would make a number of `007` and a date of `3/4`.
       let isNumeric = student.name.first?.isNumber == true || Double(student.name) != nil
       let name = ((isNumeric ? "'" : "") + student.name).csvCell
+      if results.isIncomplete { lines.append(name + ",,,lost,,,\(StudentResults.lossNotice.csvCell)") }
       if results.exercises.isEmpty { lines.append(name + ",\(results.lesson.csvCell),,,,,") }
       for exercise in results.exercises {
         let cells = [
@@ -41,6 +60,14 @@ package struct ClassReport: Sendable {
       }
     }
     return lines.joined(separator: "\r\n") + "\r\n"
+  }
+}
+
+extension StudentResults {
+  /// The field `problem` of the student's page and of the roster.
+  func problem(after startFailure: String?) -> JSON {
+    let sentences = (startFailure.map { [$0] } ?? []) + problems
+    return sentences.isEmpty ? .null : .string(sentences.joined(separator: " "))
   }
 }
 

@@ -30,12 +30,28 @@ final class Classroom {
   func update<Result>(_ change: (inout ClassRecord) -> Result) throws(Refusal) -> Result {
     var changed = record
     let result = change(&changed)
-    do { try changed.write(to: folder) } catch {
+    try store { try changed.write(to: folder) }
+    record = changed
+    return result
+  }
+
+  /// Writes the record again if its files were damaged or removed while the class runs.
+  func restoreRecord() {
+    guard let reading = try? folder.recordFile.read(), reading.content == nil || reading.damagedPath != nil,
+      Files.isFolder(folder.server.address)
+    else { return }
+    do {
+      try record.write(to: folder)
+      ProcessFacts.log(
+        "\(reading.damagedPath ?? folder.recordFile.path) was damaged or missing, and has been repaired.")
+    } catch { ProcessFacts.log("\(error)") }
+  }
+
+  private func store(_ write: () throws -> Void) throws(Refusal) {
+    do { try write() } catch {
       ProcessFacts.log("\(error)")
       throw Refusal(500, "the class cannot be stored; its log says why")
     }
-    record = changed
-    return result
   }
 
   // MARK: Students
@@ -52,7 +68,9 @@ final class Classroom {
     if record.students.count >= record.seats {
       throw Refusal(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
-    let student = try update { $0.addStudent(named: name) }
+    let number = record.nextNumber(in: folder)
+    try store { try StudentResults.create(for: folder.lab(of: number)) }
+    let student = try update { $0.addStudent(named: name, number: number) }
     add(student).start()
     return student
   }

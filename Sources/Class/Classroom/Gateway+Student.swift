@@ -2,6 +2,7 @@ import Dashboard
 import EngineTypes
 import HTTP
 import LabStore
+import LiveBackend
 import NIOCore
 
 /// A student's routes: those of the lab's dashboard, and two that work when the lab does not.
@@ -20,7 +21,8 @@ extension Gateway {
     case ("GET", "about"):
       client.answer(json: [
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
-        "sites": .string("../../site/\(lab.student.siteKey)/"), "problem": lab.problem.map(JSON.string) ?? .null,
+        "sites": .string("../../site/\(lab.student.siteKey)/"),
+        "problem": StudentResults(of: lab.folder).problem(after: lab.startFailure),
       ])
     case ("POST", "lesson"):
       let lesson = try request.object["id"].isNull ? classroom.presentLesson(of: lab) : lesson(in: request)

@@ -47,10 +47,9 @@ extension Gateway {
   private func roster(_ report: ClassReport) -> JSON {
     let students = report.json { [self] student in
       let lab = classroom.labs[student.number]
-      return [
-        "lab": .string("../../lab/\(student.key)/"), "online": .bool(lab?.pageCount ?? 0 > 0),
-        "problem": lab?.problem.map(JSON.string) ?? .null,
-      ]
+      return ["lab": .string("../../lab/\(student.key)/"), "online": .bool(lab?.pageCount ?? 0 > 0)]
+    } startFailure: { [self] student in
+      classroom.labs[student.number]?.startFailure
     }
     return .merging(
       students,

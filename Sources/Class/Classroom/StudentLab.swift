@@ -32,8 +32,8 @@ final class StudentLab {
   private var lastJob: EventLoopFuture<Void>
   private var jobCount: Int = 0
   private var isRemoved: Bool = false
-  private var startFailure: String?
-  private var crashNoticeEnd: NIODeadline = .distantPast
+  /// Why the lab does not run; for the student and the teacher.
+  private(set) var startFailure: String?
   /// The lesson for a lab that is not there.
   private let presentLesson: (StudentLab) -> ClassLesson
 
@@ -48,21 +48,19 @@ final class StudentLab {
   /// Succeeds when no job is left.
   var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
 
-  /// Why the lab does not run, or what has lately happened to it; for the student and the teacher.
-  var problem: String? {
-    if let startFailure { return startFailure }
-    if crashNoticeEnd < .now() { return nil }
-    return "The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone."
-  }
-
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, and starts the lab if it does not run.
   func call(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
+      let sockets = folder.sockets
+      // The folder that the lab names may have gone to another class's lab, or its name may be damaged.
+      if !sockets.belong(to: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
       // A file of the editor is one message.
-      ClientBootstrap(group: loop).channelOption(.writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20))
-        .connect(unixDomainSocketPath: folder.sockets[keyPath: socket])
+      return ClientBootstrap(group: loop).channelOption(
+        .writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20)
+      )
+      .connect(unixDomainSocketPath: sockets[keyPath: socket])
     }
     return idle.assumeIsolated().flatMap { connect() }
       .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
@@ -81,14 +79,11 @@ final class StudentLab {
       startFailure = failure
       return loop.makeFailedFuture(Refusal(503, failure))
     }
-    if !folder.crashes.isEmpty { crashNoticeEnd = .now() + .minutes(2) }
     let lesson = presentLesson(self)
     return run { folder in
-      if !Files.exists(folder.formedPath) { return try Self.make(folder, for: lesson) }
-      if Self.isOverDiskLimit(folder) { throw Self.diskRefusal }
-      folder.awaitEnd()
-      guard let hold = try folder.take(under: folder.folders.lock()) else { return }
-      try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: { _ in })
+      if StudentLabRepair.hasLab(in: folder) { return try Self.resume(folder, for: lesson) }
+      let isLost = StudentLabRepair.isLost(folder, StudentResults(of: folder))
+      try Self.make(folder, for: lesson, notice: isLost ? StudentLabRepair.missingLabNotice : nil)
     }
   }
 
@@ -96,7 +91,6 @@ final class StudentLab {
   func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
     // Also one that is still starting, and would keep this job waiting.
     folder.send(SIGKILL)
-    crashNoticeEnd = .distantPast
     return run { try Self.make($0, for: lesson) }
   }
 
@@ -106,7 +100,7 @@ final class StudentLab {
     defer { isRemoved = true }
     return run { folder in
       _ = try folder.clear()
-      try Files.removeFile(StudentResults.path(of: folder))
+      try StudentResults.remove(of: folder)
     }
   }
 
@@ -121,11 +115,25 @@ final class StudentLab {
   private static let diskRefusal: Refusal = Refusal(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
-  private static func make(_ folder: LabFolder, for lesson: ClassLesson) throws {
+  private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
+    if isOverDiskLimit(folder) { throw diskRefusal }
+    folder.awaitEnd()
+    // Its next start notes anew where its sockets are.
+    if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
+    guard let hold = try folder.take(under: folder.folders.lock()) else { return }
+    let repair = StudentLabRepair(folder: folder, lesson: lesson)
+    try repair.run()
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.notify)
+  }
+
+  private static func make(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
     var plan = lesson.plan
     plan.name = folder.name
     try lesson.lesson.startAfresh(in: folder, plan: plan) {
-      try StudentResults.update(of: folder) { $0.begin(lesson.lesson) }
+      try StudentResults.update(of: folder) { results in
+        results.begin(lesson.lesson)
+        if let notice { results.add(notice: notice) }
+      }
     }
   }
 

@@ -48,13 +48,27 @@ package struct Lesson: Equatable, Sendable {
     guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
     let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
     let present = isAtHand ? try? LabDocument(SavedText(Files.read(path))) : nil
-    guard let document = present ?? (try? LabDocument(kept["text"].string ?? "")) else { return nil }
+    guard let document = present ?? Self.document(in: kept, at: path) else { return nil }
     self.init(document, at: path)
+  }
+
+  /// The lab's copy; nil if it is damaged. Those of earlier builds and of saved labs have no checksum.
+  private static func document(in kept: JSON, at path: String) -> LabDocument? {
+    guard let text = kept["text"].string else { return nil }
+    if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
+    return try? LabDocument(text)
+  }
+
+  private static func checksum(of text: String, at path: String) -> String {
+    String(FNV.hash(path + "\0" + text), radix: 16)
   }
 
   /// Makes it the lesson that a lab knows.
   package func remember(in folder: LabFolder) throws(LabError) {
-    let kept: JSON = ["path": .string(path), "text": .string(document.source.text)]
+    let text = document.source.text
+    let kept: JSON = [
+      "path": .string(path), "text": .string(text), "checksum": .string(Self.checksum(of: text, at: path)),
+    ]
     try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
   }
 

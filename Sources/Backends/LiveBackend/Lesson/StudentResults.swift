@@ -1,3 +1,4 @@
+import Control
 import EngineTypes
 import LabStore
 import OSSupport
@@ -33,12 +34,36 @@ package struct StudentResults: Equatable, Sendable {
   package var activeAt: Int64?
   /// Those of all lessons that the student has had.
   package var exercises: [Exercise] = []
+  /// Whether earlier results were lost, with the file and its copy.
+  package private(set) var isIncomplete: Bool = false
+  /// What has happened to the present lab: crashes, damage and losses.
+  private var notices: [String] = []
 
-  package static func path(of folder: LabFolder) -> String { folder.address + ".results" }
+  package static let lossNotice: String = "Earlier results are lost: their file was damaged or missing."
+  private static let mostNotices: Int = 8
 
-  /// Empty where there are none yet.
-  package init(of folder: LabFolder) {
-    guard let stored = try? JSON.parse(Files.read(Self.path(of: folder))) else { return }
+  /// What the student and the teacher must be told.
+  package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
+
+  package static func file(of folder: LabFolder) -> MirroredFile { MirroredFile(path: folder.address + ".results") }
+
+  /// Writes the empty results of a student who joins. From then on, their absence is a loss.
+  package static func create(for folder: LabFolder) throws(LabError) {
+    try file(of: folder).write(StudentResults().stored)
+  }
+
+  private init() {}
+
+  package init(of folder: LabFolder) { self.init((try? Self.file(of: folder).read())?.content, of: folder) }
+
+  private init(_ stored: JSON?, of folder: LabFolder) {
+    guard let stored, Self.hasAllFields(stored) else {
+      isIncomplete = true
+      if let lesson = Lesson(of: folder) { begin(lesson) }
+      return
+    }
+    isIncomplete = stored["incomplete"] == true
+    notices = stored["notices"].strings
     (lessonID, lesson) = (stored["lessonID"].string ?? "", stored["lesson"].string ?? "")
     (section, lastCommand) = (stored["section"].string ?? "", stored["lastCommand"].string ?? "")
     (failingExercise, activeAt) = (stored["failingExercise"].string ?? "", stored["activeAt"].int)
@@ -48,6 +73,21 @@ package struct StudentResults: Equatable, Sendable {
         checkCount: Int($0["checks"].int ?? 0), usedSolution: $0["usedSolution"] == true,
         failure: $0["failure"].string ?? "")
     }
+  }
+
+  /// The only check that a file of format 1 allows.
+  private static func hasAllFields(_ stored: JSON) -> Bool {
+    guard let exercises = stored["exercises"].array, stored["lessonID"].string != nil, stored["lesson"].string != nil
+    else { return false }
+    return exercises.allSatisfy { exercise in
+      ["lesson", "name", "checks", "usedSolution"].allSatisfy { !exercise[$0].isNull }
+        && ["passed", "failed", "not checked"].contains(exercise["result"].string)
+    }
+  }
+
+  private var stored: JSON {
+    let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .strings(notices))]
+    return .object((json.fields ?? []) + own)
   }
 
   package var json: JSON {
@@ -65,20 +105,43 @@ package struct StudentResults: Equatable, Sendable {
     ]
   }
 
-  /// Changes the file under a lock: each open page has a process that may do so.
+  /// Changes the file under a lock, since each open page has a process that may do so. That also repairs it.
   package static func update(of folder: LabFolder, _ change: (inout StudentResults) -> Void) throws(LabError) {
-    let lock = try FileLock(waitingFor: folder.address)
+    // Without the lab's folder there is no page either.
+    let lock = Files.isFolder(folder.address) ? try FileLock(waitingFor: folder.address) : nil
     defer { withExtendedLifetime(lock) {} }
-    let before = StudentResults(of: folder)
+    let file = file(of: folder)
+    let reading = try file.read()
+    let before = StudentResults(reading.content, of: folder)
     var results = before
     change(&results)
-    try Files.write(Array(results.json.text.utf8), to: path(of: folder), synced: results.exercises != before.exercises)
+    let isReadable = reading.content.map(hasAllFields) == true
+    if !isReadable, let remains = try? Files.read(file.path) { try Files.write(remains, to: damagedPath(of: folder)) }
+    let isWhole = isReadable && reading.damagedPath == nil && reading.content?["format"].int == MirroredFile.format
+    if isWhole, results == before { return }
+    let isMinor =
+      results.exercises == before.exercises && results.notices == before.notices && results.lessonID == before.lessonID
+    try file.write(results.stored, durable: !isWhole || !isMinor)
+  }
+
+  package static func remove(of folder: LabFolder) throws(LabError) {
+    try file(of: folder).remove()
+    try Files.removeFile(damagedPath(of: folder))
+  }
+
+  /// Where the remains of lost results are left, for the teacher to read.
+  private static func damagedPath(of folder: LabFolder) -> String { file(of: folder).path + ".damaged" }
+
+  /// The notice stays until the lab is made anew.
+  package mutating func add(notice: String) {
+    if !notices.contains(notice) { notices = (notices + [notice]).suffix(Self.mostNotices) }
   }
 
   /// The lab was made anew for a lesson.
   package mutating func begin(_ lesson: Lesson) {
     (lessonID, self.lesson) = (lesson.id, lesson.name)
     (section, lastCommand, failingExercise) = ("", "", "")
+    notices = []
     for check in lesson.document.checks { change(exercise: check.name) { _ in } }
   }
 

@@ -69,7 +69,7 @@ struct ClassUp: ParsableCommand {
       advise(on: record)
     }
     do {
-      try record.write(to: folder)
+      for remark in try folder.repair(record) { Terminal.complain(remark) }
       if foreground { return try process.run(hold, ready: welcome) }
       try ServerLauncher(folder.server, words: ["class", "serve", "--name", group.name])
         .launchOnce(hold, progress: { _ in }, remark: { _ in })

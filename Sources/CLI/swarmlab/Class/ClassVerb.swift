@@ -25,7 +25,10 @@ struct ClassVerb: ParsableCommand {
       let folder = try group.existing()
       let record = try ClassRecord(reading: folder)
       let report = ClassReport(record, in: folder)
-      if csv { return Terminal.write(report.csv) }
+      if csv {
+        report.problems.forEach(Terminal.complain)
+        return Terminal.write(report.csv)
+      }
       try group.show(folder, asJSON: json)
       if json || report.rows.isEmpty { return }
       var rows = [["STUDENT", "LESSON", "PASSED", "FAILING", "AT"]]
@@ -88,9 +91,11 @@ struct ClassOption: ParsableArguments {
     throw LabError.refused("there is no class called \(name). `\(command("up"))` makes it\(others).")
   }
 
-  /// Prints the class's state and links.
+  /// Prints the class's state and links, and on the standard error what is damaged or lost.
   func show(_ folder: ClassFolder, asJSON: Bool) throws {
     let (record, state) = (try ClassRecord(reading: folder), folder.server.standing.rawValue)
+    let report = ClassReport(record, in: folder)
+    report.problems.forEach(Terminal.complain)
     if asJSON {
       let own: JSON = [
         "name": .string(name), "state": .string(state),
@@ -98,7 +103,7 @@ struct ClassOption: ParsableArguments {
         "listen": .string(record.listen.description), "teacherURL": .string(record.teacherURL),
         "log": .string(folder.server.logPath),
       ]
-      return Terminal.say(JSON.merging(own, ClassReport(record, in: folder).json()).text)
+      return Terminal.say(JSON.merging(own, report.json()).text)
     }
     Terminal.say(
       "\(title) is \(state) on \(record.listen): \(record.lesson.printable), \(record.students.count) of \(record.seats) "

@@ -1,0 +1,69 @@
+import Crypto
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A JSON object of a class, stored with a format number and a checksum, and once more in `NAME.copy`.
+///
+/// The checksum covers the file's name, so that one student's file cannot pass for another's. Files of format 1 have
+/// neither checksum nor copy.
+package struct MirroredFile: Sendable {
+  package struct Reading: Sendable {
+    /// Nil if neither the file nor its copy can be read.
+    package var content: JSON?
+    /// The one of the two that is damaged or missing, while the other is whole.
+    package var damagedPath: String?
+  }
+
+  package static let format: Int64 = 2
+
+  package let path: String
+  package var copyPath: String { path + ".copy" }
+
+  package init(path: String) { self.path = path }
+
+  package var exists: Bool { [path, copyPath].contains(where: Files.exists) }
+
+  /// Reads the file, or else its copy, and changes neither. Throws if a later swarmlab wrote it.
+  package func read() throws(LabError) -> Reading {
+    let original = (try? Files.read(path)) ?? []
+    let copy = (try? Files.read(copyPath)) ?? []
+    let unchecked = (try? JSON.parse(original)) ?? .null
+    let copyContent = verified(copy)
+    // One changed byte can look like a later format, but leaves the length as it is.
+    let mayBeDamage = copyContent != nil && copy.count == original.count
+    if let format = unchecked["format"].int, format > Self.format, !mayBeDamage {
+      throw .refused("\(path) is of format \(format), which a later swarmlab wrote. Use that version.")
+    }
+    if let content = verified(original) {
+      return Reading(content: content, damagedPath: copyContent == nil ? copyPath : nil)
+    }
+    let isFormat1 = unchecked["checksum"].isNull && unchecked["format"].int ?? 1 == 1
+    if isFormat1, unchecked.fields != nil, copyContent == nil { return Reading(content: unchecked) }
+    return Reading(content: copyContent, damagedPath: copyContent == nil ? nil : path)
+  }
+
+  /// Writes both files. A change that is not `durable` goes into the first alone, and a power cut may undo it.
+  package func write(_ content: JSON, durable: Bool = true) throws(LabError) {
+    let bytes = encoded([JSON.Field("format", .int(Self.format))] + (content.fields ?? []))
+    if durable { try Files.write(bytes, to: copyPath) }
+    try Files.write(bytes, to: path, synced: durable)
+  }
+
+  package func remove() throws(LabError) {
+    for file in [copyPath, path] { try Files.removeFile(file) }
+  }
+
+  private func encoded(_ fields: [JSON.Field]) -> [UInt8] {
+    let name = path.split(separator: "/").last ?? ""
+    let checksum = hexText(SHA256.digest((name + JSON.object(fields).text).utf8))
+    return Array((JSON.object(fields + [JSON.Field("checksum", .string(checksum))]).text + "\n").utf8)
+  }
+
+  private func verified(_ bytes: [UInt8]) -> JSON? {
+    guard let stored = try? JSON.parse(bytes), let fields = stored.fields, stored["format"].int == Self.format,
+      encoded(fields.dropLast()) == bytes
+    else { return nil }
+    return stored
+  }
+}
