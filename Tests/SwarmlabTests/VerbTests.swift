@@ -124,14 +124,15 @@ import Testing
     arguments: [
       (["up", "--managers", "0"], "at least 1 manager"), (["up", "--bare"], "--node node1"),
       (["up", "--bare", "--node", "a", "--node", "a"], "two nodes are called a"),
-      (["up", "--bare", "--node", "a=10.0.0"], "no IPv4 address"),
+      (["up", "--bare", "--node", "a=10.0.0"], "not an IPv4 address"),
       (["up", "--name", "../x"], "cannot be a lab's name"),
-      (["up", "--subnet", "x"], "is no subnet"), (["wait", "soon"], "no span of time"), (["chaos"], "Which fault?"),
+      (["up", "--subnet", "x"], "is no subnet"), (["wait", "soon"], "is not a duration"), (["chaos"], "Which fault?"),
       (["clock", "speed", "fast"], "is no speed"), (["dance"], "dance"),
       (["up", "--workers", "-1"], "--workers -1: a swarm has 0 workers or more"),
       (["up", "--managers", "9000000000000000000", "--workers", "9000000000000000000"], "at most 20000 nodes"),
-      (["clock", "dance"], "clock has no verb 'dance'. It has status, pause"), (["help", "dance"], "no verb 'dance'"),
-      (["lab", "dance"], "lab has no verb 'dance'. It has run, test"),
+      (["clock", "dance"], "clock has no subcommand 'dance'. It has status, pause"),
+      (["help", "dance"], "no command 'dance'"),
+      (["lab", "dance"], "lab has no subcommand 'dance'. It has run, test"),
     ])
   func usage(arguments: [String], words: String) throws {
     let result = try command.run(arguments)

@@ -5,17 +5,18 @@ import Simulation
 
 /// The options of `chaos storm`, and what it does with them.
 package struct StormCommand: ParsableArguments {
-  @Option(parsing: .unconditional, help: "The first storm's seed; the others count up from it.") var seed: UInt64 = 1
-  @Option(parsing: .unconditional, help: "How many storms.") var count: UInt64 = 1
-  @Option(parsing: .unconditional, help: "How many managers each swarm has.") var managers = 3
-  @Option(parsing: .unconditional, help: "How many workers each swarm has.") var workers = 3
-  @Option(help: ArgumentHelp("Only these steps of a storm, as a failure prints them.", valueName: "steps"))
+  @Option(parsing: .unconditional, help: "The seed of the first storm. Each further storm uses the next seed.")
+  var seed: UInt64 = 1
+  @Option(parsing: .unconditional, help: "The number of storms.") var count: UInt64 = 1
+  @Option(parsing: .unconditional, help: "The number of managers in each swarm.") var managers = 3
+  @Option(parsing: .unconditional, help: "The number of workers in each swarm.") var workers = 3
+  @Option(help: ArgumentHelp("Run only these steps, written as a failure prints them.", valueName: "steps"))
   var only: String?
   @Flag(
-    help: ArgumentHelp("What weather, whatever the seed says: all kinds, or dying nodes and broken cables alone."))
+    help: ArgumentHelp("Override the seed's choice of fault types: all types, or only node and network failures."))
   var breadth: Breadth?
-  @Flag(help: "Print what was done, step by step, also where nothing was found.") var verbose = false
-  @Flag(inversion: .prefixedNo, help: "Look for the smallest part of a failing storm that still fails.") var shrink =
+  @Flag(help: "Print every step, also for a storm that passes.") var verbose = false
+  @Flag(inversion: .prefixedNo, help: "Reduce a failing storm to the fewest steps that still fail.") var shrink =
     true
 
   /// How much of what there is befalls a swarm.

@@ -5,11 +5,12 @@ import Scenario
 import SimBase
 import YAML
 
-/// The options that put a lab on real Docker engines.
+/// The options that run a lab file on real Docker engines.
 struct BackendOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Use the real Docker engines that this file names. docs/REAL-SWARM.md has more.", valueName: "file"))
+      "Run on the real Docker engines that this YAML file lists. `swarmlab lab copy dind.backend.yml` writes an example.",
+      valueName: "file"))
   var backend: String?
   @Flag(name: .shortAndLong, help: "With --backend: use a swarm that already has services, without asking.") var yes:
     Bool = false
@@ -29,7 +30,7 @@ struct BackendOptions: ParsableArguments {
   }
 }
 
-/// Runs on real engines, one after another: each begins when the one before has cleaned up.
+/// Runs lab files on real engines, one at a time. Each run begins after the previous one has cleaned up.
 final class RealSwarmRuns {
   private let file: BackendFile
   private var isConfirmed: Bool
@@ -37,18 +38,18 @@ final class RealSwarmRuns {
 
   init(_ file: BackendFile, isConfirmed: Bool) { (self.file, self.isConfirmed) = (file, isConfirmed) }
 
-  /// The engines as they are, for checks.
+  /// Connects to the engines without changing them, to run checks.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
     try finish()
     return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
   }
 
-  /// The engines as a lab begins.
+  /// Connects to the engines, and brings them into the state in which the lab file begins.
   func prepare(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
     try prepare(connect(for: document, seed: seed), managers: document.nodes.managers)
   }
 
-  /// The engines as a swarm of these nodes.
+  /// Connects to the engines, and forms a swarm of these nodes.
   func prepare(_ nodes: LabNodes, seed: UInt64) throws -> RealSwarmBackend {
     try finish()
     return try prepare(RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
@@ -57,9 +58,9 @@ final class RealSwarmRuns {
   private func prepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
     if !isConfirmed, let concern = backend.concern?.printable {
       guard Terminal.isInteractive else {
-        throw LabError.refused("\(concern). Add --yes to run the lab there all the same.")
+        throw LabError.refused("\(concern). Add --yes to run the lab there anyway.")
       }
-      Terminal.write("swarmlab: \(concern).\nRun the lab there all the same? [y/N] ")
+      Terminal.write("swarmlab: \(concern).\nRun the lab there anyway? [y/N] ")
       isConfirmed = ["y", "yes"].contains(readLine()?.trimmed().lowercased())
       if !isConfirmed { throw LabError.refused("nothing was run.") }
     }
@@ -71,19 +72,19 @@ final class RealSwarmRuns {
     return backend
   }
 
-  /// From here on ^C ends the run in order.
+  /// Makes Ctrl+C end the run with a clean-up instead of killing the process.
   func watch(_ backend: RealSwarmBackend) {
     Interrupt.watchAll()
     last = backend
   }
 
-  /// Cleans up after the last run. Throws where something stays, or the user has interrupted it.
+  /// Cleans up after the last run. Throws if something could not be removed, or if the user interrupted the run.
   func finish() throws {
     guard let backend = last.take() else { return }
     backend.close()
     if !backend.leftovers.isEmpty {
       throw LabError.refused(
-        (["this could not be undone, and is left to you:"] + backend.leftovers.map(\.printable)).joined(
+        (["these changes could not be undone; please undo them yourself:"] + backend.leftovers.map(\.printable)).joined(
           separator: "\n  "))
     }
     if backend.failure != nil {

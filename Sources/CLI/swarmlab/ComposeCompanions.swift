@@ -4,20 +4,20 @@ import EngineTypes
 import LabStore
 import OSSupport
 
-/// The services of a compose file that are no nodes, a registry say: they run on the laptop's own Docker, where nodes reach
-/// them by their names.
+/// The services of a Compose file that are not nodes, such as a registry. They run on the laptop's Docker engine, and nodes
+/// reach them by name.
 struct ComposeCompanions {
   let file: String
   let services: [String]
 
-  /// Starts them as `docker compose up` does, and joins them with the lab's nodes.
+  /// Starts the services as `docker compose up` does, and connects them to the nodes' network.
   func start(beside folder: LabFolder) throws {
     if services.isEmpty { return }
     let host = try folder.laptopHost()
     let words = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
     let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDocker.terminal(at: host))
     if status != 0 {
-      throw LabError.refused("\(services.joined(separator: ", ")) could not be started, the nodes run.")
+      throw LabError.refused("\(services.joined(separator: ", ")) could not be started. The nodes are running.")
     }
     let laptop = try BlockingClient(host: host)
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#

@@ -5,16 +5,16 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// The nodes that a compose file asks for.
+/// The nodes that a Compose file defines as `docker:dind` services.
 struct ComposeNodes {
-  /// The nodes' names and what their engines are started with, in the order of the file.
+  /// Each node's name and dockerd flags, in the order of the file.
   let nodes: [(name: String, daemon: DaemonFlags)]
-  /// The services that are no nodes.
+  /// The names of the services that are not nodes.
   let others: [String]
 
   init(at path: String) throws {
     let host = TerminalHost(variables: [:])
-    // It may be the built-in file. What is not Unicode is refused here, with its line.
+    // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
     host.substitutes[host.absolute(path)] = Array(try UserFile(path: path).readYAML().utf8)
     let services: [JSON.Field]
     do { services = try ComposeCommandLine.services(of: path, project: "lab", in: host) } catch {
@@ -35,7 +35,7 @@ struct ComposeNodes {
     do { return try DaemonFlags(words) } catch { throw LabError.refused("service \(name): \(error.text)") }
   }
 
-  /// `docker:dind`, and its versions: `docker:28-dind`, `docker:28.5.2-dind-rootless`.
+  /// Whether an image is `docker:dind` or one of its versions, such as `docker:28-dind` or `docker:28.5.2-dind-rootless`.
   private static func isNode(_ image: String) -> Bool {
     var name = image
     for prefix in ["docker.io/", "library/"] where name.hasPrefix(prefix) { name.removeFirst(prefix.count) }

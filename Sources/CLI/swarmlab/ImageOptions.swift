@@ -3,17 +3,18 @@ import OSSupport
 import Personas
 import YAML
 
-/// Which images there are beside the built-in ones, and which servers beside the lab's.
+/// The options that add personas to the built-in images, and declare servers outside the lab.
 struct ImageOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Images of your own: a folder of YAML files, or one; $SWARMLAB_PERSONAS if left out. docs/PERSONAS.md has the format.",
+      "A YAML file, or a folder of them, that describes your own images. (default: $SWARMLAB_PERSONAS)",
       valueName: "path"))
   var personas: String?
-  @Flag(help: "Refuse images that nobody described, as Docker Hub would.") var strictImages = false
+  @Flag(help: "Fail to pull an image that is neither built in nor described, instead of using a stand-in.")
+  var strictImages = false
   @Option(
     help: ArgumentHelp(
-      "An NFS or SMB server or a log collector outside the lab, which is taken to be there. May be given many times.",
+      "Assume that this NFS server, SMB server or log collector exists outside the lab. Can be repeated.",
       valueName: "host[:port]"))
   var outsideServer: [String] = []
 
@@ -26,13 +27,13 @@ struct ImageOptions: ParsableArguments {
     }
   }
 
-  /// Whether the command line says anything about images.
+  /// Whether any of these options is on the command line.
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
-  /// The images that a new lab has.
+  /// Returns the personas of a new lab.
   func shelf() throws -> PersonaShelf { try shelf(strict: strictImages, besides: nil) }
 
-  /// The images that a lab has which names files itself, or asks for strictness.
+  /// Returns the personas of these options, plus those at the path that a lab file names.
   func shelf(strict: Bool, besides own: String?) throws -> PersonaShelf {
     let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []

@@ -4,14 +4,14 @@
   import Glibc
 #endif
 
-/// This process's terminal, read key by key and without echo, and left as it was found however the process ends.
+/// Reads this process's terminal key by key without echo, and restores its settings however the process ends.
 enum Keyboard {
-  // Signal handlers can reach nothing but globals. Both are set before there is a handler.
+  // Signal handlers can use only globals. Both are set before a handler is installed.
   nonisolated(unsafe) private static var found = termios()
   nonisolated(unsafe) private static var taken = termios()
   private static let endings = [SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS]
 
-  /// Has the keyboard for as long as `body` runs. What was typed ahead is kept.
+  /// Puts the terminal in raw mode while `body` runs. Input that was typed ahead is preserved.
   static func take<T>(for body: () throws -> T) rethrows -> T {
     tcgetattr(0, &found)
     taken = found
@@ -29,9 +29,9 @@ enum Keyboard {
     return try body()
   }
 
-  /// The next byte; nil when the terminal is gone or, unless it `waits`, when none follows at once.
+  /// Reads the next byte. Returns nil if the terminal is closed, or if no byte is ready and `waits` is false.
   ///
-  /// While it waits, ^C is a byte like any other, so that it can drop a line. At all other times it ends the process.
+  /// During the wait, Ctrl+C is read as a byte, so that it can discard a line. At all other times it ends the process.
   static func byte(waits: Bool) -> UInt8? {
     var listening = taken
     withUnsafeMutableBytes(of: &listening.c_cc) {
@@ -53,7 +53,7 @@ enum Keyboard {
     tcsetattr(0, TCSANOW, &taken)
   }
 
-  /// Puts the terminal back, and lets the signal do what it would have done.
+  /// Restores the terminal's settings, and then raises the signal again with its default action.
   private static func giveBack(at number: Int32) {
     tcsetattr(0, TCSANOW, &found)
     signal(number, SIG_DFL)

@@ -5,13 +5,13 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Brings a lab that runs to more nodes: `up --workers 5` where there were three. Each is a machine on the laptop's own Docker,
-/// and joins the swarm as a person would have it join.
+/// Adds nodes to a running lab, as for `up --workers 5` when it has three. Each new node is a container on the laptop's Docker
+/// engine, and joins the swarm through the Engine API.
 struct LabGrowth {
   private let folder: LabFolder
   private let laptop: BlockingClient
   private let status: JSON
-  /// The words of `chaos ls` about frozen nodes, which would never answer.
+  /// The words of the `freeze` rows of `chaos ls`. They name the frozen nodes, which would never answer.
   private let frozen: [Substring]
   /// Makes all requests one command for `clock rewind`.
   private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(ProcessFacts.pid)")
@@ -28,12 +28,12 @@ struct LabGrowth {
 
   private var nodes: [JSON] { status["nodes"].array ?? [] }
 
-  /// The names of the nodes that answer.
+  /// The names of the nodes that are up and not frozen.
   private var responsive: [String] {
     nodes.filter { $0["up"].bool == true }.compactMap { $0["name"].string }.filter { !frozen.contains($0[...]) }
   }
 
-  /// Adds what is missing of so many managers and workers, and returns the names of those that have joined.
+  /// Adds nodes until the lab has this many managers and workers, and returns the names of those that joined.
   ///
   /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
   func grow(managers: Int, workers: Int) throws -> [String] {
@@ -52,7 +52,7 @@ struct LabGrowth {
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
       if Interrupt.isRaised {
-        throw LabError.interrupted("interrupted before \(name); the same command goes on there.")
+        throw LabError.interrupted("interrupted before \(name); run the same command again to continue.")
       }
       let isNew = !existing.contains(name)
       if isNew {
@@ -68,8 +68,10 @@ struct LabGrowth {
         if isNew { try start(name) }
         _ = try ask(client(of: name), "POST", "/v1.51/swarm/join", request)
       } catch {
-        // Ctrl+C only ends the wait for the answer: the join itself goes on.
-        if Interrupt.isRaised { throw LabError.interrupted("interrupted at \(name); the same command goes on there.") }
+        // Ctrl+C only ends the wait for the response: the join itself continues.
+        if Interrupt.isRaised {
+          throw LabError.interrupted("interrupted at \(name); run the same command again to continue.")
+        }
         do { if isNew { _ = try ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
           Terminal.complain("swarmlab: the machine \(name) could not be removed again: \(error)")
         }

@@ -5,19 +5,19 @@ import LabStore
 import OSSupport
 
 extension LabOption {
-  /// The lab's folder, whether the lab is there or not.
+  /// Returns the lab's folder, whether or not the lab exists.
   func folder() throws -> LabFolder {
     try LabName.check(name, "lab")
     return try LabFolders.current().lab(name)
   }
 
-  /// The folder of a lab that is there.
+  /// Returns the lab's folder, and throws if the lab does not exist.
   func existing() throws -> LabFolder {
     try LabName.check(name, "lab")
     return try LabFolders.current().existing(name)
   }
 
-  /// The folder of a lab that runs. Where there is no such lab, an empty one is made.
+  /// Returns the folder of a running lab. Creates an empty lab if none has this name.
   func runningOrNew() throws -> LabFolder {
     let folder = try folder()
     if !folder.isThere {
@@ -29,7 +29,7 @@ extension LabOption {
     return folder
   }
 
-  /// A client of a lab that runs.
+  /// Connects to the lab's control socket, and throws if the lab is not running.
   func client() throws -> ControlClient {
     let folder = try existing()
     return try ControlClient(folder, observer: PausedClockNotice.observer(of: folder))

@@ -3,10 +3,9 @@ import OSSupport
 import Simulation
 import World
 
-/// What `up --dockerd 'NODES=FLAGS'` says: which nodes' engines are started with which flags. `NODES` is a name or a
-/// pattern (`worker*`).
+/// Parses `up --dockerd 'NODES=FLAGS'`, which gives dockerd flags to some nodes. `NODES` is a name or a pattern (`worker*`).
 enum NodeFlags {
-  /// The flags of one node: those it has by itself, then those of each option that means it.
+  /// Returns a node's own flags, followed by those of each option that matches its name.
   static func flags(of node: String, added options: [String], to own: DaemonFlags) throws -> DaemonFlags {
     var words = own.words
     for option in options {
@@ -18,13 +17,14 @@ enum NodeFlags {
     }
   }
 
-  /// Refuses an option that means no node at all.
+  /// Throws if an option matches no node.
   static func check(_ options: [String], name names: [String]) throws {
     for option in options {
       let pattern = try split(option).pattern
       if !names.contains(where: { FaultParser.matches(pattern, $0) }) {
         throw LabError.malformed(
-          "--dockerd \(option): no node is called '\(pattern)'. There is \(names.prefix(12).joined(separator: ", ")).")
+          "--dockerd \(option): no node is called '\(pattern)'. The nodes are \(names.prefix(12).joined(separator: ", "))."
+        )
       }
     }
   }

@@ -6,7 +6,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// A file that a verb writes for the user. No other file is touched, unlike by `Files.write`, which is for a lab's own.
+/// A file that a command writes for the user. Unlike `Files.write`, which is for a lab's own files, it creates no temporary file.
 struct OutputFile {
   let path: String
 
@@ -41,7 +41,7 @@ struct OutputFile {
     }
   }
 
-  /// Puts a file of mode 0600 there in one step, so that a failure leaves the old one. A pipe or a device is written to.
+  /// Atomically replaces the file by one of mode 0600, so that a failure leaves the old one. A pipe or a device is written to.
   func replace(with bytes: [UInt8]) throws(OutputFileError) {
     if isSpecial { return try write(bytes) }
     var draft = Array((Files.folder(of: path) + "/.swarmlab-XXXXXX").utf8CString)
@@ -81,5 +81,5 @@ struct OutputFileError: Error, CustomStringConvertible {
   let path: String
 
   var reason: String { LabError.words(of: code) }
-  var description: String { "cannot write \(path): \(reason). Name another file, or try again when that is put right." }
+  var description: String { "cannot write \(path): \(reason). Name another file, or fix the cause and try again." }
 }

@@ -28,7 +28,7 @@ final class PausedClockNotice {
   /// An observer for the clients of a lab.
   static func observer(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.observe }
 
-  /// An observer for a client of a `DOCKER_HOST`. It stays silent where that is no node of a lab.
+  /// An observer for a client of a `DOCKER_HOST`. It prints nothing if that host is not a lab's node.
   static func observer(ofHost host: String) -> WaitObserver {
     PausedClockNotice { try? LabFolders.current().lab(serving: host) }.observe
   }

@@ -9,20 +9,20 @@ import LabClient
 import LabStore
 import OSSupport
 
-/// The programs that this one is as well, where it is called by their names.
+/// The programs that this binary acts as when it is called by their names, as through a symbolic link.
 enum Program: String, CaseIterable {
   case docker
   case dockerd
   case dockerCompose = "docker-compose"
   case dockerMachine = "docker-machine"
 
-  /// The program that a command line calls by its first word; nil for `swarmlab` itself.
+  /// Finds the program for the path in `argv[0]`; nil for `swarmlab` itself.
   init?(calledAs path: String?) {
     guard let name = path?.split(separator: "/").last else { return nil }
     self.init(rawValue: String(name))
   }
 
-  /// Runs it with these words, and gives its exit status to leave with.
+  /// Runs the program with these arguments, and returns its exit status.
   func run(_ words: [String], calledAs name: String) throws -> ExitCode {
     switch self {
     case .docker: BuiltInDocker.run(words, at: try Docker.host(of: nil, for: words))
@@ -36,8 +36,7 @@ enum Program: String, CaseIterable {
   }
 }
 
-/// The built-in docker-machine, called by a person: its machines are those of the lab that the shell is in, or of the
-/// standard one.
+/// The built-in docker-machine in the user's terminal. It manages the machines of the shell's lab, or of the default lab.
 enum BuiltInMachine {
   static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
     let lab = try LabOption.parse([])

@@ -6,7 +6,7 @@ enum QuickBuild {
     static let isThisBuild: Bool = false
   #endif
 
-  /// Called once by each command that computes for long.
+  /// Suggests the optimised build on standard error. Each command that computes for long calls it once.
   static func suggestOptimising() {
     guard isThisBuild else { return }
     Terminal.complain("swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")

@@ -7,7 +7,7 @@ import OSSupport
 import RealContainers
 import SimBase
 
-/// Which containers a real engine runs, and which engine.
+/// The options that choose which containers run on a real Docker engine, and on which engine.
 struct RealOptions: ParsableArguments {
   enum Containers: String, ExpressibleByArgument, CaseIterable {
     case simulated, real, mixed
@@ -15,24 +15,25 @@ struct RealOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Whether a Docker of yours runs the containers: all, or with `mixed` those of --real-image and those with the label "
-        + "\(RealChoice.label)=true. docs/REAL-CONTAINERS.md has more.", valueName: "kind"))
+      "Where containers run. `real` runs all of them on your own Docker engine. `mixed` runs only those of --real-image, and "
+        + "those with the label \(RealChoice.label)=true.", valueName: "kind"))
   var containers: Containers?
   @Option(
     help: ArgumentHelp(
-      "A repository whose containers are real: redis, \"me/*\". May be given many times.", valueName: "pattern"))
+      "Run the containers of this repository on the real engine, such as redis or \"me/*\". Can be repeated.",
+      valueName: "pattern"))
   var realImage: [String] = []
   @Option(
     help: ArgumentHelp(
-      "That Docker: a socket, tcp://…, or a context. Else $DOCKER_HOST, the current context or /var/run/docker.sock.",
+      "The real engine, as a socket path, a tcp:// address or a context. (default: the one that docker uses)",
       valueName: "host"))
   var engine: String?
-  @Option(help: ArgumentHelp("A folder that real containers may bind. May be given many times.", valueName: "folder"))
+  @Option(help: ArgumentHelp("Let real containers bind-mount this folder. Can be repeated.", valueName: "folder"))
   var share: [String] = []
 
-  /// Whether the command line says anything about it.
+  /// Whether `--containers` or `--real-image` is on the command line.
   var areGiven: Bool { containers != nil || !realImage.isEmpty }
-  /// Whether it asks for real containers.
+  /// Whether the options ask for real containers.
   var areWanted: Bool { areGiven && containers != .simulated }
 
   func validate() throws {
@@ -47,18 +48,18 @@ struct RealOptions: ParsableArguments {
       throw ValidationError("--engine and --share are for real containers: add --containers real.")
     }
     if let folder = share.first(where: { !$0.hasPrefix("/") }) {
-      throw ValidationError("--share \(folder): write the whole path, as \"$PWD\" gives it.")
+      throw ValidationError("--share \(folder): give an absolute path, such as \"$PWD\".")
     }
   }
 
-  /// What a lab in this folder is told; nil for one without real containers. One that is there keeps its engine.
+  /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
   func settings(for folder: LabFolder) throws -> RealSettings? {
     guard areWanted else { return nil }
     let kept = (try? folder.plan())?.real
     let host = try host(engine ?? kept?.host ?? usualEngine)
     if folder.folders.isOfLab(host) {
       throw LabError.refused(
-        "\(host) is a node of a lab, and no real engine: unset DOCKER_HOST, or name one with --engine.")
+        "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
     let settings = RealSettings(
       host: host, choice: containers == .real ? .all : RealChoice(patterns: realImage), shared: share,
@@ -82,7 +83,7 @@ struct RealOptions: ParsableArguments {
     let host = DockerContext(named: text)?.host ?? text
     guard host.hasPrefix("unix:///") || host.hasPrefix("tcp://") else {
       throw LabError.malformed(
-        "'\(host)' is no engine that a lab can use: give a socket's whole path, tcp://HOST:PORT without TLS, or a context "
+        "'\(host)' is not an engine that a lab can use: give a socket's absolute path, tcp://HOST:PORT without TLS, or a context "
           + "that has one of these.")
     }
     return host

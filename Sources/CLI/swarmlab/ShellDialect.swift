@@ -5,7 +5,7 @@ import OSSupport
 enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
   case sh, bash, zsh, fish
 
-  /// The calling shell's. `$SHELL` would be wrong for the sh scripts of someone who logs in with fish.
+  /// The calling shell's syntax. `$SHELL` would be wrong for an sh script of a user who logs in with fish.
   static var ofCaller: ShellDialect { ProcessFacts.parentName == "fish" ? .fish : .sh }
 
   func set(_ name: String, to value: String) -> String {
@@ -19,6 +19,6 @@ enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
     self == .fish ? names.map { "set -eg \($0); " }.joined() + "true;" : "unset " + names.joined(separator: " ")
   }
 
-  /// The line that evaluates what a command prints.
+  /// Returns the shell line that evaluates a command's output.
   func evaluating(_ command: String) -> String { self == .fish ? "\(command) | source" : "eval \"$(\(command))\"" }
 }

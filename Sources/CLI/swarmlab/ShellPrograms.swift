@@ -9,11 +9,11 @@ import OSSupport
 
 /// The programs that `swarmlab shell` adds to the PATH.
 enum ShellPrograms {
-  /// Ends the PATH, so that `swarmlab` is still found after `down` has removed the lab's links.
+  /// The folder of this binary. It comes last in the PATH, so that `swarmlab` is found after `down` has removed the lab's links.
   static let ownFolder: String = Files.folder(of: Terminal.executable)
 
-  /// Puts those of Docker's programs on the PATH that the user lacks; docker-machine always, as the real one makes other
-  /// machines.
+  /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,
+  /// because the real one would create machines outside the lab.
   static func link(in folder: LabFolder) throws {
     let bin = folder.shellPath + "/bin"
     try Files.makeFolder(bin)
@@ -28,7 +28,7 @@ enum ShellPrograms {
       symlink(Terminal.executable, bin + "/swarmlab")
     }
     if Terminal.hasProgram("docker"), !Terminal.hasDockerPlugin("compose") {
-      // The user's docker has no `compose`: that word alone goes to the built-in one.
+      // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
       let real = Terminal.path(of: "docker") ?? "docker"
       let script = """
         #!/bin/sh

@@ -1,14 +1,14 @@
 import OSSupport
 import SimBase
 
-/// How a shell is started so that its prompt says where one is, and all else is as the user has it.
+/// The arguments and variables that start the user's shell with a prompt that names the lab and the node.
 ///
-/// The user's own start file may point docker somewhere, or change the `PATH`: the lab has the last word on both.
+/// The user's own start-up file may set `DOCKER_HOST` or `PATH`, so the lab sets both after that file has run.
 struct ShellStart {
   private(set) var arguments: [String] = []
   private(set) var variables: [(String, String)] = []
 
-  /// What would lead docker past `DOCKER_HOST`, or make it speak TLS there.
+  /// The variables that would override `DOCKER_HOST`, or make docker use TLS there.
   static let strayVariables = [
     "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_API_VERSION", "DOCKER_CONTEXT",
   ]
@@ -16,17 +16,17 @@ struct ShellStart {
   init(of shell: String, label: String, host: String, in folder: String) throws {
     let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStart.strayVariables.joined(separator: " "))
     let last = ShellPrograms.ownFolder.shellQuoted
-    let lastWord = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
+    let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
       try ShellStart.write(
-        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + lastWord, "bashrc", in: folder)
+        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, "bashrc", in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
       let own = Terminal.environment("ZDOTDIR") ?? Terminal.environment("HOME") ?? "/"
       let text =
         "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
-      try ShellStart.write(text + lastWord, ".zshrc", in: folder + "/zsh")
+      try ShellStart.write(text + overrides, ".zshrc", in: folder + "/zsh")
       variables = [("ZDOTDIR", folder + "/zsh")]
     case "fish":
       arguments = [

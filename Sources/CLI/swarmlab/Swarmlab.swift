@@ -6,15 +6,20 @@ import OSSupport
 import RealContainers
 import SimBase
 
-/// The command `swarmlab`: it only lists its verbs; each has a file of its own.
+/// The root command. It lists the subcommands, each of which has its own file.
 @main
 struct Swarmlab: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "swarmlab",
-    abstract: "A Docker Swarm on your laptop, without Docker.",
+    abstract: "Simulate a Docker Swarm cluster on your laptop, without Docker.",
     discussion: """
-      `swarmlab up` makes a lab: virtual nodes that the docker CLI talks to as to real ones. \
-      `swarmlab env NODE` points your docker at one of them. `swarmlab lab ls` lists the lessons.
+      A lab is a cluster of virtual nodes, each of which serves the Docker Engine API. `swarmlab lab ls` lists the built-in \
+      lessons.
+
+      Example:
+        swarmlab up --managers 1 --workers 3
+        eval "$(swarmlab env manager1)"
+        docker node ls
       """,
     version: Build.version + (QuickBuild.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [Serve.self, TerminalsVerb.self, Renew.self, ShardVerb.self, Manual.self],
@@ -24,8 +29,8 @@ struct Swarmlab: ParsableCommand {
       CommandGroup(
         name: "Nodes", subcommands: [ShellVerb.self, Env.self, ContextVerb.self, Exec.self, Docker.self, Dockerd.self]),
       CommandGroup(name: "Copies", subcommands: [Fork.self, Diff.self, Save.self]),
-      CommandGroup(name: "Pages", subcommands: [Dashboard.self, Report.self]),
-      CommandGroup(name: "Labs as files", subcommands: [LabVerb.self]),
+      CommandGroup(name: "Dashboard", subcommands: [Dashboard.self, Report.self]),
+      CommandGroup(name: "Lab files", subcommands: [LabVerb.self]),
       CommandGroup(name: "Teaching", subcommands: [ClassVerb.self]),
       CommandGroup(
         name: "Time and faults",
@@ -35,7 +40,7 @@ struct Swarmlab: ParsableCommand {
         ]),
     ])
 
-  /// Runs the command line. Errors of ours are a line each, with what to try; those of the command line exit with 64.
+  /// Runs the command line. An error is printed as one line with a remedy, and a usage error exits with 64.
   static func main() {
     do {
       let words = Array(CommandLine.arguments.dropFirst())
@@ -44,7 +49,7 @@ struct Swarmlab: ParsableCommand {
       }
       if CommandLine.arguments.first == PlugProgram.path { PlugProgram.run() }
       if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
-      // Its words are dockerd's to read, `--help` and `--version` too.
+      // dockerd parses its own arguments, including `--help` and `--version`.
       if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
       if let docker = Docker.words(CommandLine.arguments) {
         throw BuiltInDocker.run(docker.arguments, at: try Docker.host(of: docker.lab, for: docker.arguments))
@@ -75,11 +80,11 @@ struct Swarmlab: ParsableCommand {
       try PausedClockNotice.refuseIfPaused(verb.lab.existing(), "the wait would never end")
     }
     if case .clock(.advance(let span)) = verb.command, span >= .hours(24) { QuickBuild.suggestOptimising() }
-    Terminal.write(try verb.text(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
+    Terminal.writeWithReadableTimes(try verb.text(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
   }
 }
 
-/// `chaos` with the verb that needs no lab.
+/// The `chaos` command with `storm` added, which needs no running lab.
 private struct Chaos: ParsableCommand {
   static let configuration: CommandConfiguration = ChaosVerb.configuration(adding: [StormVerb.self])
 }

@@ -9,23 +9,23 @@ import SimBase
   import Glibc
 #endif
 
-/// What verbs print with.
+/// Output and environment helpers for the commands.
 enum Terminal {
-  /// A line on the standard output.
+  /// Prints a line on standard output.
   static func say(_ text: String) { put(text + "\n", 1) }
-  /// Text that ends its own lines.
+  /// Prints text on standard output without adding a line break.
   static func write(_ text: String) { put(text, 1) }
-  /// A line on the standard error.
+  /// Prints a line on standard error.
   static func complain(_ text: String) { put(text + "\n", 2) }
 
-  /// A line that the next one writes over, on a terminal; nothing elsewhere.
+  /// Shows a progress line that the next one overwrites. Prints nothing unless standard error is a terminal.
   static func progress(_ text: String) {
     if isatty(2) == 1 { put("\r\u{1B}[2K\(text)", 2) }
   }
 
   private static func put(_ text: String, _ file: Int32) { put(Array(text.utf8), file) }
 
-  /// Bytes on a descriptor, all of them unless nobody reads any more.
+  /// Writes all bytes to a file descriptor, and remembers a failure of standard output other than a closed pipe.
   static func put(_ bytes: [UInt8], _ file: Int32) {
     if Files.writeAll(file, bytes) { return }
     let code = errno
@@ -41,7 +41,7 @@ enum Terminal {
     throw .refused("cannot write the standard output: \(LabError.words(of: code)).")
   }
 
-  /// Rows with their columns aligned, three blanks apart, as docker prints tables.
+  /// Prints rows in aligned columns, three spaces apart, as docker prints tables.
   static func table(_ rows: [[String]]) {
     var widths: [Int] = []
     for row in rows {
@@ -59,13 +59,13 @@ enum Terminal {
     }
   }
 
-  /// Whether a person types and reads.
+  /// Whether both standard input and standard output are terminals.
   static var isInteractive: Bool { isatty(0) == 1 && isatty(1) == 1 }
 
   /// Whether a program of this name is on the PATH.
   static func hasProgram(_ name: String) -> Bool { path(of: name) != nil }
 
-  /// Where the program of this name is, if that is not this one under another name.
+  /// Finds a program on the PATH, skipping links to this binary.
   static func path(of name: String) -> String? {
     guard let path = environment("PATH") else { return nil }
     return path.split(separator: ":").map { "\($0)/\(name)" }.first {
@@ -83,20 +83,19 @@ enum Terminal {
     return folders.contains { access("\($0)/docker-\(name)", X_OK) == 0 }
   }
 
-  /// This program's own file.
+  /// The path of this binary.
   static let executable: String = resolved(ProcessFacts.executable)
 
-  /// Where a path leads once its links are followed.
+  /// Returns a path with its symbolic links resolved, or unchanged if it does not exist.
   static func resolved(_ path: String) -> String {
     guard let found = realpath(path, nil) else { return path }
     defer { free(found) }
     return String(cString: found)
   }
 
-  /// A variable of the environment.
   static func environment(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
-  /// How the person called us, for lines that they are to type.
+  /// The name by which the user called swarmlab, for use in suggested commands.
   static var program: String {
     let called = CommandLine.arguments.first ?? "swarmlab"
     if let wrapper = environment("SWARMLAB_CALLED_AS") { return wrapper }

@@ -9,15 +9,15 @@ import OSSupport
   import Glibc
 #endif
 
-/// What the built-in docker runs in when a person calls it: this process's terminal, files and environment.
+/// Gives the built-in docker this process's terminal, files and environment.
 final class TerminalHost: CLIHost {
   private static let defaultHost: String = "unix:///var/run/docker.sock"
 
   private let variables: [String: String?]
-  /// What is read in place of these files.
+  /// Contents to read instead of the files at these paths.
   var substitutes: [String: [UInt8]] = [:]
 
-  /// A host whose environment is this process's, but for some variables; nil unsets one.
+  /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.
   init(variables: [String: String?]) { self.variables = variables }
 
   func write(_ bytes: [UInt8], to stream: CLIStream) { Terminal.put(bytes, TerminalHost.file(stream)) }

@@ -8,16 +8,16 @@ import SimBase
   import Glibc
 #endif
 
-/// A file that a person wrote and keeps: a lab, personas, a compose file.
+/// A file that the user maintains, such as a lab file, a persona file or a Compose file.
 struct UserFile {
   let path: String
 
-  /// Its lines, however they were saved.
+  /// Reads the text, whatever its encoding and line endings.
   func read() throws -> SavedText {
     SavedText(try BuiltInLabs.substitute(for: path).map(BuiltInLabs.bytes) ?? Files.read(path))
   }
 
-  /// Its text as YAML, which is Unicode: no other encoding is guessed at, and docker does not either.
+  /// Reads the text of a YAML file, which must be Unicode. Like docker, it guesses no other encoding.
   func readYAML() throws -> String {
     let saved = try read()
     guard let line = saved.firstGuessedLine else { return saved.text }
@@ -25,7 +25,7 @@ struct UserFile {
     throw LabError.refused("\(path):\(line): this line is \(cause); save the file as UTF-8.")
   }
 
-  /// Gives it other bytes. They go into the file that is there, so its mode, its owner and all links to it stay.
+  /// Overwrites the content in place, so that the file keeps its mode, its owner and all links to it.
   func rewrite(_ bytes: [UInt8]) throws {
     let file = open(path, O_WRONLY | O_CLOEXEC)
     if file < 0 { throw LabError.system(doing: "write", path, errno) }
@@ -39,7 +39,7 @@ struct UserFile {
       }
       return true
     }
-    // What makes it longer goes first: a full disk shows while the old text is still whole.
+    // The bytes beyond the old end are written first, so that a full disk fails while the old text is still intact.
     let size = max(0, lseek(file, 0, SEEK_END))
     if put(bytes.dropFirst(Int(size))), put(bytes.prefix(Int(size))), ftruncate(file, off_t(bytes.count)) == 0 {
       return

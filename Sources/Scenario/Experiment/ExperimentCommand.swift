@@ -8,21 +8,21 @@ import SimBase
 /// What `swarmlab experiment` takes and does wherever it is typed: in a terminal, a lab file or the page.
 package struct ExperimentCommand: ParsableArguments {
   @OptionGroup package var options: ExperimentOptions
-  @ArgumentParser.Option(parsing: .unconditional, help: "How many seeds; 10 if left out, and 1 with --backend.")
+  @ArgumentParser.Option(parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend)")
   var seeds: Int?
-  @ArgumentParser.Option(parsing: .unconditional, help: "The first seed; the others count up from it.") package
+  @ArgumentParser.Option(parsing: .unconditional, help: "The first seed. The others follow it.") package
     var seed: UInt32 = 1
   @ArgumentParser.Option(
     parsing: .unconditional,
-    help: "How many seeds run at once; one for each core, or with --on for each node, if left out.")
+    help: "The number of seeds that run at once. (default: one for each core, or with --on for each node)")
   package var jobs: Int?
   @Flag(help: "Print JSON.") var json: Bool = false
-  @ArgumentParser.Option(help: ArgumentHelp("Write JUnit XML, a test case for each scenario.", valueName: "file"))
+  @ArgumentParser.Option(help: ArgumentHelp("Write JUnit XML with one test case for each scenario.", valueName: "file"))
   var junit: String?
-  @ArgumentParser.Option(help: ArgumentHelp("Write CSV, a line for each probe of each run.", valueName: "file"))
+  @ArgumentParser.Option(help: ArgumentHelp("Write CSV with one line for each probe of each run.", valueName: "file"))
   var csv: String?
-  @ArgumentParser.Option(help: ArgumentHelp("Write a self-contained page with timelines.", valueName: "file")) var html:
-    String?
+  @ArgumentParser.Option(help: ArgumentHelp("Write a self-contained HTML report with timelines.", valueName: "file"))
+  var html: String?
 
   package init() {}
 

@@ -7,7 +7,7 @@ import LiveBackend
 import OSSupport
 import SimBase
 
-/// What `class up` starts in the background.
+/// The hidden command with which `class up` starts the class server in the background.
 struct ClassServe: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "serve", abstract: "Serve a class; `class up` starts this.", shouldDisplay: false)
@@ -34,10 +34,11 @@ extension ClassProcess {
     var lessons = try record.lessonPaths.map(LabSources.lesson)
     for lesson in lessons {
       guard let other = lessons.first(where: { $0.id == lesson.id && $0.path != lesson.path }) else { continue }
-      throw LabError.refused("\(lesson.path) and \(other.path) have the same name, by which results go. Rename one.")
+      throw LabError.refused(
+        "\(lesson.path) and \(other.path) have the same file name, and results are stored by that name. Rename one.")
     }
     let chosen = Set(lessons.map(\.id))
-    // Not by `LabSources`, which would prefer a file in the working directory.
+    // `LabSources` is not used here, because it would prefer a file in the working directory.
     lessons += BuiltInLabs.lessons.filter { !chosen.contains($0) }.compactMap(Lesson.init(builtIn:))
     let credentials = try record.tls.map {
       DockerCredentials(

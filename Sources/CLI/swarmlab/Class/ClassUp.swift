@@ -5,12 +5,17 @@ import LabStore
 import LiveBackend
 import OSSupport
 
-/// Makes a class, or resumes one.
+/// Creates a class, or resumes a stopped one.
 struct ClassUp: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "up", abstract: "Start a class, and print its join link and the teacher's link.",
-    discussion: "A stopped class goes on with its links, labs and settings; options that are given replace those, "
-      + "and empty values take --url and TLS away.")
+    discussion: """
+      A stopped class resumes with its links, labs and settings. Options replace the stored settings, and an empty value \
+      removes --url or the TLS files.
+
+      Example:
+        swarmlab class up --lab 101 --students 25 --listen 0.0.0.0
+      """)
 
   private static let mostSeats: Int = 500
 
@@ -18,20 +23,20 @@ struct ClassUp: ParsableCommand {
   @Option(
     name: .customLong("lab"),
     help: ArgumentHelp(
-      "The lesson to begin with, a file or a number; 101 if left out. Give it again for those that follow.",
+      "The first lesson, as a file or a built-in lesson's number. Repeat it for later lessons. (default: 101)",
       valueName: "file"))
   var lessons: [String] = []
-  @Option(parsing: .unconditional, help: "How many may join; 30 if left out.") var students: Int?
+  @Option(parsing: .unconditional, help: "The maximum number of students. (default: 30)") var students: Int?
   @Option(
     help: ArgumentHelp(
-      "Where to listen: 0.0.0.0:8700 lets other machines in. Loopback if left out.", valueName: "address[:port]"))
+      "The address to listen on. 0.0.0.0:8700 admits other machines. (default: loopback)", valueName: "address[:port]"))
   var listen: String?
-  @Option(help: "The address that students use, behind a reverse proxy, a DNS name or a container's port.")
+  @Option(help: "The URL that students open, if the class is behind a reverse proxy, a DNS name or a container's port.")
   var url: String?
   @Option(help: ArgumentHelp("Serve HTTPS with this PEM certificate and its chain.", valueName: "file"))
   var tlsCert: String?
-  @Option(help: ArgumentHelp("The certificate's PEM key.", valueName: "file")) var tlsKey: String?
-  @Flag(help: "Serve in this process; ^C stops the class.") var foreground: Bool = false
+  @Option(help: ArgumentHelp("The certificate's private key, in PEM format.", valueName: "file")) var tlsKey: String?
+  @Flag(help: "Run the server in this process. Ctrl+C stops the class.") var foreground: Bool = false
   @Flag(help: "Print JSON, with joinURL and teacherURL.") var json: Bool = false
 
   func validate() throws {
@@ -93,7 +98,7 @@ struct ClassUp: ParsableCommand {
       record.tls = tlsCert.isEmpty ? nil : (Files.absolute(tlsCert), Files.absolute(tlsKey))
     }
     let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
-    // The same command line again, as a container's restart gives it, leaves the class at the lesson that it has reached.
+    // Repeating the same command line, as a container's restart does, keeps the class at its current lesson.
     if let first = chosen.first, chosen.map(\.path) != record.lessonPaths {
       (record.lessonPaths, record.lesson) = (chosen.map(\.path), first.id)
     }
@@ -112,7 +117,7 @@ struct ClassUp: ParsableCommand {
         "\nOnly this machine can open these links. For a classroom: `\(group.command("stop"))`, then "
           + "`\(group.command("up")) --listen 0.0.0.0`.")
     } else if record.tls == nil {
-      Terminal.complain("\nWithout --tls-cert, whoever can read this network's traffic can read these links too.")
+      Terminal.complain("\nWithout --tls-cert, anyone who can read this network's traffic can read these links too.")
     }
   }
 }

@@ -5,15 +5,16 @@ import LabStore
 import LiveBackend
 import OSSupport
 
-/// A lab for each student, behind one link.
+/// The `class` commands, which give each student a lab through one link.
 struct ClassVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
+    discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
     subcommands: [ClassUp.self, Status.self, Stop.self, Down.self, ClassServe.self])
 
   struct Status: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "status", abstract: "Show a class: its links, and how far each student is.")
+      commandName: "status", abstract: "Show a class's links and each student's progress.")
 
     @OptionGroup var group: ClassOption
     @Flag(help: "Print JSON.") var json: Bool = false
@@ -56,7 +57,7 @@ struct ClassVerb: ParsableCommand {
 
   struct Down: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "down", abstract: "End a class, and remove its labs and results.")
+      commandName: "down", abstract: "Stop a class, and remove its labs and results.")
 
     @OptionGroup var group: ClassOption
 
@@ -67,11 +68,11 @@ struct ClassVerb: ParsableCommand {
   }
 }
 
-/// The option that picks a class.
+/// The `--name` option, which selects a class.
 struct ClassOption: ParsableArguments {
   private static let standard: String = "class"
 
-  @Option(help: ArgumentHelp("Which class, if there are several.", valueName: "class")) var name: String = standard
+  @Option(help: ArgumentHelp("The name of the class.", valueName: "class")) var name: String = standard
 
   var title: String { name == Self.standard ? "The class" : "Class \(name)" }
 
@@ -91,7 +92,7 @@ struct ClassOption: ParsableArguments {
     throw LabError.refused("there is no class called \(name). `\(command("up"))` makes it\(others).")
   }
 
-  /// Prints the class's state and links, and on the standard error what is damaged or lost.
+  /// Prints the class's state and links, and reports damaged or lost files on standard error.
   func show(_ folder: ClassFolder, asJSON: Bool) throws {
     let (record, state) = (try ClassRecord(reading: folder), folder.server.standing.rawValue)
     let report = ClassReport(record, in: folder)

@@ -9,7 +9,7 @@ import SimBase
 import Simulation
 import World
 
-/// `experiment --open`: repeats one run in process, and makes a lab of its history up to the fault.
+/// Implements `experiment --open`: repeats one run in process, and creates a lab from its history up to the fault.
 struct ExperimentOpener {
   let plans: [ExperimentPlan]
   let lab: LabOption
@@ -70,7 +70,7 @@ struct ExperimentOpener {
       try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
         .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
     } catch {
-      // What stays is an abandoned copy, and goes later.
+      // If this fails too, the folder is an abandoned copy, which a later command removes.
       _ = try? folder.remove(under: lock)
       throw error
     }

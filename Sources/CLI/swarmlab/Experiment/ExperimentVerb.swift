@@ -9,28 +9,33 @@ import RealSwarmBackend
 import Scenario
 import SimBase
 
-/// Breaks a user's stack in many ways, and reports what went down.
+/// Injects failures into a user's stack, and reports the outages.
 struct ExperimentVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment",
-    abstract: "Will my stack survive? Try failures on it, and see what goes down, for how long and why.",
+    abstract: "Test a stack against failures, and report what goes down, for how long and why.",
     usage: "swarmlab experiment -c stack.yml [<options>]\nswarmlab experiment <file> [<options>]",
     discussion: """
-      Deploys the stack, probes every published port and replica count, and tries on many seeds: the loss of each node, of \
-      the leader and of each zone, a drain, a partition, a killed task of each service, and a rolling update. \
-      Exit codes: 0 passed, 1 a threshold was broken, 2 cannot tell, 64 a wrong flag or file.
+      Deploys the stack, and watches every published port and replica count. It then runs these scenarios with several \
+      seeds: the loss of each node, of the leader and of each zone; a drain; a partition; a killed task of each service; \
+      and a rolling update.
+
+      Exit status: 0 if it passed, 1 if a threshold was exceeded, 2 if it cannot tell, 64 for an invalid flag or file.
+
+      Example:
+        swarmlab experiment -c stack.yml --max-outage 10s --html report.html
       """)
 
   @OptionGroup var command: ExperimentCommand
   @Option(
     help: ArgumentHelp(
-      "Open this scenario's run of --seed as a lab, paused just before its fault.", valueName: "scenario"))
+      "Open the run of this scenario and --seed as a lab, paused just before the fault.", valueName: "scenario"))
   var open: String?
   @OptionGroup var lab: LabOption
   @Option(help: ArgumentHelp("Run the seeds as a job on the real swarm of this Docker context.", valueName: "context"))
   var on: String?
-  @Option(help: ArgumentHelp("With --on: the image of this very build of swarmlab.", valueName: "name")) var image:
-    String = "swarmlab"
+  @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
+  var image: String = "swarmlab"
   @OptionGroup var backend: BackendOptions
 
   func validate() throws {
@@ -60,7 +65,7 @@ struct ExperimentVerb: ParsableCommand {
     } catch let error as ExperimentError {
       throw error.labError
     } catch let error as LabError where error.exitCode == 1 && open == nil {
-      // Here 1 means a broken threshold, and nothing else.
+      // For this command, status 1 means only that a threshold was exceeded.
       throw LabError.undecided("\(error)")
     }
   }

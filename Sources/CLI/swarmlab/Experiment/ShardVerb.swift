@@ -10,7 +10,7 @@ struct ShardVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment-shard", shouldDisplay: false)
 
-  /// All that the tasks of one job are told.
+  /// The input that all tasks of one job receive.
   struct Order: Archivable {
     var words: [String] = []
     var files: InputFiles = InputFiles()
@@ -25,13 +25,13 @@ struct ShardVerb: ParsableCommand {
     }
   }
 
-  /// Histories are exact within one build only. Unlike `Build.identity`, this is the same for every copy of the binary.
+  /// Identifies the build, since a seed repeats only within one. Unlike `Build.identity`, it is equal for all copies of a binary.
   private static let build: String = "\(Build.version)+\(Files.size(of: ProcessFacts.executable))"
   private static let rounds: Int = 3
 
   func run() throws {
     Terminal.say("build \(Self.build)")
-    // Only another build cannot read the order. The task must complete, so that the caller reads the line above and refuses.
+    // Only a different build fails to decode the input. The task must still complete, so that the caller reads the line above.
     guard let order = Order(archived: try Files.read(ShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0

@@ -7,11 +7,12 @@ import OSSupport
 /// Creates a Docker context for a node.
 struct ContextVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "context", abstract: "Create a Docker context for a node and print its name; `down` removes it.")
+    commandName: "context", abstract: "Create a Docker context for a node and print its name.",
+    discussion: "`swarmlab down` removes the context.\n\nExample:\n  swarmlab context manager1 --use")
 
   @OptionGroup var lab: LabOption
   @Flag(help: "Also make it docker's current context.") var use: Bool = false
-  @Argument(help: "The node; the first one if left out, or the laptop in a lab made without nodes.") var node: String?
+  @Argument(help: "The node. (default: the first node, or the laptop if the lab has none)") var node: String?
 
   func run() throws {
     let folder = try lab.existing()

@@ -6,15 +6,16 @@ import LabStore
 import LiveBackend
 import OSSupport
 
-/// Opens a lab's page.
+/// Opens a lab's dashboard.
 struct Dashboard: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "dashboard", abstract: "Print the address of a lab's live page, and open it in your browser.")
+    commandName: "dashboard", abstract: "Print the URL of a lab's dashboard, and open it in your browser.",
+    discussion: "Example:\n  swarmlab dashboard --no-open")
 
   @OptionGroup var lab: LabOption
-  @Flag(help: "Only print the address. That is also all that happens without a terminal or a screen.") var noOpen =
+  @Flag(help: "Only print the URL. Without a terminal or a display, that is the default.") var noOpen =
     false
-  @Argument(help: "A lab file to show beside the terminals; the lab remembers it.") var file: String?
+  @Argument(help: "A lab file to show beside the terminals. The lab remembers it.") var file: String?
 
   func run() throws {
     let address = try Dashboard.address(of: lab.existing())
@@ -25,7 +26,7 @@ struct Dashboard: ParsableCommand {
     }
   }
 
-  /// Where the page of a running lab is.
+  /// Returns the URL of a running lab's dashboard.
   static func address(of folder: LabFolder) throws -> String {
     guard let address = try ControlClient(folder).get("/status")["dashboard"].string else {
       throw LabError.refused(

@@ -13,10 +13,13 @@ struct Diff: ParsableCommand {
       Compares nodes, services, tasks, faults, networks, cluster volumes, configs, secrets and the swarm's settings, with \
       their whole specs. Objects are matched by name, and a secret's data is never printed. The exit status is 0 whether \
       or not something differs.
+
+      Example:
+        swarmlab diff lab other
       """)
 
-  @Argument(help: "One lab.") var a: String
-  @Argument(help: "The other.") var b: String
+  @Argument(help: "The name of the first lab.") var a: String
+  @Argument(help: "The name of the second lab.") var b: String
   @Flag(help: "Print JSON.") var json: Bool = false
 
   func run() throws {

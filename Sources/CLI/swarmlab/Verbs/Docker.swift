@@ -4,19 +4,22 @@ import LabClient
 import LabStore
 import OSSupport
 
-/// The built-in docker.
+/// Runs the built-in docker CLI.
 struct Docker: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "docker",
-    abstract: "The built-in docker: at $DOCKER_HOST if that is a lab's, else at the first manager.",
-    usage: "swarmlab docker [--name <lab>] <docker's own arguments>")
+    abstract: "Run the built-in docker CLI against a lab.",
+    usage: "swarmlab docker [--name <lab>] <docker arguments>",
+    discussion:
+      "It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager.\n\nExample:\n  swarmlab docker service ls"
+  )
 
   @OptionGroup var lab: LabOption
-  @Argument(parsing: .captureForPassthrough, help: "What docker is to do.") var arguments: [String] = []
+  @Argument(parsing: .captureForPassthrough, help: "The arguments for docker.") var arguments: [String] = []
 
-  /// The words of a docker command line, and the lab that it names; nil where the command line is another verb's.
+  /// Splits `swarmlab docker …` into docker's arguments and the lab's name. Returns nil for any other command.
   ///
-  /// They are docker's to read, odd ones like `-=` and `--help` too, so that the verbs' parser never sees them.
+  /// docker must get all its arguments, even `-=` and `--help`, so they bypass swarmlab's argument parser.
   static func words(_ line: [String]) -> (arguments: [String], lab: String?)? {
     var rest = line.dropFirst()
     guard rest.popFirst() == "docker" else { return nil }
@@ -32,13 +35,13 @@ struct Docker: ParsableCommand {
     return (Array(rest), lab)
   }
 
-  /// Only called where `words` did not know the command line for docker's.
+  /// Called only if `splitCommandLine` did not recognise the command line.
   func run() throws { throw BuiltInDocker.run(arguments, at: try Docker.host(of: lab.name, for: arguments)) }
 
-  /// `$DOCKER_HOST` where it points into a lab and no lab is named, else the laptop of the lab whose shell this is, else the
-  /// first node, which is a manager if any is. A lab that began without nodes has only its laptop.
+  /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;
+  /// else the first node, which is a manager if any is. A lab that began without nodes has only its laptop.
   ///
-  /// What tells of docker itself needs no lab.
+  /// `--help` and `--version` need no lab.
   static func host(of name: String?, for words: [String]) throws -> String {
     do {
       return try host(of: name)

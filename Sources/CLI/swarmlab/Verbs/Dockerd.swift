@@ -1,13 +1,16 @@
 import ArgumentParser
 import Dockerd
 
-/// A stand-in for Docker's daemon.
+/// Runs one simulated node in place of Docker's daemon.
 struct Dockerd: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "dockerd", abstract: "One node as a process with dockerd's arguments, for tests and CI jobs.",
-    usage: "swarmlab dockerd <dockerd's own arguments>")
+    commandName: "dockerd",
+    abstract: "Run one node as a process that takes dockerd's arguments, for tests and CI jobs.",
+    usage: "swarmlab dockerd <dockerd arguments>",
+    discussion: "Example:\n  swarmlab dockerd -H unix:///tmp/node1.sock --data-root /tmp/node1")
 
-  @Argument(parsing: .captureForPassthrough, help: "`swarmlab dockerd --help` lists them.") var arguments: [String] = []
+  @Argument(parsing: .captureForPassthrough, help: "The arguments for dockerd, which `swarmlab dockerd --help` lists.")
+  var arguments: [String] = []
 
   func run() throws { throw ExitCode(DaemonProcess.run(arguments)) }
 }

@@ -6,10 +6,11 @@ import LabStore
 import OSSupport
 import RealContainers
 
-/// Ends a lab and leaves nothing behind.
+/// Stops a lab and removes all its files.
 struct Down: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "down", abstract: "End a lab and remove all that it has.")
+    commandName: "down", abstract: "Stop a lab and delete all its data.",
+    discussion: "Example:\n  swarmlab down --name other")
 
   @OptionGroup var lab: LabOption
 
@@ -22,8 +23,8 @@ struct Down: ParsableCommand {
     }
     do throws(RealEngineError) { try engine?.clear() } catch {
       throw LabError.refused(
-        "lab \(folder.name) is gone, but what has the label swarmlab.lab=\(folder.name) on its real engine is not: \(error). "
-          + "The next lab of this name with real containers clears it away.")
+        "lab \(folder.name) is gone, but the objects with the label swarmlab.lab=\(folder.name) remain on its real engine: \(error). "
+          + "The next lab of this name with real containers removes them.")
     }
     Terminal.say("Lab \(folder.name) is gone.")
     for remainder in remainders { Terminal.complain("\(remainder)") }

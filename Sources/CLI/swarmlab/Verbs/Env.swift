@@ -6,20 +6,24 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Prints what points a shell's docker at a node, and its other programs into the lab.
+/// Prints the shell commands that point docker at a node, and optionally other programs at the lab's HTTP proxy.
 struct Env: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "env", abstract: "Print the lines that point docker at a node, for `eval`.",
+    commandName: "env", abstract: "Print the shell commands that point docker at a node.",
     discussion: """
-      With --proxy, programs such as curl reach the nodes by their addresses and names in the lab, too: \
-      http://192.168.99.101:8080, http://worker1:8080. By HTTP they reach nothing else then, but for what no_proxy names.
+      With --proxy, programs such as curl also reach the nodes by their lab addresses and names, such as \
+      http://worker1:8080. Their other HTTP requests then fail, except to the hosts in no_proxy.
+
+      Example:
+        eval "$(swarmlab env manager1)"
+        eval "$(swarmlab env --unset)"
       """)
 
   @OptionGroup var lab: LabOption
-  @Flag(help: "Print the lines that restore the variables as they were before `env`.") var unset = false
-  @Flag(help: "Let programs reach the lab's addresses and names by HTTP; with --unset, no longer.") var proxy = false
-  @Option(help: "The syntax of the lines; that of the calling shell if left out.") var shell: ShellDialect?
-  @Argument(help: "The node; without one, the laptop's own Docker in the lab, whose containers are the nodes.")
+  @Flag(help: "Print the commands that restore the earlier values.") var unset = false
+  @Flag(help: "Also set http_proxy to the lab's proxy. With --unset, also remove it.") var proxy = false
+  @Option(help: "The shell syntax to print. (default: the calling shell's)") var shell: ShellDialect?
+  @Argument(help: "The node. (default: the lab's simulated laptop, whose containers are the nodes)")
   var node: String?
 
   /// Holds the earlier values of the variables that `env` has changed, as JSON in Base64; null stands for unset.
@@ -66,7 +70,7 @@ struct Env: ParsableCommand {
   private func restoringLines() -> [String] {
     let saved = saved
     if saved.isEmpty {
-      // `env` has not run in this shell. The user's own engine stays, and so does that of `swarmlab shell`.
+      // `env` has not run in this shell, so a DOCKER_HOST that the user or `swarmlab shell` set is left alone.
       let isLabs = Terminal.environment("DOCKER_HOST").map { (try? LabFolders.current().isOfLab($0)) == true }
       let clears = isLabs ?? (Terminal.environment("DOCKER_CONTEXT") == nil)
       return clears && Terminal.environment("SWARMLAB_LAB") == nil ? [dialect.unset(changed)] : []
@@ -82,7 +86,7 @@ struct Env: ParsableCommand {
         "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(Terminal.program) "
           + "ports\(lab.typed)` shows where published ports answer without one.")
     }
-    // The laptop's own programs are not for the lab's proxy.
+    // Requests to the user's own local programs must bypass the lab's proxy.
     return [dialect.set("http_proxy", to: "http://\(address)"), dialect.set("no_proxy", to: "localhost,127.0.0.1")]
   }
 }

@@ -9,8 +9,11 @@ import OSSupport
 struct Exec: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "exec",
-    abstract: "Run a command on a node: `exec node1 docker swarm init`, `exec node1 ping node2`, `exec node1 sh`.",
-    usage: "swarmlab exec [--name <lab>] <node> <command> ...")
+    abstract: "Run a command on a node.",
+    usage: "swarmlab exec [--name <lab>] <node> <command> ...",
+    discussion:
+      "Examples:\n  swarmlab exec worker1 docker ps\n  swarmlab exec worker1 ping -c 1 manager1\n  swarmlab exec worker1 sh"
+  )
 
   @OptionGroup var lab: LabOption
   @Argument(help: "The node.") var node: String
@@ -26,25 +29,25 @@ struct Exec: ParsableCommand {
         "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
       throw ExitCode(64)
     }
-    // With the terminal's own files at hand: `docker stack deploy -c` means one of those.
+    // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
     if program == "docker" { throw BuiltInDocker.run(Array(words.dropFirst()), at: folder.sockets.host(node)) }
     let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
     throw BuiltInDocker.run(["exec"] + flags + [node] + words, at: try folder.laptopHost())
   }
 }
 
-/// The built-in docker, called by a person.
+/// The built-in docker CLI in the user's terminal.
 enum BuiltInDocker {
-  /// Runs a command line against an engine, and gives its exit status to leave with.
+  /// Runs a docker command line against an engine, and returns its exit status.
   static func run(_ arguments: [String], at host: String) -> ExitCode {
     ExitCode(DockerCommandLine.run(arguments, in: terminal(at: host), plugins: [ComposeCommandLine.plugin]))
   }
 
-  /// This terminal, with docker pointed at an engine.
+  /// Returns this terminal as a host whose `DOCKER_HOST` is the given engine.
   static func terminal(at host: String) -> TerminalHost {
     Interrupt.watch()
     if host == Terminal.environment("DOCKER_HOST") { return TerminalHost(variables: [:]) }
-    // What another engine may have left in the environment must not lead elsewhere.
+    // Variables that were set for another engine must not redirect the client.
     return TerminalHost(variables: [
       "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,
       "DOCKER_CERT_PATH": .none, "DOCKER_API_VERSION": .none,

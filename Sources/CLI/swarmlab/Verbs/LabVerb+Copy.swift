@@ -6,7 +6,8 @@ extension LabVerb {
   /// Writes built-in files to disk.
   struct Copy: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "copy", abstract: "Write a copy of a built-in lab, or of docker-compose.lab.yml, to edit.")
+      commandName: "copy", abstract: "Write an editable copy of a built-in lab file or example.",
+      discussion: "Example:\n  swarmlab lab copy 101 mine.lab.md")
 
     @Argument(help: "A number or name from `lab ls`, docker-compose.lab.yml, dind.backend.yml, or `all`.") var source:
       String

@@ -10,16 +10,18 @@ import Scenario
 #endif
 
 extension LabVerb {
-  /// Presents labs.
+  /// Presents a lab file step by step, as for a talk.
   struct Play: ParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "play", abstract: "Present a lab step by step: any key types its next command, Enter runs it.",
+      commandName: "play",
+      abstract: "Present a lab file step by step: any key types the next command, and Enter runs it.",
       discussion: LabPresenter.legend.joined(separator: "\n")
-        + "\n\nWithout a terminal it reads lines: an empty one runs the next command, any other runs before it.")
+        + "\n\nWithout a terminal it reads lines. An empty line runs the next command, and any other line runs as a command of your own.\n\nExample:\n  swarmlab lab play 101 --from 2"
+    )
     @OptionGroup var options: LabRunOptions
     @Option(help: ArgumentHelp("Begin at a section, by number or heading, or at an exercise.", valueName: "step"))
     var from: String?
-    @Option(help: ArgumentHelp("Add the presenter's notes to a file, or to another terminal.", valueName: "path"))
+    @Option(help: ArgumentHelp("Append the presenter's notes to this file or terminal device.", valueName: "path"))
     var notes: String?
     @Option(help: ArgumentHelp("Play on this running lab, so that its dashboard shows it.", valueName: "lab"))
     var name: String?
@@ -33,7 +35,7 @@ extension LabVerb {
 
     func run() throws {
       let prompter = try notes.map(Self.prompter)
-      // A file that is no lab must not come to light in the middle of a talk.
+      // All files are read first, so that an invalid one is not discovered in the middle of a talk.
       let documents = try options.files.map(LabSources.read)
       for (file, document) in zip(options.files, documents) {
         let (performance, session) = try performance(of: document, in: file)
@@ -54,7 +56,7 @@ extension LabVerb {
       }
     }
 
-    /// A performance that stands where it is to begin. Its files are read once: they may be edited while it plays.
+    /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
     private func performance(of document: LabDocument, in file: String) throws -> (LabPerformance, LiveSession?) {
       var start: LabSection?
       do throws(UnknownStep) { if let from { start = try document.section(from) } } catch {
@@ -81,12 +83,12 @@ extension LabVerb {
         write: Terminal.write)
     }
 
-    /// Writes notes to a second screen, which must neither hold up the first nor take it along when it goes.
+    /// Returns a function that writes notes to a second screen. It never blocks, and ignores a screen that was closed.
     private static func prompter(at path: String) throws -> ([String]) -> Void {
       if path.hasSuffix(".lab.md") {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
       }
-      // Open for reading too, a named pipe never lacks a reader.
+      // The file is opened for reading too, so that a named pipe always has a reader.
       let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
       if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
       return { lines in Terminal.put(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }

@@ -8,16 +8,18 @@ import OSSupport
 import RealContainers
 import Scenario
 
-/// The verbs for a teacher and for a student.
+/// The `lab` commands that work through a lesson in a running lab.
 extension LabVerb {
-  /// Judges what somebody did in a running lab.
+  /// Checks a lesson's exercises in a running lab.
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "check", abstract: "Tell which exercises of a file are done in a running lab, and what is missing.",
-      usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]")
+      commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
+      usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]",
+      discussion: "Example:\n  swarmlab lab check")
     @OptionGroup var lab: LiveOption
     @OptionGroup var backend: BackendOptions
-    @Argument(help: "The file, unless the lab knows it; then the exercises to check, all if none is named.")
+    @Argument(
+      help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
     var words: [String] = []
 
     func validate() throws {
@@ -57,7 +59,7 @@ extension LabVerb {
     {
       let known = document.checks.map(\.name)
       if known.isEmpty {
-        throw LabError.undecided("\(file) has no exercises: they stand in blocks that begin with ```check.")
+        throw LabError.undecided("\(file) has no exercises: write them in blocks that begin with ```check.")
       }
       for exercise in exercises where !known.contains(exercise) {
         throw LabError.malformed(
@@ -78,7 +80,7 @@ extension LabVerb {
       return ExitCode(findings.allSatisfy(\.isPassed) ? 0 : findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
     }
 
-    /// Whether the first word names a file, and not an exercise of the file that the lab knows.
+    /// Whether an argument names a file, and not an exercise of the lab's current lesson.
     private func isFile(_ word: String, for folder: LabFolder) -> Bool {
       guard let known = Lesson(of: folder) else { return true }
       if known.document.checks.contains(where: { $0.name == word }) { return false }
@@ -86,15 +88,18 @@ extension LabVerb {
     }
   }
 
-  /// Catches up with a class.
+  /// Moves a running lab to a step of its lesson, so that a student can catch up.
   struct Goto: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "goto",
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
-      usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>")
+      usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>", discussion: "Example:\n  swarmlab lab goto 3"
+    )
     @OptionGroup var lab: LiveOption
-    @Flag(help: "Make the lab anew first. All that was done in it is lost.") var fresh = false
-    @Argument(help: "The file, unless the lab knows it; then a section's number or heading, an exercise, or `end`.")
+    @Flag(help: "Recreate the lab first. All its data is lost.") var fresh = false
+    @Argument(
+      help:
+        "The lab file, unless the lab has one already, and then a section's number or heading, an exercise, or `end`.")
     var words: [String]
 
     func validate() throws {
@@ -118,26 +123,27 @@ extension LabVerb {
   }
 }
 
-/// The option that picks the running lab in which a file is worked through.
+/// The `--name` option, which selects the running lab that a lesson runs in.
 struct LiveOption: ParsableArguments {
-  @Option(help: ArgumentHelp("Which running lab; in a lab's shell, that one.", valueName: "lab")) var name: String?
+  @Option(help: ArgumentHelp("The name of the running lab. (default: $SWARMLAB_LAB, or lab)", valueName: "lab"))
+  var name: String?
 
-  /// The lab's folder, whether the lab is there or not.
+  /// Returns the lab's folder, whether or not the lab exists.
   static func folder(_ name: String?) throws -> LabFolder {
     let name = name ?? LabName.standard
     try LabName.check(name, "lab")
     return try LabFolders.current().lab(name)
   }
 
-  /// The file that is named, or else the one that the lab knows.
+  /// Reads the named lab file, or else the lesson that the lab remembers.
   static func lesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
     if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existing(folder.name)) {
       return lesson
     }
-    throw LabError.malformed("lab \(folder.name) knows no lab file yet: name one. `swarmlab lab ls` lists some.")
+    throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
-  /// A session that may act on the lab as the lesson says. The lab remembers the lesson from here on.
+  /// Opens a session after checking that the lab fits the lesson. The lab then remembers the lesson.
   static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
     let session = try LiveSession(folder, lesson: lesson)
     session.observeWaits(with: PausedClockNotice.observer(of: folder))

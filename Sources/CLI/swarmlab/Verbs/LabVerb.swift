@@ -9,16 +9,18 @@ import Scenario
 import SimBase
 import Simulation
 
-/// Labs as files: Markdown that reads as a tutorial and runs as a test.
+/// The `lab` commands. A lab file is Markdown that reads as a tutorial and runs as a test.
 struct LabVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "lab", abstract: "Run, test, play and rewrite labs: Markdown files that are tutorials and tests.",
+    commandName: "lab", abstract: "Run, test and present lab files: Markdown tutorials that are also tests.",
+    discussion: "Example:\n  swarmlab lab ls\n  swarmlab lab run 101",
     subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
 
-  /// Runs labs and shows what differs.
+  /// Runs lab files, and prints where the output differs from the expected one.
   struct Run: ParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "run", abstract: "Run labs, and hold what they print against what they show.")
+      commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
+      discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
     @OptionGroup var options: LabRunOptions
     @OptionGroup var backend: BackendOptions
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
@@ -39,16 +41,20 @@ struct LabVerb: ParsableCommand {
     }
   }
 
-  /// Proves labs: outputs, checks, and how they fare on other seeds.
+  /// Tests the outputs and exercises of lab files with several seeds.
   struct Test: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "test",
-      abstract: "Prove labs: outputs agree, checks fail before their solution and pass after it, on many seeds.")
+      abstract: "Test the outputs and exercises of lab files with several seeds.",
+      discussion:
+        "Each check must fail before its solution and pass after it.\n\nExample:\n  swarmlab lab test mine.lab.md --seeds 20"
+    )
     @OptionGroup var options: LabRunOptions
     @OptionGroup var backend: BackendOptions
-    @Option(parsing: .unconditional, help: "How many seeds to try: 5 if left out, and 1 with --backend.") var seeds:
+    @Option(parsing: .unconditional, help: "The number of seeds to try. (default: 5, or 1 with --backend)") var seeds:
       Int?
-    @Flag(help: "Fail on warnings too: where a solution does not help after a wrong one.") var strict: Bool = false
+    @Flag(help: "Also fail if a solution does not work after one of the exercise's wrong answers.") var strict: Bool =
+      false
 
     func validate() throws {
       if let seeds, !(1...10_000).contains(seeds) {
@@ -81,11 +87,12 @@ struct LabVerb: ParsableCommand {
     }
   }
 
-  /// Writes what labs print into their files.
+  /// Replaces the expected outputs in lab files by the actual ones.
   struct Bless: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "bless",
-      abstract: "Rewrite the outputs that a lab shows by those that it prints; read the difference before you keep it.")
+      abstract: "Replace the expected outputs in a lab file by the actual ones.",
+      discussion: "Review the changes before you commit them.\n\nExample:\n  swarmlab lab bless mine.lab.md")
     @OptionGroup var options: LabRunOptions
     @OptionGroup var backend: BackendOptions
 
@@ -113,10 +120,10 @@ struct LabVerb: ParsableCommand {
     }
   }
 
-  /// Lists labs by their titles.
+  /// Lists lab files with their titles.
   struct Listing: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "ls", abstract: "List labs with their titles.")
-    @Argument(help: "The files; those of labs/ and the built-in ones if none are named.") var files: [String] = []
+    static let configuration = CommandConfiguration(commandName: "ls", abstract: "List lab files with their titles.")
+    @Argument(help: "The lab files. (default: those in labs/, and the built-in ones)") var files: [String] = []
 
     func run() throws {
       let local = Files.names(in: "labs")
@@ -133,15 +140,15 @@ struct LabVerb: ParsableCommand {
   }
 }
 
-/// What running a lab takes.
+/// The options that the commands which run lab files share.
 struct LabRunOptions: ParsableArguments {
-  @Argument(help: ArgumentHelp("The labs.", valueName: "file")) var files: [String]
-  @Option(parsing: .unconditional, help: "The seed; the lab's own if left out.") var seed: UInt64?
-  @Option(help: ArgumentHelp("When a command that has not ended is hung up on, in virtual time.", valueName: "span"))
+  @Argument(help: ArgumentHelp("The lab files, or numbers of built-in ones.", valueName: "file")) var files: [String]
+  @Option(parsing: .unconditional, help: "The random seed. (default: the lab file's)") var seed: UInt64?
+  @Option(help: ArgumentHelp("End a command after this much virtual time.", valueName: "duration"))
   var commandTimeout = "90s"
   @OptionGroup var images: ImageOptions
 
-  /// A lab before its first command, on real engines or on a simulated cluster of its own.
+  /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
   func runner(of file: String, on real: RealSwarmRuns? = nil) throws -> LabRunner {
     let document = try LabSources.read(file)
     let (seed, settings) = (seed ?? LabSources.seed(of: document), try settings)
@@ -154,7 +161,7 @@ struct LabRunOptions: ParsableArguments {
   var settings: LabRunner.Options {
     get throws {
       guard let timeout = Duration(span: commandTimeout), timeout > .zero else {
-        throw ValidationError("--command-timeout \(commandTimeout): write a span such as 90s.")
+        throw ValidationError("--command-timeout \(commandTimeout): write a duration such as 90s.")
       }
       var settings = LabRunner.Options()
       settings.commandTimeout = timeout
@@ -163,9 +170,9 @@ struct LabRunOptions: ParsableArguments {
   }
 }
 
-/// Labs from files, and the clusters that they run on.
+/// Reads lab files, and creates the clusters that they run on.
 enum LabSources {
-  /// Reads a lab; an error names the file and the line.
+  /// Reads a lab file. An error names the file and the line.
   static func read(_ file: String) throws -> LabDocument {
     if !Files.exists(file), BuiltInLabs.name(of: file) == nil {
       throw LabError.refused(
@@ -178,24 +185,24 @@ enum LabSources {
     } catch {
       throw error.refusal(of: file)
     }
-    // No commands, nothing to be wrong: whoever named the wrong file must not read that all passed.
+    // A file without commands cannot fail, and a user who named the wrong file must not read that it passed.
     if document.commands.isEmpty {
       throw LabError.undecided(
-        "\(file) has no commands, so there is nothing to run: they stand in blocks that begin with ```console, as "
+        "\(file) has no commands, so there is nothing to run: write them in blocks that begin with ```console, such as "
           + "`[root@node1 ~]# docker swarm init`.")
     }
     return document
   }
 
-  /// Reads a lab for a running lab to remember.
+  /// Reads a lab file as a lesson, with the path by which a running lab remembers it.
   static func lesson(_ file: String) throws -> Lesson {
     Lesson(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
   }
 
-  /// The seed that a lab's transcript holds on.
+  /// The seed with which a lab file's expected outputs were written.
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
-  /// A simulated cluster for a lab.
+  /// Creates a simulated cluster for a lab file.
   static func simulation(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any ClusterBackend {
     do throws(FormingFailure) {
       return try InProcessBackend(document, seed: seed, shelf: shelf)
@@ -206,7 +213,7 @@ enum LabSources {
 }
 
 extension ImageOptions {
-  /// The images of a lab; files that it names are looked for beside it.
+  /// Returns the personas for a lab file. A relative path in the file is relative to the file's folder.
   func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }

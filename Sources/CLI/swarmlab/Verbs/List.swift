@@ -5,7 +5,8 @@ import LabStore
 
 /// Lists the labs of this machine.
 struct List: ParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "ls", abstract: "List labs.")
+  static let configuration = CommandConfiguration(
+    commandName: "ls", abstract: "List the labs on this machine.", discussion: "Example:\n  swarmlab ls --json")
 
   @Flag(help: "Print JSON.") var json = false
 

@@ -9,8 +9,8 @@ struct Manual: ParsableCommand {
   @Flag(help: "Print Markdown instead.") var markdown: Bool = false
 
   private static let exitStatus: String = """
-    0 done, 1 failed, 2 undecided (a fault that was there already, a lab file without commands), 64 wrong usage,
-    130 interrupted. `exec` and `docker` pass on the status of their command.
+    0 on success, 1 on failure, 2 if nothing could be decided or done (such as a fault that is already active, or a lab
+    file without commands), 64 for a usage error, and 130 if interrupted. `exec` and `docker` exit with their command's status.
     """
 
   func run() throws { Terminal.say((markdown ? markdownLines : roffLines).joined(separator: "\n")) }

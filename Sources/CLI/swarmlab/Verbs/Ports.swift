@@ -3,10 +3,11 @@ import Control
 import EngineTypes
 import LabClient
 
-/// Shows where a lab's nodes can be reached from the laptop.
+/// Shows the local addresses at which a lab's nodes and published ports answer.
 struct Ports: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "ports", abstract: "Show how to reach the nodes and the published ports from here.")
+    commandName: "ports", abstract: "Show the local addresses of the nodes and their published ports.",
+    discussion: "Example:\n  swarmlab ports")
 
   @OptionGroup var lab: LabOption
   @Flag(help: "Print JSON.") var json = false
@@ -21,7 +22,7 @@ struct Ports: ParsableCommand {
     Terminal.table([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
   }
 
-  /// A row for each port of each node.
+  /// Returns a table row for each published port of each node.
   private static func published(_ document: JSON) -> [[String]] {
     (document["nodes"].array ?? []).flatMap { node in
       (node["ports"].array ?? []).map { port in

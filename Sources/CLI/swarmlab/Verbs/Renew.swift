@@ -10,15 +10,15 @@ import RealContainers
   import Glibc
 #endif
 
-/// What a lab's server starts when its page asks for a lesson. It inherits the lab's folder as its working directory.
+/// The hidden command that a lab's server runs when the dashboard switches lessons. Its working directory is the lab's folder.
 struct Renew: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "renew", abstract: "Make a lab anew for a lesson; the lab starts this.", shouldDisplay: false)
+    commandName: "renew", abstract: "Recreate a lab for a lesson. The lab's server runs this.", shouldDisplay: false)
 
   @Argument var lesson: String?
 
   func run() throws {
-    // The server, which reads this process's errors, ends on the way.
+    // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
     let folder = try LabFolder.ofWorkingDirectory()
     let lesson = try LiveOption.lesson(lesson, of: folder)
@@ -31,7 +31,7 @@ struct Renew: ParsableCommand {
   static func renew(_ folder: LabFolder, for lesson: Lesson) throws {
     try folder.folders.prepare()
     let old = try? folder.plan()
-    // Before anything is lost: the lesson's machines or images may be refused.
+    // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
     var plan = try Up.plan(for: lesson, in: folder, block: old?.block ?? folder.folders.freeBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
@@ -46,7 +46,7 @@ struct Renew: ParsableCommand {
 }
 
 extension Up {
-  /// The plan of `up --lab`.
+  /// Returns the plan that `up --lab` would create for a lesson.
   static func plan(for lesson: Lesson, in folder: LabFolder, block: Int) throws -> LabPlan {
     try parse([]).newPlan(folder, for: lesson, block: block, seed: LabSources.seed(of: lesson.document))
   }

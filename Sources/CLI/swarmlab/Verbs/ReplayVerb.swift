@@ -3,12 +3,14 @@ import Control
 import LabServer
 import LabStore
 
-/// Runs a journal again.
+/// Replays a lab's journal.
 struct ReplayVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay",
-    abstract: "Run a lab's journal again, and show that it takes the same way.",
-    discussion: "Give a lab's folder or the journal in it, or name a lab; a running one is not disturbed.")
+    abstract: "Replay a lab's journal, and verify that it gives the same history.",
+    discussion:
+      "Give a lab's folder, its journal, or --name. A running lab is not affected.\n\nExample:\n  swarmlab replay --name lab"
+  )
 
   @OptionGroup var lab: LabOption
   @Argument(help: "A lab's folder, or its journal.") var file: String?
@@ -18,7 +20,7 @@ struct ReplayVerb: ParsableCommand {
     let history = try History.replay(path) { Terminal.progress($0) }
     Terminal.progress("")
     if let shortfall = history.shortfall { Terminal.complain(shortfall) }
-    Terminal.say("\(history.inputs) inputs replayed, to \(history.end) s of virtual time")
+    Terminal.writeWithReadableTimes("\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
     Terminal.say("trace \(TraceText.hex(history.traceHash)) seed \(history.seed)")
   }
 }

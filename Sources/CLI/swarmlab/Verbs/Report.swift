@@ -14,18 +14,20 @@ import SimBase
 /// Writes a lab's history into one file.
 struct Report: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "report", abstract: "Write a lab's history as one HTML file to scrub through.",
-    discussion: "The history is that since the lab's last start. The lab may run or be stopped; it is not disturbed.")
+    commandName: "report", abstract: "Write a lab's history as one HTML file with a timeline.",
+    discussion:
+      "The report covers the time since the lab's last start. The lab may be running or stopped, and is not affected.\n\nExample:\n  swarmlab report report.html"
+  )
 
   @OptionGroup var lab: LabOption
   @Argument(help: ArgumentHelp("The file to write.", valueName: "file.html")) var file: String?
   @Flag(help: "Print the history as JSON instead.") var json = false
   @Option(help: ArgumentHelp("A lab's folder, instead of its name.", valueName: "folder")) var from: String?
-  /// The instant that the lab has reached, in nanoseconds: its server knows that better than its folder.
+  /// The lab's current instant in nanoseconds. The server passes it, because the folder may lag behind.
   @Option(help: .private) var reach: Int64?
 
   func validate() throws {
-    if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or say --json.") }
+    if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or use --json.") }
     if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix), !OutputFile(path: file).isStream {
       throw ValidationError("'\(file)' does not end in .html, so a browser would not show it. Try \(file).html.")
     }

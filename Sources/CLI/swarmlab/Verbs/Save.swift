@@ -9,23 +9,26 @@ import SimBase
 struct Save: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "save", abstract: "Write a running lab into one file, for `up --from` on any machine.",
-    discussion: "The file holds the lab's secrets, tokens and files, and its history since its last start.")
+    discussion:
+      "The file holds the lab's secrets, tokens and files, and its history since its last start.\n\nExample:\n  swarmlab save homework.swarmlab"
+  )
 
   @OptionGroup var lab: LabOption
   @Argument(help: "The file to write.") var file: String
-  @Flag(help: "Replace a file that is no saved lab.") var force: Bool = false
+  @Flag(help: "Overwrite the file even if it is not a saved lab.") var force: Bool = false
 
   func run() throws {
     let client = try lab.client()
     if Files.exists(file), !Files.isPlain(file) {
-      throw LabError.refused("\(file) is no plain file: name one, such as \(lab.name).swarmlab.")
+      throw LabError.refused("\(file) is not a regular file: name one, such as \(lab.name).swarmlab.")
     }
     if Files.size(of: file) > 0, !force, try !SavedLabFile.isSavedLab(at: file) {
-      throw LabError.refused("\(file) exists, and is no saved lab: name another file, or add --force.")
+      throw LabError.refused("\(file) exists, and is not a saved lab: name another file, or add --force.")
     }
     let (bytes, instant) = try client.save(at: nil)
     try SavedLabFile.write(bytes, to: file)
-    Terminal.say("Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.")
+    Terminal.writeWithReadableTimes(
+      "Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.\n")
     Terminal.say("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
   }
 }

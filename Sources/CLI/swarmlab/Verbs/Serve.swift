@@ -12,7 +12,7 @@ import SimBase
   import Glibc
 #endif
 
-/// What `up` starts in the background.
+/// The hidden command with which `up` starts a lab's server in the background.
 struct Serve: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "serve", abstract: "Serve a lab; `up` starts this.", shouldDisplay: false)
@@ -36,7 +36,7 @@ struct Serve: ParsableCommand {
     }
   }
 
-  /// Runs a server as the child of a `ServerLauncher`, and reports its start to that.
+  /// Runs a server as the child process of a `ServerLauncher`, and reports to that whether it has started.
   static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
     ServerLauncher.detach()
     var isReady = false
@@ -47,7 +47,7 @@ struct Serve: ParsableCommand {
         isReady = true
       }
     } catch {
-      // Later the descriptor's number may be that of another file.
+      // Once the server is ready, the descriptor is closed, and its number may belong to another file.
       if !isReady { Serve.tell("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
       Terminal.complain("swarmlab: \(error)")
       throw ExitCode(1)

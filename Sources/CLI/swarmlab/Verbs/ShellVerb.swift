@@ -15,16 +15,18 @@ import OSSupport
 struct ShellVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shell",
-    abstract: "Open your shell with docker, docker compose, docker-machine and curl pointed into the lab.",
+    abstract: "Open a shell in which docker, docker compose, docker-machine and curl reach the lab.",
     discussion: """
-      Without a node, docker is the laptop's own Docker in the lab: its containers of image docker:dind are the nodes. \
-      Programs that you have are used, the built-in ones take the place of those that you lack, and curl reaches the \
-      nodes by their addresses. Every verb of swarmlab means this lab there. Without a lab, an empty one is made. \
-      `exit` leaves all as it was.
+      Without a node, docker uses the lab's simulated laptop, whose docker:dind containers are the nodes. Your own \
+      programs are used where you have them, and built-in ones otherwise. curl reaches the nodes by their addresses, and \
+      every swarmlab command acts on this lab. If the lab does not exist, an empty one is created. `exit` ends the shell.
+
+      Example:
+        swarmlab shell manager1
       """)
 
   @OptionGroup var lab: LabOption
-  @Argument(help: "The node that docker is to speak to.") var node: String?
+  @Argument(help: "The node that docker connects to.") var node: String?
 
   func run() throws {
     let folder = try node == nil ? lab.runningOrNew() : lab.existing()
@@ -33,13 +35,13 @@ struct ShellVerb: ParsableCommand {
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
     let place = ShellPlace(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
-    // The user's own docker cannot tell why it waits.
+    // The user's own docker cannot explain that it waits for a paused clock.
     PausedClockNotice.printIfPaused(folder)
     try place.enter()
   }
 }
 
-/// What such a shell finds around it.
+/// The environment of a shell that `swarmlab shell` opens.
 private struct ShellPlace {
   let folder: LabFolder
   let lab: String
@@ -47,7 +49,7 @@ private struct ShellPlace {
   let host: String
   let proxy: String?
 
-  /// Becomes the shell.
+  /// Replaces this process by the user's shell.
   func enter() throws {
     let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
     let start = try ShellStart(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)

@@ -5,10 +5,11 @@ import LabClient
 import LabStore
 import SimBase
 
-/// Shows how a lab is.
+/// Shows a lab's state.
 struct Status: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "Show a lab: its clock, its pace, its nodes.")
+    commandName: "status", abstract: "Show a lab's clock and nodes, and the settings in use that are not modelled.",
+    discussion: "Example:\n  swarmlab status --json")
 
   @OptionGroup var lab: LabOption
   @Flag(help: "Print JSON.") var json = false
@@ -32,12 +33,12 @@ struct Status: ParsableCommand {
     Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.say("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.say("dashboard     \(page)") }
-    Terminal.write(ClockVerb.text(of: status))
+    Terminal.writeWithReadableTimes(ClockVerb.text(of: status))
     if status["heldUp"].bool == true {
-      Terminal.say("held up       a client has stopped reading, and what it is sent waits for it; time goes on")
+      Terminal.say("held up       a client has stopped reading, so its output is buffered; the clock continues")
     }
     for bug in status["bugs"].array ?? [] {
-      Terminal.say("BUG           swarmlab itself did wrong, please report it: \(bug.string ?? "?")")
+      Terminal.say("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
     for line in unmodelled { Terminal.say("not modelled  \(line.string ?? "")") }
     Terminal.say("trace         \(status["trace"].string ?? "?")")
@@ -46,7 +47,7 @@ struct Status: ParsableCommand {
   }
 }
 
-/// The table of nodes that several verbs print.
+/// The table of nodes that several commands print.
 enum NodeText {
   static func show(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]

@@ -3,10 +3,12 @@ import Control
 import LabClient
 import LabStore
 
-/// Ends a lab's process and keeps the lab.
+/// Stops a lab's server, and keeps the lab's data.
 struct Stop: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "stop", abstract: "Stop a lab and keep it: the next `up` starts it again, as after a laptop's reboot.")
+    commandName: "stop", abstract: "Stop a lab and keep its data.",
+    discussion:
+      "The next `swarmlab up` starts the nodes from their disks, as after a reboot.\n\nExample:\n  swarmlab stop")
 
   @OptionGroup var lab: LabOption
 

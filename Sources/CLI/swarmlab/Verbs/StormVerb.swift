@@ -3,18 +3,21 @@ import Chaos
 import InProcessBackend
 import OSSupport
 
-/// Raises random storms over swarms of its own and checks the laws of a swarm.
+/// Runs random faults and requests against in-process swarms, and checks the swarm's invariants.
 ///
-/// Exits with 0 if all laws held and every swarm recovered, with 1 if not, and with 2 if a storm did nothing, so that it
-/// cannot tell.
+/// Exits with 0 if all invariants held and every swarm recovered, with 1 if not, and with 2 if a storm had no effect.
 struct StormVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "storm",
-    abstract: "Draw storms over a swarm in process: faults and requests at random, then all is mended.",
+    abstract: "Test the simulator with random faults and requests.",
     discussion: """
-      The laws of a swarm are checked at every change, and afterwards the swarm must become what its users wish. Exit codes:
-      0 all clean, 1 a law was broken or a swarm did not recover, 2 a storm had no effect, so that it cannot tell.
-      A storm that fails is written to storm-SEED.lab.md.
+      Each storm runs on a new in-process swarm, whose invariants are checked at every change. Then all faults are healed, \
+      and the swarm must converge to its desired state. A failing storm is written to storm-SEED.lab.md.
+
+      Exit status: 0 if all storms passed, 1 if an invariant was broken or a swarm did not recover, 2 if a storm had no effect.
+
+      Example:
+        swarmlab chaos storm --seed 1 --count 20
       """)
 
   @OptionGroup var command: StormCommand

@@ -3,10 +3,11 @@ import LabStore
 import LiveBackend
 import OSSupport
 
-/// What a lab's server starts for the terminals of a page. It inherits the lab's folder as its working directory.
+/// The hidden command that a lab's server runs for a dashboard's terminals. Its working directory is the lab's folder.
 struct TerminalsVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "desk", abstract: "Serve the terminals of a page; the lab starts this.", shouldDisplay: false)
+    commandName: "desk", abstract: "Serve the terminals of a dashboard. The lab's server runs this.",
+    shouldDisplay: false)
 
   func run() throws {
     try TerminalServer(.ofWorkingDirectory()) { Terminal.put($0, 1) }.serve { readLine() }
@@ -14,7 +15,7 @@ struct TerminalsVerb: ParsableCommand {
 }
 
 extension LabFolder {
-  /// The lab of a process that its server has started. A relative SWARMLAB_HOME would mean another folder from here.
+  /// Returns the lab whose folder is the working directory. A relative SWARMLAB_HOME would be wrong in such a process.
   static func ofWorkingDirectory() throws -> LabFolder {
     let path = Terminal.resolved(".")
     let folders = LabFolders(state: Files.folder(of: path), runtime: try LabFolders.current().runtime)

@@ -3,13 +3,14 @@ import Control
 import EngineTypes
 import LabClient
 
-/// Shows the history's hash.
+/// Prints the trace hash of a lab's history.
 struct Trace: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "trace", abstract: "Show the hash of a lab's history: the same seed and inputs give the same.")
+    commandName: "trace", abstract: "Print the hash of a lab's history.",
+    discussion: "The same seed and the same inputs give the same hash.\n\nExample:\n  swarmlab trace --hash")
 
   @OptionGroup var lab: LabOption
-  @Flag(help: "Print the hash alone.") var hash = false
+  @Flag(help: "Print only the hash.") var hash = false
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
@@ -19,8 +20,8 @@ struct Trace: ParsableCommand {
     } else if hash {
       Terminal.say(trace["hash"].string ?? "")
     } else {
-      Terminal.say(
-        "trace \(trace["hash"].string ?? "") seed \(trace["seed"].string ?? "") at \(trace["now"].string ?? "") s")
+      Terminal.writeWithReadableTimes(
+        "trace \(trace["hash"].string ?? "") seed \(trace["seed"].string ?? "") at \(trace["now"].string ?? "") s\n")
     }
   }
 }

@@ -12,49 +12,58 @@ import RealContainers
 import Scenario
 import SimBase
 
-/// Makes a lab, or resumes one.
+/// Creates a lab, or resumes a stopped one.
 struct Up: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "up", abstract: "Make a lab and start it, or start a stopped one again.",
+    commandName: "up", abstract: "Create and start a lab, or start a stopped one again.",
     discussion: """
-      Without options: 1 manager and 3 workers, a swarm formed, all Ready. With --bare: the named nodes and no swarm, \
-      for learning `docker swarm init` and `join`. With -f: the docker:dind services of a compose file are the nodes. \
-      With --lab: the machines, seed and images of a lab file, whose text the dashboard then shows.
+      By default the lab is a swarm of 1 manager and 3 workers. With --bare the nodes are in no swarm, so that you can run \
+      `docker swarm init` and `join` yourself. Asking a running lab for more managers or workers adds them.
+
+      Examples:
+        swarmlab up --managers 3 --workers 2
+        swarmlab up --bare --node node1 --node node2
+        swarmlab up --lab 101
       """)
 
   @OptionGroup var lab: LabOption
-  @Option(parsing: .unconditional, help: "How many managers, manager1 and up.") var managers: Int?
-  @Option(parsing: .unconditional, help: "How many workers, worker1 and up.") var workers: Int?
-  @Flag(help: "Nodes without a swarm.") var bare = false
-  @Flag(help: "No nodes, only the laptop: for tutorials that make their own machines.") var empty: Bool = false
+  @Option(parsing: .unconditional, help: "The number of managers, named manager1, manager2 and so on.") var managers:
+    Int?
+  @Option(parsing: .unconditional, help: "The number of workers, named worker1, worker2 and so on.") var workers: Int?
+  @Flag(help: "Create the nodes of --node without forming a swarm.") var bare = false
+  @Flag(help: "Create no nodes, for tutorials that create their own machines.") var empty: Bool = false
   @Option(
-    help: ArgumentHelp("A node's name, and its address if it matters. May be given many times.", valueName: "name[=ip]")
+    help: ArgumentHelp(
+      "With --bare: a node's name, and optionally its address. Can be repeated.", valueName: "name[=ip]")
   )
   var node: [String] = []
   @Option(
-    name: [.customShort("f"), .customLong("file")], help: ArgumentHelp("Nodes from a compose file.", valueName: "file"))
+    name: [.customShort("f"), .customLong("file")],
+    help: ArgumentHelp("Create a node for each docker:dind service of this Compose file.", valueName: "file"))
   var file: String?
   @Option(
     name: .customLong("lab"),
-    help: ArgumentHelp("The lab file to work through, or a built-in one's number: see `lab ls`.", valueName: "file"))
+    help: ArgumentHelp(
+      "Create the nodes of this lab file, and show it in the dashboard. `lab ls` lists the numbers of built-in ones.",
+      valueName: "file"))
   var lesson: String?
   @Option(
     help: ArgumentHelp(
-      "What engines are started with: \"worker*=--label disk=ssd --node-generic-resource gpu=2\". May be given many times.",
+      "The dockerd flags of some nodes, such as \"worker*=--label disk=ssd\". Can be repeated.",
       valueName: "nodes=flags"))
   var dockerd: [String] = []
   @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
   @OptionGroup var images: ImageOptions
   @OptionGroup var real: RealOptions
-  @Option(parsing: .unconditional, help: "What all chance comes from, 0 or more; drawn and printed if left out.")
+  @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
   var seed: UInt64?
-  @Option(parsing: .unconditional, help: "Virtual seconds per second.") var speed: Double?
-  @Option(help: ArgumentHelp("Addresses of the nodes.", valueName: "cidr")) var subnet: String?
-  @Flag(help: "Serve in this process; ^C stops the lab.") var foreground = false
-  @Flag(help: "Let every user of this machine command the nodes on port 2375, until the lab stops.")
+  @Option(parsing: .unconditional, help: "The clock's speed, in virtual seconds per real second.") var speed: Double?
+  @Option(help: ArgumentHelp("The subnet of the nodes' addresses.", valueName: "cidr")) var subnet: String?
+  @Flag(help: "Run the server in this process. Ctrl+C stops the lab.") var foreground = false
+  @Flag(help: "Let every user of this machine control the nodes on port 2375, until the lab stops.")
   var allowOtherUsers: Bool = false
 
-  /// Whether an option says what the lab is to be made of.
+  /// Whether any option describes the lab's nodes or images.
   private var describesLab: Bool {
     managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
       || real.areGiven || lesson != nil || empty
@@ -69,7 +78,7 @@ struct Up: ParsableCommand {
         "--managers \(managers): a swarm has at least 1 manager; --bare makes nodes without a swarm.")
     }
     if let workers, workers < 0 { throw ValidationError("--workers \(workers): a swarm has 0 workers or more.") }
-    // One by one first: their sum may be more than a number holds.
+    // Each count is checked first, because their sum could overflow.
     let asked = [managers ?? 0, workers ?? 0]
     if asked.contains(where: { $0 > InputLimits.nodes }) || asked.reduce(0, +) > InputLimits.nodes {
       throw ValidationError(
@@ -79,7 +88,7 @@ struct Up: ParsableCommand {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
     if let speed, speed != 1, real.areWanted {
-      throw ValidationError("--speed \(speed): real containers live in real time; leave out one of the two.")
+      throw ValidationError("--speed \(speed): real containers run in real time; leave out one of the two.")
     }
     if lesson != nil && (managers != nil || workers != nil || bare || file != nil || subnet != nil) {
       throw ValidationError(
@@ -91,7 +100,9 @@ struct Up: ParsableCommand {
     if bare && node.isEmpty && file == nil {
       throw ValidationError("--bare needs nodes: --node node1 --node node2=10.99.0.12")
     }
-    if !bare && !node.isEmpty { throw ValidationError("--node goes with --bare; managers and workers are counted.") }
+    if !bare && !node.isEmpty {
+      throw ValidationError("--node needs --bare. For a swarm, use --managers and --workers.")
+    }
     if (bare || file != nil) && (managers != nil || workers != nil) {
       throw ValidationError(
         "\(bare ? "--bare" : "-f") makes nodes without a swarm; --managers and --workers do not go with it.")
@@ -104,17 +115,17 @@ struct Up: ParsableCommand {
     try start(saved: from.map(SavedLab.init(at:)), then: welcome)
   }
 
-  /// Starts the lab, and calls `ready` once it answers. With `saved` it is a new one that goes on from there.
+  /// Starts the lab, and calls `ready` once it answers. With `saved`, creates the lab from that copy.
   func start(
     saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
   ) throws {
-    // In the foreground ^C is for the lab.
+    // In the foreground, the server handles Ctrl+C itself.
     if !foreground { Interrupt.watch() }
     let folder = try lab.folder()
     try folder.folders.prepare()
     folder.awaitEnd()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
-    let book = try lesson.map(LabSources.lesson)
+    let lessonFile = try lesson.map(LabSources.lesson)
     func opened(_ plan: LabPlan, _ isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveSession(folder, lesson: nil) } } catch {
@@ -122,12 +133,12 @@ struct Up: ParsableCommand {
       }
       ready(folder, plan, isNew)
     }
-    let (hold, plan, isNew) = try take(folder, for: book, saved: saved)
+    let (hold, plan, isNew) = try take(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil && book == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
+    if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
     do {
       do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
-      try book?.remember(in: folder)
+      try lessonFile?.remember(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
@@ -150,7 +161,7 @@ struct Up: ParsableCommand {
 
   private func companions(in file: String) throws -> [String] { try ComposeNodes(at: file).others }
 
-  /// Adds the nodes that are asked for beyond those that there are; false where there are none.
+  /// Adds the requested nodes that the lab lacks. Returns false if it lacks none.
   private func grow(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.plan()
     if plan.isBare || managers == nil && workers == nil { return false }
@@ -160,9 +171,10 @@ struct Up: ParsableCommand {
     return true
   }
 
-  /// Takes the lab, and makes its folder if there is none. One that is there must be of the same make.
-  private func take(_ folder: LabFolder, for book: Lesson?, saved: SavedLab?) throws -> (LabLock, LabPlan, isNew: Bool)
-  {
+  /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
+  private func take(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
+    LabLock, LabPlan, isNew: Bool
+  ) {
     let lock = try folder.folders.lock()
     defer { withExtendedLifetime(lock) {} }
     if var plan = saved?.plan {
@@ -176,17 +188,17 @@ struct Up: ParsableCommand {
       return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
-    let kept = folder.hasContent ? try folder.plan() : nil
-    if let kept { try checkMake(folder, kept, for: book) }
+    let existing = folder.hasContent ? try folder.plan() : nil
+    if let existing { try checkMake(folder, existing, for: lessonFile) }
     let plan =
-      try kept
+      try existing
       ?? newPlan(
-        folder, for: book, block: folder.folders.freeBlock(),
-        seed: seed ?? book.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
+        folder, for: lessonFile, block: folder.folders.freeBlock(),
+        seed: seed ?? lessonFile.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.take(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
-    if kept == nil {
+    if existing == nil {
       do {
         try folder.create(plan)
       } catch {
@@ -194,27 +206,27 @@ struct Up: ParsableCommand {
         throw error
       }
     }
-    return (hold, plan, kept == nil)
+    return (hold, plan, existing == nil)
   }
 
-  /// Refuses to take a lab for another that is asked for.
-  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for book: Lesson?) throws {
+  /// Throws if the options describe a different lab from the existing one.
+  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
     let isSame =
       try !describesLab || isLarger(than: plan)
-      || sameMake(plan, try newPlan(folder, for: book, block: plan.block, seed: plan.seed))
+      || sameMake(plan, try newPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
   }
 
-  /// Whether nothing is asked for but at least as many nodes as there are: the lab grows then.
+  /// Whether the options ask only for at least as many nodes as the lab has, in which case the lab grows.
   private func isLarger(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
   }
 
-  /// Whether the start did not fail but is somebody else's by now: the server's own, or of who ended it.
+  /// Whether the start was interrupted, or ended by another command. The lab is then not this process's to remove.
   private func isOthers(_ error: any Error) -> Bool {
     switch error as? LabError {
     case .interrupted, .endedWhileStarting: true
@@ -222,7 +234,7 @@ struct Up: ParsableCommand {
     }
   }
 
-  /// Removes a new lab whose start has failed: a lab that never was leaves nothing behind.
+  /// Removes a new lab whose first start has failed, so that nothing is left behind.
   private func removeUnmade(_ folder: LabFolder, isCopy: Bool) {
     do {
       let lock = try folder.folders.lock()
@@ -230,32 +242,33 @@ struct Up: ParsableCommand {
     } catch { Terminal.complain("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func sameMake(_ kept: LabPlan, _ asked: LabPlan) -> Bool {
-    kept.nodes == asked.nodes && kept.managers == asked.managers && kept.shelf == asked.shelf && kept.real == asked.real
+  private func sameMake(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
+    existing.nodes == asked.nodes && existing.managers == asked.managers && existing.shelf == asked.shelf
+      && existing.real == asked.real
   }
 
-  /// What a new lab is made of.
-  func newPlan(_ folder: LabFolder, for book: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
+  /// Builds the plan of a new lab from the options, a Compose file or a lesson.
+  func newPlan(_ folder: LabFolder, for lessonFile: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
     let nodes: [LabPlan.Node]
-    var leading = 0
-    if let book {
-      leading = book.managers
+    var managerCount = 0
+    if let lessonFile {
+      managerCount = lessonFile.managers
       nodes = try numbered(
-        book.machines().map { ($0.name, $0.address) },
-        started: book.machines().map { book.document.daemons[$0.name] ?? DaemonFlags() })
+        lessonFile.machines().map { ($0.name, $0.address) },
+        started: lessonFile.machines().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
       let compose = try ComposeNodes(at: file)
       nodes = try numbered(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
     } else if bare || empty {
       nodes = try numbered(node.map(splitNode))
     } else {
-      leading = managers ?? 1
-      let names = LabPlan.names(managers: leading, workers: workers ?? 3)
+      managerCount = managers ?? 1
+      let names = LabPlan.names(managers: managerCount, workers: workers ?? 3)
       nodes = try numbered(names.map { ($0, nil) })
     }
     return LabPlan(
-      name: folder.name, seed: seed, nodes: nodes, managers: leading, speed: speed ?? 1, block: block,
-      shelf: try book.map { try images.shelf(of: $0.document, in: $0.path) } ?? images.shelf(),
+      name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
+      shelf: try lessonFile.map { try images.shelf(of: $0.document, in: $0.path) } ?? images.shelf(),
       real: try real.settings(for: folder))
   }
 
@@ -263,12 +276,12 @@ struct Up: ParsableCommand {
     guard let equals = text.firstIndex(of: "=") else { return (text, nil) }
     let address = String(text[text.index(after: equals)...])
     if IPv4Address(address) == nil {
-      throw LabError.malformed("--node \(text): '\(address)' is no IPv4 address.")
+      throw LabError.malformed("--node \(text): '\(address)' is not an IPv4 address.")
     }
     return (String(text[..<equals]), address)
   }
 
-  /// Gives addresses to those that have none, and makes sure that names differ.
+  /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
   private func numbered(
     _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
@@ -289,7 +302,7 @@ struct Up: ParsableCommand {
     return nodes
   }
 
-  // MARK: What a person sees
+  // MARK: Output
 
   private func welcome(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
     Terminal.say("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
@@ -326,6 +339,6 @@ struct Up: ParsableCommand {
 }
 
 extension String {
-  /// The standard subnet, or one wide enough that keeps its beginning.
+  /// Returns this subnet, or a larger one if it has too few addresses for this many nodes.
   fileprivate func widened(for count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
 }

@@ -13,29 +13,40 @@ package struct ChaosVerb: ParsableCommand {
   package static func configuration(adding more: [any ParsableCommand.Type]) -> CommandConfiguration {
     CommandConfiguration(
       commandName: "chaos",
-      abstract: "Break something: `chaos kill node1`, `chaos cut workers --for 30s`, `chaos heal all`.",
-      discussion: faultTable, subcommands: [Inject.self, Listing.self] + more, defaultSubcommand: Inject.self)
+      abstract: "Inject, list and heal faults.",
+      discussion: faultTable + "\n\n" + examples, subcommands: [Inject.self, Listing.self] + more,
+      defaultSubcommand: Inject.self)
   }
 
+  /// The faults with their arguments, and the syntax of targets. No line is longer than 80 columns.
   static let faultTable: String = {
-    let rows = FaultParser.verbs.map { ("\($0.word) \($0.usage)", $0.sentence) }
+    let rows = FaultParser.verbs.map { ("  \($0.word) \($0.usage)", $0.sentence) }
     let width = rows.map(\.0.count).max() ?? 0
-    let selectors = [
-      "", "NODES are names, patterns such as worker*, or: leader, followers, managers,",
-      "workers, all, label:zone=a, one(X), random(2,X), random(30%,X), majority(X),",
-      "minority(X), node-of(web.2). TASKS are web.2, web, one(web) or random(2,web).",
-      "Faults that last take --for SPAN, after which they are mended.",
-    ]
-    return (rows.map { $0.0.padded(to: width + 3) + $0.1 } + selectors).joined(separator: "\n")
+    let targets = """
+
+      NODES is a name, a pattern such as worker*, or one of: leader, followers,
+      managers, workers, all, label:zone=a, node-of(web.2), one(X), random(2,X),
+      random(30%,X), majority(X), minority(X).
+      TASKS is web.2, web, one(web) or random(2,web).
+      With --for DURATION, a fault heals by itself after that much virtual time.
+      """
+    return (["Faults:"] + rows.map { $0.0.padded(to: width + 2) + $0.1 } + [targets]).joined(separator: "\n")
   }()
+
+  private static let examples: String = """
+    Examples:
+      swarmlab chaos kill worker1
+      swarmlab chaos cut workers --for 30s
+      swarmlab chaos heal all
+    """
 
   struct Inject: ControlVerb {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "fault", abstract: "Break or mend something in a lab; the word `fault` may be left out.",
-      usage: "swarmlab chaos [--name <lab>] VERB TARGET ... [--for SPAN]", discussion: faultTable)
+      commandName: "fault", abstract: "Inject or heal a fault. The word `fault` is optional.",
+      usage: "swarmlab chaos [--name <lab>] FAULT TARGET ... [--for DURATION]", discussion: faultTable)
 
     @OptionGroup var lab: LabOption
-    @Argument(parsing: .allUnrecognized, help: "The fault and what it hits.") var words: [String] = []
+    @Argument(parsing: .allUnrecognized, help: "The fault and its targets.") var words: [String] = []
 
     var command: ControlCommand { .fault(words) }
 
@@ -50,13 +61,14 @@ package struct ChaosVerb: ParsableCommand {
       let remark = "chaos \(words.joined(separator: " ")) changed nothing: \(reason)."
       if answer["moot"].bool != true { return remark + "\n" }
       throw LabError.undecided(
-        remark + " `swarmlab chaos ls\(lab.typed)` lists what lasts, `swarmlab status\(lab.typed)` who is up.")
+        remark
+          + " `swarmlab chaos ls\(lab.typed)` lists the active faults, and `swarmlab status\(lab.typed)` the nodes.")
     }
   }
 
   struct Listing: ControlVerb {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "ls", abstract: "List the faults that last, and what each has done so far.")
+      commandName: "ls", abstract: "List the active faults, and the effect that each has had.")
 
     @OptionGroup var lab: LabOption
 
@@ -77,6 +89,6 @@ extension JSON {
 }
 
 extension FaultOutcome {
-  /// As a lab's control API tells it.
+  /// The outcome as the control API returns it.
   package var json: JSON { ["moot": .bool(isMoot), "reason": reason.map(JSON.string) ?? .null] }
 }

@@ -6,13 +6,14 @@ import SimBase
 /// Shows and sets a cluster's clock.
 package struct ClockVerb: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "clock", abstract: "Show, pause, speed up, advance or rewind a lab's time.",
+    commandName: "clock", abstract: "Show, pause, speed up, advance or rewind a lab's virtual time.",
+    discussion: "Examples:\n  swarmlab clock advance 5m\n  swarmlab clock rewind 30s",
     subcommands: [Show.self, Pause.self, Resume.self, Speed.self, Advance.self, Step.self, Rewind.self],
     defaultSubcommand: Show.self)
 
   package init() {}
 
-  /// How the lines of `text(of:)` begin.
+  /// The labels with which the lines of `text(of:)` begin.
   package static let lineBeginnings: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
   package static func text(of clock: JSON) -> String {
@@ -22,7 +23,7 @@ package struct ClockVerb: ParsableCommand {
     if let target = clock["advancingTo"].string { pace += ", advancing to \(target) s" }
     var lines = ["\(clock["now"].string ?? "?") s (\(clock["date"].string ?? "?"))", pace]
     if let slipped = clock["slipped"].string, slipped != "0s" {
-      lines.append("\(slipped): the world could not keep up with its pace")
+      lines.append("\(slipped): the simulation could not keep up with its speed")
     }
     return zip(lineBeginnings, lines).map { $0 + $1 + "\n" }.joined()
   }
@@ -40,7 +41,7 @@ package struct ClockVerb: ParsableCommand {
 
   struct Pause: ClockSubverb {
     static let configuration: CommandConfiguration = .init(
-      commandName: "pause", abstract: "Let virtual time stand still.")
+      commandName: "pause", abstract: "Pause virtual time.")
 
     @OptionGroup var lab: LabOption
 
@@ -48,7 +49,7 @@ package struct ClockVerb: ParsableCommand {
   }
 
   struct Resume: ClockSubverb {
-    static let configuration: CommandConfiguration = .init(commandName: "resume", abstract: "Let virtual time go on.")
+    static let configuration: CommandConfiguration = .init(commandName: "resume", abstract: "Resume virtual time.")
 
     @OptionGroup var lab: LabOption
 
@@ -60,7 +61,7 @@ package struct ClockVerb: ParsableCommand {
       commandName: "speed", abstract: "Set how fast virtual time passes.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "Virtual seconds per second, 0.001 to 1000000; 10 and 10x are the same.") var factor: String
+    @Argument(help: "Virtual seconds per real second, from 0.001 to 1000000, such as 10 or 10x.") var factor: String
 
     private var number: Double? { Double(factor.hasSuffix("x") ? String(factor.dropLast()) : factor) }
     var command: ControlCommand { .clock(.speed(number ?? 1)) }
@@ -74,22 +75,23 @@ package struct ClockVerb: ParsableCommand {
 
   struct Advance: ClockSubverb {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "advance", abstract: "Let so much virtual time pass as fast as it can; ^C stops it on the way.")
+      commandName: "advance", abstract: "Advance virtual time as fast as possible. Ctrl+C stops early.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How long: 30s, 5m, 2h45m, 3d.", transform: Duration.init(argument:)) var span: Duration
+    @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:)) var span:
+      Duration
 
     var command: ControlCommand { .clock(.advance(span)) }
   }
 
   struct Rewind: ControlVerb {
     static let configuration: CommandConfiguration = .init(
-      commandName: "rewind", abstract: "Go back in time; by default to before the last command that changed something.",
-      discussion: "Open connections end. The history reaches back to the lab's last start.")
+      commandName: "rewind", abstract: "Go back in time, by default to before the last command that changed the lab.",
+      discussion: "Open connections are closed. The history reaches back to the lab's last start.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How far: 30s, 5m.", transform: Duration.init(argument:)) var span: Duration?
-    @Option(help: Instant.argumentHelp("To this instant"), transform: Instant.init(argument:)) var to: Instant?
+    @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var span: Duration?
+    @Option(help: Instant.argumentHelp("Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 
     var command: ControlCommand {
@@ -98,7 +100,7 @@ package struct ClockVerb: ParsableCommand {
 
     func validate() throws {
       if [span != nil, to != nil, undo].count(where: { $0 }) > 1 {
-        throw ValidationError("give one of a span, --to and --undo.")
+        throw ValidationError("give only one of a duration, --to and --undo.")
       }
     }
 
@@ -112,10 +114,10 @@ package struct ClockVerb: ParsableCommand {
 
   struct Step: ClockSubverb {
     static let configuration: CommandConfiguration = .init(
-      commandName: "step", abstract: "Pause, and let the next event happen.")
+      commandName: "step", abstract: "Pause, and run the next simulation event.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How many events.") var events: Int64 = 1
+    @Argument(help: "The number of events to run.") var events: Int64 = 1
 
     var command: ControlCommand { .clock(.step(events)) }
 
@@ -128,14 +130,15 @@ package struct ClockVerb: ParsableCommand {
 extension Instant {
   package static func argumentHelp(_ purpose: String) -> ArgumentHelp {
     ArgumentHelp(
-      "\(purpose) of virtual time: 75.5 as `clock` prints it, 1:15 as the page does, or 1m15s.", valueName: "instant")
+      "\(purpose) of virtual time, written as 75.5, 1:15 or 1m15s.", valueName: "instant")
   }
 
   package init(argument: String) throws {
     let parts = argument.split(separator: ":", omittingEmptySubsequences: false)
     let withUnits = parts.count > 3 ? "" : zip(parts, ["h", "m", "s"].suffix(parts.count)).map { $0 + $1 }.joined()
     guard let span = Duration(span: argument) ?? Duration(span: withUnits), span >= .zero else {
-      throw ValidationError("'\(argument)' is no instant: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
+      throw ValidationError(
+        "'\(argument)' is not an instant: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
     }
     self = .zero + span
   }

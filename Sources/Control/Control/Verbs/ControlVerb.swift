@@ -2,14 +2,14 @@ import ArgumentParser
 import EngineTypes
 import OSSupport
 
-/// A verb that acts on a cluster. It is parsed, and its result is shown, in the same way wherever it is typed.
+/// A command that acts on a cluster. It is parsed and printed in the same way in a terminal, a lab file and the dashboard.
 package protocol ControlVerb: ParsableCommand {
   var lab: LabOption { get }
   var command: ControlCommand { get }
 
-  /// The text for standard output. Throws where the verb is to end with another status than 0.
+  /// Formats the reply for standard output. Throws if the command must exit with a status other than 0.
   func text(of answer: JSON) throws -> String
-  /// The same at a prompt of a lab file or of the page.
+  /// Formats the reply for a prompt in a lab file or the dashboard.
   func promptText(of answer: JSON) throws -> String
 }
 
@@ -17,13 +17,13 @@ extension ControlVerb {
   package func promptText(of answer: JSON) throws -> String { try text(of: answer) }
 }
 
-/// The option that picks a lab, the same for all verbs.
+/// The `--name` option, which selects a lab.
 package struct LabOption: ParsableArguments {
-  @Option(help: ArgumentHelp("Which lab; inside `swarmlab shell`, that shell's.", valueName: "lab"))
+  @Option(help: ArgumentHelp("The name of the lab. $SWARMLAB_LAB sets the default.", valueName: "lab"))
   package var name: String = LabName.standard
 
   package init() {}
 
-  /// ` --name x` where the lab is not the standard one: for lines that people are to type.
+  /// The text ` --name NAME` for use in suggested commands; empty for the default lab.
   package var typed: String { name == LabName.standard ? "" : " --name \(name)" }
 }

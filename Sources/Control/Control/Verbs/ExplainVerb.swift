@@ -3,14 +3,16 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// Says why a service, task or node is as it is, and what helps.
+/// Explains the state of a service, task or node, and suggests a remedy.
 package struct ExplainVerb: ControlVerb {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "explain", abstract: "Say why a service, a task or a node is as it is, and what would help.",
-    discussion: "A command is offered only after it has helped in a copy of the lab. The lab itself is not changed.")
+    commandName: "explain", abstract: "Explain the state of a service, task or node, and suggest a remedy.",
+    discussion:
+      "A remedy is suggested only if it has worked in a copy of the lab. The lab itself is not changed.\n\nExample:\n  swarmlab explain web"
+  )
 
   @OptionGroup package var lab: LabOption
-  @Argument(help: "A service, a task such as web.2, or a node; by name or ID.") var subject: String
+  @Argument(help: "The name or ID of a service, a node, or a task such as web.2.") var subject: String
   @Flag(help: "Print JSON.") var json: Bool = false
 
   package init() {}

@@ -4,23 +4,27 @@ import World
 
 package struct LoadVerb: ControlVerb {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "load", abstract: "Ask for a page again and again, and count who answers how.",
+    commandName: "load", abstract: "Send requests at a fixed rate, and count the responses by status and task.",
     discussion: """
-      What does an update cost? Start it, and let `swarmlab load http://manager1:8080/ --rate 10 --for 30s` count the \
-      requests that it loses. Requests go at an even pace in virtual time, each on a connection of its own.
+      Run it during an update or a fault to count the lost requests. The requests are evenly spaced in virtual time, and \
+      each uses a new connection.
+
+      Example:
+        swarmlab load http://manager1:8080/ --rate 10 --for 30s
       """)
 
   @OptionGroup package var lab: LabOption
-  @Argument(help: "The page: http://NODE:PORT/PATH, by a node's name or address. tcp://NODE:PORT only connects.")
+  @Argument(help: "The URL, as http://NODE:PORT/PATH with a node's name or address. tcp://NODE:PORT only connects.")
   var url: String
   @Option(help: "Requests per second.") var rate: Int64 = 10
-  @Option(name: .customLong("for"), help: "For how long, in virtual time: 30s, 2m.") var span: String = "10s"
-  @Option(help: "How long each may take.") var timeout: String = "5s"
-  @Option(help: ArgumentHelp("The Host header, where it is not the URL's.", valueName: "name")) var host: String?
-  @Option(help: ArgumentHelp("Exit with 1 if requests are lost for longer than this.", valueName: "span"))
-  var maxOutage: String?
-  @Option(help: ArgumentHelp("Exit with 1 if more requests are lost: 50, or 1%.", valueName: "count")) var maxLost:
+  @Option(name: .customLong("for"), help: "How long to send requests, in virtual time.") var span: String = "10s"
+  @Option(help: "How long each request may take.") var timeout: String = "5s"
+  @Option(help: ArgumentHelp("The Host header, if it differs from the URL's host.", valueName: "name")) var host:
     String?
+  @Option(help: ArgumentHelp("Exit with 1 if requests are lost for longer than this.", valueName: "duration"))
+  var maxOutage: String?
+  @Option(help: ArgumentHelp("Exit with 1 if more requests than this are lost, such as 50 or 1%.", valueName: "count"))
+  var maxLost: String?
   @Flag(help: "Print JSON.") var json: Bool = false
 
   package init() {}

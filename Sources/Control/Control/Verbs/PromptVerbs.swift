@@ -4,24 +4,24 @@ import EngineTransport
 import EngineTypes
 import OSSupport
 
-/// `swarmlab` at a prompt of a lab file or of the page: the verbs that act on that prompt's cluster.
+/// The `swarmlab` command at a prompt in a lab file or the dashboard, where it acts on that prompt's cluster.
 package struct PromptVerbs: ParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "swarmlab",
     abstract:
-      "Act on this lab. `experiment` and `chaos storm` work here too; run the other verbs in your own terminal.",
+      "Act on this lab. `experiment` and `chaos storm` work here too. Run the other commands in your own terminal.",
     discussion: ChaosVerb.faultTable,
     subcommands: [ChaosVerb.self, ClockVerb.self, ExplainVerb.self, LoadVerb.self, WaitVerb.self])
 
   package init() {}
 
-  /// The words that may follow some others.
+  /// Returns the subcommands that may follow these arguments, for tab completion.
   package static func choices(after words: [String]) -> [String] {
     let verb = words.isEmpty ? self : verbs.first { [$0._commandName] == words }
     return verb?.verbs.map { $0._commandName } ?? []
   }
 
-  /// Runs a command line, and returns its exit status. `names` are those by which `--name` may call this lab.
+  /// Runs a command line, and returns its exit status. `names` are the values that `--name` may have for this lab.
   package static func run(
     _ words: [String], on backend: any ClusterBackend, named names: [String], for program: any CLIHost & Waiter,
     onlyLooking: Bool
@@ -42,7 +42,8 @@ package struct PromptVerbs: ParsableCommand {
         throw LabError.malformed("--name \(verb.lab.name): this prompt reaches only its own lab; leave the option out.")
       }
       if onlyLooking, !verb.command.onlyLooks {
-        throw LabError.malformed("\(words.joined(separator: " ")): a check only looks; move this into its solution.")
+        throw LabError.malformed(
+          "\(words.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }
       program.write(Array(try verb.promptText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0

@@ -2,24 +2,24 @@ import ArgumentParser
 import OSSupport
 
 extension ParsableCommand {
-  /// Parses a command line of which this is the root. A misspelt verb is answered with those that there are: by itself
-  /// the parser would call it an unexpected argument.
+  /// Parses a command line of which this is the root. For an unknown subcommand the error lists the valid ones, where
+  /// ArgumentParser would only report an unexpected argument.
   package static func parseVerbs(_ words: [String]) throws -> any ParsableCommand {
     var words = words
     let start = words.first == "help" ? 1 : 0
     guard let name = words.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(words) }
     guard let verb = verbs.first(where: { $0._commandName == name }) else {
-      throw LabError.malformed("there is no verb '\(name)'. There are \(verbList): `swarmlab --help` tells of them.")
+      throw LabError.malformed("there is no command '\(name)'. The commands are \(verbList). See `swarmlab --help`.")
     }
     let inner = verb.verbs.map { $0._commandName }
-    // `clock --name x speed 2` means `clock speed --name x 2`: the parser takes an option only behind its verb.
+    // `clock --name x speed 2` means `clock speed --name x 2`: the parser accepts an option only after its subcommand.
     let rest = words.dropFirst(start + 1)
     let length = rest.first == "--name" ? 2 : rest.first?.hasPrefix("--name=") == true ? 1 : 0
     if let second = rest.dropFirst(length).first, inner.contains(second) {
       words.insert(words.remove(at: start + 1 + length), at: start + 1)
     } else if let second = rest.first, !second.hasPrefix("-"), second != "help", !inner.isEmpty, name != "chaos" {
       throw LabError.malformed(
-        "\(name) has no verb '\(second)'. It has \(verb.verbList): `swarmlab \(name) --help` tells of them.")
+        "\(name) has no subcommand '\(second)'. It has \(verb.verbList). See `swarmlab \(name) --help`.")
     }
     return try parseAsRoot(words)
   }

@@ -4,10 +4,11 @@ import SimBase
 
 package struct WaitVerb: ControlVerb {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "wait", abstract: "Wait until so much virtual time has passed.")
+    commandName: "wait", abstract: "Wait for a duration of virtual time.", discussion: "Example:\n  swarmlab wait 30s")
 
   @OptionGroup package var lab: LabOption
-  @Argument(help: "How long: 500ms, 5s, 2m, 1h30m, 3d.", transform: Duration.init(argument:)) var span: Duration
+  @Argument(help: "How long to wait, such as 500ms, 5s, 2m, 1h30m or 3d.", transform: Duration.init(argument:))
+  var span: Duration
 
   package init() {}
 
@@ -19,7 +20,7 @@ package struct WaitVerb: ControlVerb {
 extension Duration {
   init(argument: String) throws {
     guard let span = Duration(span: argument), span >= .zero else {
-      throw ValidationError("'\(argument)' is no span of time: write 500ms, 30s, 5m or 3d.")
+      throw ValidationError("'\(argument)' is not a duration: write 500ms, 30s, 5m or 3d.")
     }
     self = span
   }

@@ -4,52 +4,56 @@ import World
 
 /// The flags that say what an experiment is. With a file, they come before what that says.
 package struct ExperimentOptions: ParsableArguments {
-  @Argument(help: ArgumentHelp("An experiment's YAML file; docs/EXPERIMENTS.md has the format.", valueName: "file"))
+  @Argument(help: ArgumentHelp("A YAML file that describes the experiment, instead of the options.", valueName: "file"))
   var file: String?
   @Option(
     name: [.customShort("c"), .customLong("compose-file")],
-    help: ArgumentHelp("A stack file. May be given many times.", valueName: "file"))
+    help: ArgumentHelp("A stack file. Can be repeated.", valueName: "file"))
   var composeFiles: [String] = []
-  @Option(help: ArgumentHelp("The stack's name; s if left out.", valueName: "name")) var stack: String?
+  @Option(help: ArgumentHelp("The stack's name. (default: s)", valueName: "name")) var stack: String?
   @Option(
     name: .shortAndLong,
-    help: ArgumentHelp("A variable for the stack files. May be given many times.", valueName: "name=value"))
+    help: ArgumentHelp("A variable for the stack files. Can be repeated.", valueName: "name=value"))
   var env: [String] = []
-  @Option(parsing: .unconditional, help: "How many managers; 3 if left out.") var managers: Int?
-  @Option(parsing: .unconditional, help: "How many workers; 3 if left out.") var workers: Int?
+  @Option(parsing: .unconditional, help: "The number of managers. (default: 3)") var managers: Int?
+  @Option(parsing: .unconditional, help: "The number of workers. (default: 3)") var workers: Int?
   @Option(
     help: ArgumentHelp(
-      "A node label: 'worker1,manager1:zone=a'. May be given many times.", valueName: "nodes:key=value"))
+      "A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
   var label: [String] = []
-  @Option(parsing: .unconditional, help: "The processors of each node; 2 if left out.") var cpus: Int?
-  @Option(help: ArgumentHelp("The memory of each node: 512M, 8G; 23.5G if left out.", valueName: "size")) var memory:
-    String?
+  @Option(parsing: .unconditional, help: "The number of CPUs of each node. (default: 2)") var cpus: Int?
+  @Option(help: ArgumentHelp("The memory of each node, such as 512M or 8G. (default: 23.5G)", valueName: "size"))
+  var memory: String?
   @Option(
     help: ArgumentHelp(
-      "How long a generic stand-in, or this image, takes to listen; 2s if left out. May be given many times.",
-      valueName: "[image=]span"))
+      "How long stand-ins, or one image, take to start listening. Can be repeated. (default: 2s)",
+      valueName: "[image=]duration"))
   var startup: [String] = []
-  @Option(help: ArgumentHelp("Images of your own: a folder of YAML files, or one.", valueName: "path")) var personas:
-    String?
+  @Option(help: ArgumentHelp("A YAML file, or a folder of them, that describes your own images.", valueName: "path"))
+  var personas: String?
   @Option(
     help: ArgumentHelp(
-      "A scenario instead of the standard set: 'cut node-of(s_web.1)', 'registry-down; drain worker1'. May be given many times.",
+      "Run this scenario instead of the standard ones, such as 'cut node-of(s_web.1)' or 'registry-down; drain worker1'. Can be repeated.",
       valueName: "words"))
   var fault: [String] = []
   @Option(
     help: ArgumentHelp(
-      "The stack file that the rolling update deploys; without it the update is forced.", valueName: "file"))
+      "The stack file that the rolling update deploys. (default: a forced update of the same stack)", valueName: "file")
+  )
   var updateTo: [String] = []
   @Option(
     name: .customLong("for"),
-    help: ArgumentHelp("How long each run is watched; until it has settled if left out.", valueName: "span"))
+    help: ArgumentHelp("How long to watch each run. (default: until the swarm has settled)", valueName: "duration"))
   var window: String?
-  @Option(parsing: .unconditional, help: "Requests per second to each port; 10 if left out.") var rate: Int?
-  @Option(help: ArgumentHelp("When a request counts as lost; after 1s if left out.", valueName: "span")) var timeout:
-    String?
-  @Option(help: ArgumentHelp("Fail if a port or service is down for longer in any run.", valueName: "span"))
+  @Option(parsing: .unconditional, help: "Requests per second to each port. (default: 10)") var rate: Int?
+  @Option(help: ArgumentHelp("Count a request as lost after this long. (default: 1s)", valueName: "duration"))
+  var timeout: String?
+  @Option(
+    help: ArgumentHelp("Fail if a port or service is down for longer than this in any run.", valueName: "duration"))
   var maxOutage: String?
-  @Option(help: ArgumentHelp("Fail if a port loses more requests in any run: 50, or 1%.", valueName: "count"))
+  @Option(
+    help: ArgumentHelp("Fail if a port loses more requests than this in any run, such as 50 or 1%.", valueName: "count")
+  )
   var maxLost: String?
 
   package init() {}

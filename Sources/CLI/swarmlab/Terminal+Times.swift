@@ -1,0 +1,22 @@
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+extension Terminal {
+  /// Prints text on standard output. On a terminal, an instant such as `80.443646340 s` becomes `1m20.443s`.
+  ///
+  /// Scripts get the exact instant, which `clock rewind --to` and `fork --at` take back.
+  static func writeWithReadableTimes(_ text: String) {
+    write(isatty(STDOUT_FILENO) == 1 ? readableTimes(in: text) : text)
+  }
+
+  static func readableTimes(in text: String) -> String {
+    text.replacing(/\b(\d+)\.(\d{3})\d{6} s\b/.wordBoundaryKind(.simple)) { match in
+      (Duration.seconds(Int64(match.1) ?? 0) + .milliseconds(Int64(match.2) ?? 0)).description
+    }
+  }
+}
