@@ -6,7 +6,7 @@ import SimBase
 /// The checksum at the end of a `StoredProgress` file. Earlier builds wrote none, and ignore it.
 package enum ProgressChecksum {
   private static let marker: [UInt8] = Array("checksum".utf8)
-  private static let length: Int = ProgressHistory.checksumSize
+  private static let length: Int = marker.count + 8
 
   static func appended(to bytes: [UInt8]) -> [UInt8] { bytes + trailer(for: bytes[...]) }
 

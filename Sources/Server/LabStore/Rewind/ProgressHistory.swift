@@ -9,13 +9,11 @@ import SimBase
 package struct ProgressHistory {
   /// The key of that instant, in nanoseconds, in the JSON with which the file begins.
   package static let instantKey: String = "at"
-  /// The length of the checksum with which the file ends.
-  package static let checksumSize: Int = 16
 
   private struct Version {
     let position: CommandLog.Position
-    /// The file in three parts. The second holds the prompts' files, and is shared with the version before if it is equal.
-    var content: (head: [UInt8], files: [UInt8], checksum: [UInt8])?
+    /// The file in two parts. The second holds the prompts' files, and is shared with the version before if it is equal.
+    var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
 
@@ -46,10 +44,9 @@ package struct ProgressHistory {
     var head = Archive()
     head.field(&text)
     let headSize = head.exactBytes.count
-    let files = Array(bytes.dropFirst(headSize).dropLast(Self.checksumSize))
+    let files = Array(bytes.dropFirst(headSize))
     let shared = versions.last?.content.flatMap { $0.files == files ? $0.files : nil }
-    let checksum = Array(bytes.dropFirst(headSize + files.count))
-    let content = (head: Array(bytes.prefix(headSize)), files: shared ?? files, checksum: checksum)
+    let content = (head: Array(bytes.prefix(headSize)), files: shared ?? files)
     versions.append(Version(position: position, content: content, sharesFiles: shared != nil))
     enforceLimit()
   }
@@ -57,7 +54,7 @@ package struct ProgressHistory {
   /// The file as it was at a point; empty if there was none.
   func content(at position: CommandLog.Position) throws(LabError) -> [UInt8] {
     guard let index = index(at: position) else { return [] }
-    if let content = versions[index].content { return content.head + content.files + content.checksum }
+    if let content = versions[index].content { return content.head + content.files }
     let oldest = versions.first { $0.content != nil }?.position.instant ?? position.instant
     throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: go back less far.")
   }
@@ -70,7 +67,7 @@ package struct ProgressHistory {
 
   /// Makes the file the last version.
   mutating func restoreFile() throws(LabError) {
-    let bytes = versions.last?.content.map { $0.head + $0.files + $0.checksum } ?? []
+    let bytes = versions.last?.content.map { $0.head + $0.files } ?? []
     // The file stays even if it was not there then: it tells that a lab file has been at work (`LaptopFiles`).
     let present = Files.exists(path) ? try Files.read(path) : []
     if bytes != present { try Files.write(bytes, to: path) }
