@@ -70,7 +70,7 @@ struct StoredProgress: Equatable {
     var (archive, text) = (Archive(), Array(kept.text.utf8))
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
-    try Files.write(ProgressChecksum.appended(to: archive.exactBytes), to: folder.progressPath, synced: false)
+    try Files.write(ProgressChecksum.added(to: archive.exactBytes), to: folder.progressPath, synced: false)
   }
 }
 
