@@ -1,14 +1,13 @@
-/// The powers of the superuser, which Linux hands out one by one.
+/// A set of Linux capabilities.
 ///
 /// Source: Linux `include/uapi/linux/capability.h`; moby/moby `oci/caps/defaults.go`.
 public struct Capabilities: OptionSet, Sendable {
-  /// A bit each, as `/proc/self/status` shows them.
+  /// The capability bit mask, as `/proc/self/status` shows it.
   public let rawValue: UInt64
 
-  /// These bits.
   public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-  /// One by its name, with `CAP_` or without, or `ALL`; nil if Linux has none of that name.
+  /// Parses a capability name, with or without `CAP_`, or `ALL`. Returns nil for an unknown name.
   public init?(named name: String) {
     let upper = name.uppercased()
     if upper == "ALL" {
@@ -20,19 +19,19 @@ public struct Capabilities: OptionSet, Sendable {
     }
   }
 
-  /// To give files away.
+  /// `CAP_CHOWN`: allows changing the owner of any file.
   public static let changeOwner = Capabilities(rawValue: 1 << 0)
-  /// To read and write whatever the modes say.
+  /// `CAP_DAC_OVERRIDE`: bypasses file permission checks.
   public static let overrideModes = Capabilities(rawValue: 1 << 1)
-  /// To do what only a file's owner may.
+  /// `CAP_FOWNER`: allows operations that are reserved for a file's owner.
   public static let ownAll = Capabilities(rawValue: 1 << 3)
-  /// To make packets, as busybox's `ping` does.
+  /// `CAP_NET_RAW`: allows raw sockets, which busybox's `ping` needs.
   public static let rawSockets = Capabilities(rawValue: 1 << 13)
-  /// To raise hard limits.
+  /// `CAP_SYS_RESOURCE`: allows raising hard resource limits.
   public static let raiseLimits = Capabilities(rawValue: 1 << 24)
-  /// What Docker gives a container.
+  /// The capabilities that Docker gives a container by default.
   public static let usual = Capabilities(rawValue: 0xA804_25FB)
-  /// Every one.
+  /// All capabilities, as in a privileged container.
   public static let all = Capabilities(rawValue: 0x1FF_FFFF_FFFF)
 
   private static let names = """

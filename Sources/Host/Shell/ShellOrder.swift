@@ -1,6 +1,6 @@
 import SimBase
 
-/// Where a shell's words go.
+/// An output stream of a shell.
 public enum ShellStream: Sendable, Hashable {
   /// Standard output.
   case output
@@ -8,27 +8,26 @@ public enum ShellStream: Sendable, Hashable {
   case error
 }
 
-/// Names a program that the shell has asked its host to run. Numbers never repeat within a shell.
+/// Identifies a program that the shell has asked its host to run. IDs are never reused within a shell.
 public struct ExternalID: Hashable, Comparable, Sendable {
-  /// The number.
+  /// The sequence number of the program within its shell.
   public let number: Int
 
   /// Earlier programs come first.
   public static func < (a: ExternalID, b: ExternalID) -> Bool { a.number < b.number }
 }
 
-/// A program that is neither the shell's nor among its applets: the host runs it, or says that there is none.
+/// A command that is not a builtin or an applet. The host runs it, or reports that it was not found.
 public struct ExternalCommand: Sendable, Equatable {
-  /// Its name and arguments.
+  /// The program's name and arguments.
   public var arguments: [String]
-  /// What it finds in its environment.
+  /// The program's environment variables.
   public var environment: Table<String, String>
-  /// The directory in which it starts.
+  /// The program's working directory.
   public var directory: String
-  /// Whether nothing waits for its end but the shell's own: what a start script ends in, or leaves in the background.
+  /// Whether the shell has nothing to run after this command: an entrypoint's last command, or a background job.
   public var isLast: Bool
 
-  /// A program to run.
   public init(
     arguments: [String], environment: Table<String, String> = [:], directory: String = "/", isLast: Bool = false
   ) {
@@ -39,44 +38,44 @@ public struct ExternalCommand: Sendable, Equatable {
   }
 }
 
-/// What a shell is told.
+/// An event that the host delivers to a shell.
 public enum ShellInput: Sendable {
-  /// It is to begin.
+  /// Starts the shell.
   case start
-  /// Its `nextDeadline` has come.
+  /// The shell's `nextDeadline` has been reached.
   case wake
-  /// Bytes on its standard input.
+  /// Bytes arrived on the shell's standard input.
   case bytes([UInt8])
-  /// Its standard input has ended.
+  /// The shell's standard input was closed.
   case endOfInput
   /// A signal by its number: 15 is TERM.
   case signal(Int)
-  /// A program that runs for it has written something.
+  /// An external program wrote output.
   case wrote(ExternalID, ShellStream, [UInt8])
-  /// A program that runs for it would read from its standard input. Asked for, because most never do: a shell's next
-  /// command finds what this one left.
+  /// An external program wants to read standard input. Input is sent only on request, because most programs never read
+  /// it and unread input must remain for the shell's next command.
   case wantsInput(ExternalID)
-  /// It has enough input until it asks again, so a writer into its pipe has to wait.
+  /// An external program wants no more input until it asks again, so a writer to its pipe blocks.
   case pausesInput(ExternalID)
-  /// A program that ran for it has ended with this status.
+  /// An external program exited with this status.
   case ended(ExternalID, status: Int)
-  /// There is no program of that name.
+  /// The host has no program with the requested name.
   case notFound(ExternalID)
-  /// There is no memory left for it and others, and it holds the most: its largest process is killed.
+  /// The host is out of memory and this shell uses the most, so its largest process is killed.
   case outOfMemory
 }
 
-/// What a shell wants done.
+/// An action that a shell asks its host to perform.
 public enum ShellOrder: Sendable, Equatable {
-  /// Bytes go out on its standard output or standard error.
+  /// Writes bytes to the shell's standard output or standard error.
   case write(ShellStream, [UInt8])
-  /// A program is to be run; what it prints and how it ends come back as inputs.
+  /// Runs an external program. Its output and exit status come back as `ShellInput`.
   case run(ExternalID, ExternalCommand)
-  /// Bytes for a program that asked for input.
+  /// Sends standard input to a program that asked for it.
   case feed(ExternalID, [UInt8])
-  /// A program that asked for input has had all of it.
+  /// Closes the standard input of a program that asked for input.
   case endFeed(ExternalID)
-  /// A program is sent a signal.
+  /// Sends a signal to an external program.
   case signal(ExternalID, Int)
   /// The shell has ended with this status. Commands that it left in the background may still run.
   case exit(Int)

@@ -1,67 +1,63 @@
 import SimBase
 
-/// A running shell as a value: parsed once, stepped through time, copied in mid-run.
+/// A simulated POSIX shell: a state machine with value semantics, which can be copied while it runs.
 ///
-/// It decides what the commands of a script do: it expands words, opens files in the tree it is handed, moves bytes
-/// through pipes, runs its builtins and applets itself, and orders from its host whatever else a command names. It is
-/// small machine on small machine. A `Strand` is one process: the shell, a subshell, a stage of a pipeline. A strand's
-/// state is its stack of frames; each turn takes the top one, does its work and perhaps puts others in its place.
-/// Strands run one after another in the order of their numbers, each until it must wait: for bytes, for room, for a
-/// child, for a program of the host, for a moment. When all wait, the step ends, and `nextDeadline` says when time
-/// alone would change something.
+/// The shell expands words, opens files in the tree that it is given, moves bytes through pipes, and runs builtins and
+/// applets itself. It asks its host to run any other command. A `ShellTask` is one process: the shell, a subshell or a
+/// pipeline stage. A task's state is a stack of frames; executing the top frame may push others. Tasks run in process ID
+/// order, each until it blocks on input, pipe space, a child, an external program or a timer. When all are blocked, the
+/// step ends and `nextDeadline` gives the next timer.
 ///
-/// A script that never waits (`while true; do :; done`) is cut after a bounded amount of work at one instant and goes on
-/// a virtual millisecond later, so a busy loop burns time as it would burn a processor's; one that goes on like that is
-/// cut for longer, so that it does not burn the laptop's. What its processes hold in memory is bounded as well: see
-/// `Bounds`.
+/// A script that never blocks (`while true; do :; done`) is preempted after a bounded amount of work and resumes one
+/// simulated millisecond later, so a busy loop consumes simulated time. The delay grows while it stays busy, to save real
+/// CPU time. Memory is limited too: see `WorkBudget`.
 ///
-/// **Differs from Docker:** one shell serves everywhere, in containers and on nodes: busybox's `ash` by its language and
-/// its complaints, with the GNU tools' layout where the two differ in blanks only. Applets and pipes take no time. A
-/// signal that ends the shell ends what it has started too, as ^C at a terminal does; one that it traps or ignores
-/// reaches nobody else.
+/// **Differs from Docker:** containers and nodes all use this one shell. Its language and error messages are those of
+/// busybox `ash`; output follows the GNU tools where the two differ only in whitespace. Applets and pipes take no time.
+/// A signal that kills the shell also kills its children, as ^C at a terminal does; a trapped or ignored signal is not
+/// passed on.
 public struct ShellProcess: Sendable {
-  /// How a shell is started.
+  /// The settings that a shell is started with.
   public struct Configuration: Sendable {
-    /// Its environment.
+    /// The initial environment variables.
     public var environment: Table<String, String>
-    /// Where it starts.
+    /// The initial working directory.
     public var directory: String
-    /// `$$`.
+    /// The shell's process ID, `$$`.
     public var processID: Int
-    /// Whether signals that it does not trap leave it alone, as the kernel does for a container's first process.
+    /// Whether the shell is PID 1 of a container, and so ignores signals that it does not trap.
     public var isFirstProcess: Bool
-    /// Whether it is done only when told: it then keeps its variables for the next script. See `run(_:)`.
+    /// Whether the shell keeps its state after a script ends, so that it can run another. See `run(_:)`.
     public var isSession: Bool
-    /// Whether it is bash rather than a plain shell: it then makes `{1..3}` three words.
+    /// Whether the shell acts as bash, which enables brace expansion such as `{1..3}`.
     public var isBash: Bool
-    /// Whether a person types at it: it then prompts.
+    /// Whether the shell is interactive and prints prompts.
     public var isTerminal: Bool
-    /// Whether its standard descriptors are a terminal's: for `test -t` and `tty`.
+    /// Whether the standard descriptors are connected to a terminal, for `test -t` and `tty`.
     public var hasTerminal: Bool
-    /// The world's zero as seconds since 1970, for `date`.
+    /// The Unix time in seconds at which the simulation started, for `date`.
     public var zeroSeconds: Int64
-    /// Whose it is.
+    /// The user that the shell runs as.
     public var user: UserIdentity
-    /// Names of programs that the host offers; they go before applets of the same name, and `which` finds them.
+    /// The names of the programs that the host provides. They take precedence over applets, and `which` finds them.
     public var programs: [String]
-    /// Whether its `timeout` is busybox's, which ends as the signal ended its command; GNU's has a status of its own.
+    /// Whether `timeout` exits with 128 plus the signal number, as busybox's does, instead of GNU's 124.
     public var hasBusybox = false
-    /// Whether it is a machine's, and so has `sudo`.
+    /// Whether the shell runs on a machine instead of in a container, and so has `sudo`.
     public var isMachine: Bool = false
-    /// What to say of a program that is not there, beyond that.
+    /// Returns a hint to print after `NAME: not found`.
     public var advice: (@Sendable (String) -> String)?
-    /// How many bytes its processes may hold before there is no memory left.
+    /// The memory limit for all of the shell's processes, in bytes.
     public var memory = ShellProcess.mostMemory
-    /// How many processes it may have at a time.
+    /// The maximum number of concurrent processes.
     public var processes = ShellProcess.mostProcesses
-    /// The limits that are not the usual ones, by Docker's names: `nofile`.
+    /// The resource limits that differ from the defaults, keyed by Docker's names such as `nofile`.
     public var limits = Table<String, ProcessLimit>()
-    /// How much it may do at one instant, in the measure of `Bounds`.
+    /// The maximum work at one instant, in the units of `WorkBudget`.
     var work = Bounds.work
-    /// Those of them that any fatal signal ends, even as their container's first process, for they handle it.
+    /// The host programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
     public var mortalPrograms: [String]
 
-    /// A shell with these settings.
     public init(
       environment: Table<String, String> = [:], directory: String = "/", processID: Int = 1,
       isFirstProcess: Bool = false, isSession: Bool = false, isBash: Bool = false, isTerminal: Bool = false,
@@ -85,15 +81,15 @@ public struct ShellProcess: Sendable {
 
   struct External: Sendable {
     var strand: Int
-    /// Whether it has asked for input and not had all of it.
+    /// Whether the program has asked for standard input and has not reached its end.
     var isHungry = false
   }
 
-  /// How it was started.
+  /// The settings that the shell was started with.
   public let configuration: Configuration
-  /// The status with which it has ended; nil while it runs.
+  /// The shell's exit status; nil while it is running.
   public internal(set) var exitStatus: Int?
-  /// When it next does something by itself; nil while it only waits for others.
+  /// The time at which the shell next needs a `.wake` input; nil if it has no timer.
   public internal(set) var nextDeadline: Instant?
 
   var strands = Table<Int, Strand>()
@@ -101,18 +97,18 @@ public struct ShellProcess: Sendable {
   var externals = Table<Int, External>()
   var lastProcessID: Int
   var lastExternal = 0
-  /// How often in a row it was cut because it would not wait.
+  /// The number of consecutive preemptions for exhausting the work budget.
   var cutsInARow = 0
-  /// The instant of the last step, and what it has done at it.
+  /// The time of the last step and the budget used at that instant.
   var pace = Pace(at: .zero)
-  /// The strand whose turn it is first, where a cut came before it.
+  /// The process ID at which scheduling resumes after a preemption.
   var firstInTurn: Int?
-  /// What its processes hold.
+  /// The memory accounting for the shell's processes.
   var memory = Memory()
-  /// Signals that one strand sends to another, delivered when neither runs.
+  /// Pending signals between tasks, which are delivered between time slices.
   var signals: [(strand: Int, signal: Int)] = []
 
-  /// A shell that will run a script.
+  /// Creates a shell that will run a script.
   public init(script: String, arguments: [String] = [], name: String = "sh", _ configuration: Configuration = .init()) {
     self.init(name: name, title: "\(name) -c \(script)", configuration)
     let (commands, error) = ShellParser.script(script)
@@ -122,8 +118,7 @@ public struct ShellProcess: Sendable {
     }
   }
 
-  /// A process that is started with these words, as a container's command is: `sh -c …`, an applet, or a program of the
-  /// host.
+  /// Creates a process that runs a container's command line: `sh -c …`, an applet, or a program of the host.
   public init(command: [String], _ configuration: Configuration = .init()) {
     let title = command.joined(separator: " ")
     self.init(name: "sh", title: title, configuration)
@@ -163,12 +158,12 @@ public struct ShellProcess: Sendable {
     }
   }
 
-  /// Whether nothing is left to do: it has ended, and so have all that it started.
+  /// Whether the shell and all of its children have ended.
   public var isFinished: Bool {
     exitStatus != nil && strands.allSatisfy { if case .ended? = $0.value.wait { true } else { false } }
   }
 
-  /// Its processes with their command lines, the shell first: for `ps` and `docker top`.
+  /// The running processes with their command lines, the shell first, for `ps` and `docker top`.
   public var processes: [(processID: Int, command: String)] {
     strands.compactMap { entry in
       if case .ended? = entry.value.wait { return nil }
@@ -176,21 +171,21 @@ public struct ShellProcess: Sendable {
     }
   }
 
-  /// Whether it, or a shell that it has started, waits for a command to be typed.
+  /// Whether the shell or a child shell is waiting for a command at its prompt.
   public var isAtPrompt: Bool {
     strands.contains { if case .interactive? = $0.value.frames.last { true } else { false } }
   }
 
-  /// Where a session is: the directory that its next command starts in.
+  /// The shell's current working directory.
   public var directory: String { strands[configuration.processID]?.directory ?? configuration.directory }
 
-  /// Tells it something, and lets it do all that it can do now.
+  /// Delivers an input and runs the shell until it blocks or exhausts its work budget.
   ///
-  /// The dice are for `$RANDOM` and `/dev/urandom` alone.
+  /// The random number generator is used only for `$RANDOM` and `/dev/urandom`.
   public mutating func step(
     _ input: ShellInput, at now: Instant, files: inout FileTree, dice: inout Dice, into out: inout Outbox<ShellOrder>
   ) {
-    // The tree, the dice and the outbox move into the turn and back: one thing to hand down instead of four.
+    // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
     var turn = Turn(now: now, files: FileTree.none, dice: dice, out: Outbox())
     swap(&turn.files, &files)
     swap(&turn.out, &out)
@@ -204,16 +199,16 @@ public struct ShellProcess: Sendable {
   }
 }
 
-/// What a step works with besides the shell itself.
+/// The time, files, random number generator and outbox that a shell uses during one step.
 struct Turn {
   let now: Instant
-  /// What has been done beside taking frames since that was last counted, in the measure of `Bounds`.
+  /// The work, apart from frames, that has not been charged yet, in the units of `WorkBudget`.
   var work = 0
   var files: FileTree
   var dice: Dice
   var out: Outbox<ShellOrder>
 
-  /// Reads a script that is to run now.
+  /// Parses a script, charges the cost, and returns the frame that runs it.
   mutating func parse(_ script: String) -> Frame {
     work += script.utf8.count * Bounds.perParsedByte
     let (commands, error) = ShellParser.script(script)

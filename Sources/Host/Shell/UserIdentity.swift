@@ -1,23 +1,21 @@
 import SimBase
 
-/// Whose a process is, as the kernel knows it: by numbers.
+/// The user ID, group IDs and capabilities that a process runs with.
 public struct UserIdentity: Sendable, Equatable {
-  /// The user's number.
   public var userID = 0
-  /// The number of its group.
+  /// The primary group ID.
   public var groupID = 0
-  /// Further groups, in the order in which they were given.
+  /// The supplementary group IDs, in the order in which they were given.
   public var groups: [Int] = []
-  /// Its home.
+  /// The home directory.
   public var home = "/root"
-  /// What it may do whatever owners and modes say.
+  /// The Linux capabilities, which override owners and permissions.
   public var capabilities = Capabilities.all
 
-  /// The superuser.
+  /// Creates the identity of root.
   public init() {}
 
-  /// A user and perhaps a group, by name or number, `web:www-data`, as an image's account files have them; a number
-  /// need not be in them.
+  /// Resolves `user[:group]` against an image's `/etc/passwd` and `/etc/group`. Numeric IDs need not be listed there.
   ///
   /// Source: moby/sys `user/user.go` (`GetExecUser`).
   public init(_ text: String, in files: FileTree) throws(Unknown) {
@@ -39,32 +37,32 @@ public struct UserIdentity: Sendable, Equatable {
     }
   }
 
-  /// What account files call a user; the number itself where they do not have it.
+  /// Returns the name for a user ID from `/etc/passwd`, or the ID as text if it is not listed.
   public static func name(of user: Int, in files: FileTree) -> String { AccountFile.users(files).label(user) }
 
-  /// A group's number, by name or number.
+  /// Resolves a group name or number to a group ID.
   public static func group(_ text: String, in files: FileTree) throws(Unknown) -> Int {
     if let entry = AccountFile.groups(files).entry(text) { return entry.number(2) }
     guard let number = Int(text) else { throw .group(text) }
     return number
   }
 
-  /// Names that the account files do not have.
+  /// A user or group name that is not in `/etc/passwd` or `/etc/group`.
   public enum Unknown: Error, Sendable, Equatable {
-    /// A user.
+    /// The user name is unknown.
     case user(String)
-    /// A group.
+    /// The group name is unknown.
     case group(String)
   }
 }
 
-/// `/etc/passwd` or `/etc/group`: a line per name, fields between colons.
+/// A parsed `/etc/passwd` or `/etc/group` file.
 struct AccountFile {
   struct Entry {
     let fields: [String]
 
     var name: String { field(0) }
-    /// Of a group: the users who are in it beside their own.
+    /// For a group, the users who have it as a supplementary group.
     var members: [String] { field(3).split(separator: ",").map(String.init) }
     func field(_ place: Int) -> String { place < fields.count ? fields[place] : "" }
     func number(_ place: Int) -> Int { Int(field(place)) ?? 0 }
@@ -81,20 +79,20 @@ struct AccountFile {
     }
   }
 
-  /// The entry of this name, or of this number where no name is the same.
+  /// Returns the entry with this name or, failing that, with this numeric ID.
   func entry(_ text: String) -> Entry? {
     entries.first { $0.name == text } ?? Int(text).flatMap { number in name(of: number) }
   }
 
-  /// The name of a number; the number itself where it has none.
+  /// Returns the name for an ID, or the ID as text if it has no name.
   func label(_ number: some BinaryInteger) -> String { name(of: Int(number))?.name ?? String(number) }
 
-  /// The number of a name or of a number written out; nil where there is no such name.
+  /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
   func number(of text: String) -> UInt32? {
     UInt32(text) ?? entry(text).map { UInt32(clamping: $0.number(2)) } ?? (text == "root" ? 0 : nil)
   }
 
-  /// The entry of a number. A machine without account files has its superuser all the same.
+  /// Returns the entry for an ID. Root exists even without account files.
   func name(of number: Int) -> Entry? {
     entries.first { $0.field(2) == String(number) }
       ?? (number == 0 ? Entry(fields: ["root", "x", "0", "0", "root", "/root"]) : nil)

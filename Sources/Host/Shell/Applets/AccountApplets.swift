@@ -1,9 +1,9 @@
 import Crypto
 import SimBase
 
-/// Applets that make accounts, with the options of busybox, of Debian and of shadow alike: Dockerfiles use them all.
+/// Applets that create users and groups. They accept busybox, Debian and shadow options, since Dockerfiles use all.
 enum AccountApplets {
-  /// A call's options by their letters or long names, and its operands.
+  /// A command's parsed options, keyed by letter or long name, and its operands.
   private struct Words {
     private var options = Table<String, String>()
     let operands: [String]
@@ -24,7 +24,7 @@ enum AccountApplets {
 
     subscript(names: String...) -> String? { names.compactMap { options[$0] }.first }
 
-    /// The first number that nobody has, among those for programs or for people.
+    /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
     func freeNumber(in file: AccountFile) -> UInt32 {
       var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
       while file.name(of: Int(number)) != nil { number += 1 }
@@ -79,7 +79,7 @@ enum AccountApplets {
     }
   }
 
-  /// Apache's `htpasswd`, with the password among its words.
+  /// Runs Apache's `htpasswd`, with the password given as an argument.
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
   static func setPassword(_ call: inout Applet.Call) -> Applet.Start {

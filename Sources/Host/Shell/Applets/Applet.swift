@@ -1,6 +1,6 @@
 import SimBase
 
-/// The programs that the shell brings along, as busybox does.
+/// A utility that is built into the simulated shell, like a busybox applet.
 enum Applet: String, CaseIterable, Sendable {
   case awk, base64, basename, cat, chmod, chown, column, cp, cut, date, dd, dirname, echo, egrep, env, expr, fgrep,
     find,
@@ -14,10 +14,10 @@ enum Applet: String, CaseIterable, Sendable {
 
   static let names: [String] = allCases.map(\.rawValue)
 
-  /// What an applet is started with.
+  /// The arguments, environment and file system that an applet is started with.
   struct Call {
     var name: String
-    /// What follows the name.
+    /// The arguments after the command name.
     var arguments: [String]
     var directory: String
     var variables: Variables
@@ -25,29 +25,29 @@ enum Applet: String, CaseIterable, Sendable {
     var zeroSeconds: Int64
     var user: UserIdentity
     var files: FileTree
-    /// Which of its descriptors lead to a terminal.
+    /// The file descriptors that are connected to a terminal.
     var terminals: Set<Int> = []
     var sink = Sink()
 
     func absolute(_ path: String) -> String { FileTree.absolute(path, from: directory) }
 
-    /// Complains after the applet's name; the status for it.
+    /// Writes `name: message` to standard error and returns a result with the exit status.
     mutating func fail(_ message: String, _ status: Int = 1) -> Start {
       sink.complain("\(name): \(message)")
       return .done(status)
     }
   }
 
-  /// What becomes of a call.
+  /// The result of starting an applet: an exit status, or the work that the shell still has to run.
   enum Start {
-    /// It is over already.
+    /// The applet has finished with this exit status.
     case done(Int)
     case filter(any Filter, [String])
-    /// It reads and writes elsewhere than its shell: `dd`.
+    /// The applet opens its own input and output files, as `dd` does.
     case copy(CopyFilter, from: CopyFilter.Place?, to: CopyFilter.Place?)
     case sleep(Duration)
     case yes([UInt8])
-    /// Another command takes its place, perhaps with other variables: `env`.
+    /// Another command runs in the applet's place, optionally with different variables, as with `env`.
     case run([String], Variables?)
   }
 
@@ -140,7 +140,7 @@ enum Applet: String, CaseIterable, Sendable {
     return .sleep(.microseconds(count))
   }
 
-  /// A span as `sleep` reads it: seconds, or with `s`, `m`, `h` or `d`; fractions are allowed.
+  /// Parses a duration as `sleep` does: seconds, or a number with `s`, `m`, `h` or `d`. Fractions are allowed.
   static func duration(_ text: String) -> Duration? {
     if text == "infinity" || text == "inf" { return .forever }
     let bare = text.last.map { "smhd".contains($0) } == true ? String(text.dropLast()) : text
@@ -160,7 +160,7 @@ enum Applet: String, CaseIterable, Sendable {
     return isEndless ? .forever : Duration(nanoseconds: span)
   }
 
-  /// A number of bytes as `head -c` and `dd` read it: `100`, `4k`, `1M`, `10MB`. Nil for nonsense.
+  /// Parses a byte count as `head -c` and `dd` do: `100`, `4k`, `1M`, `10MB`. Returns nil for invalid text.
   ///
   /// Source: busybox `libbb/xatonum.c` (`bkm_suffixes`, `cwbkMG_suffixes`).
   static func size(_ text: String) -> Int? {
@@ -176,7 +176,7 @@ enum Applet: String, CaseIterable, Sendable {
   }
 }
 
-/// The options at the beginning of an applet's words, taken apart one letter at a time.
+/// Parses an applet's command-line options one at a time, like `getopt`.
 struct OptionReader {
   private var words: ArraySlice<String>
   private var letters: Substring = ""
@@ -184,13 +184,13 @@ struct OptionReader {
   private var operandsSoFar: [String] = []
   private var hasEnded = false
 
-  /// Reads these words; options after the first operand count too, unless that is forbidden, as for `env` and `xargs`.
+  /// Creates a parser. With `permutes`, options may follow operands; `env` and `xargs` turn that off.
   init(_ words: [String], permutes: Bool = true) {
     self.words = words[...]
     self.permutes = permutes
   }
 
-  /// The next option: a letter, or a long name with its dashes. Nil when only operands are left.
+  /// Returns the next option, as a letter or a long name with its dashes, or nil when only operands are left.
   mutating func next() -> String? {
     if let letter = letters.popFirst() { return String(letter) }
     while !hasEnded, let word = words.popFirst() {
@@ -207,7 +207,7 @@ struct OptionReader {
     return nil
   }
 
-  /// The value of the option just read: the rest of its word, or the next word.
+  /// Returns the value of the option just read: the rest of its argument, or else the next argument.
   mutating func value() -> String? {
     if !letters.isEmpty {
       defer { letters = "" }
@@ -216,6 +216,6 @@ struct OptionReader {
     return words.popFirst()
   }
 
-  /// What is no option. To be asked for after the last option.
+  /// The arguments that are not options. Valid once `next()` has returned nil.
   var operands: [String] { operandsSoFar + words }
 }

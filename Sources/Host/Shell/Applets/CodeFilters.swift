@@ -1,7 +1,7 @@
 import Crypto
 import SimBase
 
-/// `sha256sum`.
+/// The `sha256sum` applet.
 struct DigestFilter: Filter {
   private var digest = SHA256()
   private var source = "-"
@@ -22,13 +22,13 @@ struct DigestFilter: Filter {
   }
 }
 
-/// `base64`.
+/// The `base64` applet.
 struct Base64Filter: Filter {
   private var decodes = false
   private var width = 76
-  /// What was read and not coded yet: it goes in blocks.
+  /// Input that is buffered until there is a whole block to encode or decode.
   private var bytes: [UInt8] = []
-  /// How many letters of the last line are printed.
+  /// The number of characters printed on the current output line.
   private var column = 0
   private var word: UInt32 = 0
   private var bits = 0
@@ -64,7 +64,7 @@ struct Base64Filter: Filter {
     return hasFailed ? 1 : 0
   }
 
-  /// Codes so many bytes, and keeps the others.
+  /// Encodes or decodes the first `count` buffered bytes and removes them from the buffer.
   private mutating func code(_ count: Int, _ sink: inout Sink) {
     sink.work += count * 8
     if decodes { decode(bytes[..<count], &sink) } else { encode(bytes[..<count], &sink) }

@@ -1,12 +1,12 @@
 import SimBase
 
-/// `column -t`: fields of all lines under one another; without `-t` lines stay as they are.
+/// The `column` applet: `-t` aligns fields in columns; without `-t`, lines pass through unchanged.
 ///
 /// Source: util-linux `column(1)`.
 struct ColumnFilter: LineFilter {
   var rest = ByteQueue()
   private var isTable = false
-  /// What parts two fields; nil for any run of blanks.
+  /// The field separator characters; nil means any run of blanks.
   private var separators: [UInt8]?
   private var gap: [UInt8] = [32, 32]
   private var rows: [[ArraySlice<UInt8>]] = []

@@ -1,21 +1,21 @@
 import SimBase
 
-/// `dd`: copies blocks.
+/// The `dd` applet, which copies blocks.
 ///
-/// **Differs from Docker:** copying takes no time; the speed that it tells is that of a disk with a gigabyte a second.
+/// **Differs from Docker:** copying takes no time; the reported speed is always one gigabyte a second.
 ///
 /// Source: busybox `coreutils/dd.c`.
 struct CopyFilter: Filter {
-  /// Where it reads or writes, if not at its standard input and output.
+  /// A file and offset that `dd` uses instead of standard input or output.
   struct Place: Sendable {
     var path: String
     var offset: Int
   }
 
   private var blockSize = 512
-  /// How many bytes are to be passed over still.
+  /// The number of input bytes still to skip.
   private var skips = 0
-  /// How many bytes are to be copied still.
+  /// The number of bytes still to copy.
   private var left = Int.max
   private var total = 0
   private var report = Report.all
@@ -48,7 +48,12 @@ struct CopyFilter: Filter {
         size = Applet.size(value)
         seeks = size ?? 0
       case "conv": if value.split(separator: ",").contains("notrunc") { truncates = false }
-      case "status": filter.report = value == "none" ? .none : value == "noxfer" ? .records : .all
+      case "status":
+        switch value {
+        case "none": filter.report = .none
+        case "noxfer": filter.report = .records
+        default: filter.report = .all
+        }
       case "iflag", "oflag": break
       default: return call.fail("unrecognized operand '\(word)'")
       }
@@ -105,7 +110,7 @@ struct CopyFilter: Filter {
     return 0
   }
 
-  /// `10.0M`. Source: busybox `libbb/human_readable.c`.
+  /// Formats a byte count like `10.0M`. Source: busybox `libbb/human_readable.c`.
   private static func short(_ size: Int) -> String {
     var tenths = size * 10
     var unit = ""

@@ -1,6 +1,6 @@
 import SimBase
 
-/// `wc`.
+/// The `wc` applet.
 struct CountFilter: Filter {
   private struct Counts: Sendable {
     var lines = 0
@@ -56,7 +56,7 @@ struct CountFilter: Filter {
     total.bytes += current.bytes
   }
 
-  /// As GNU: columns as wide as the largest number, seven where standard input is among the sources.
+  /// Prints the counts as GNU `wc` does: columns fit the largest number, or are 7 wide if standard input is a source.
   mutating func finish(_ sink: inout Sink) -> Int? {
     if rows.count > 1 { rows.append((total, "total")) }
     let isBare = columns.count == 1 && rows.count == 1

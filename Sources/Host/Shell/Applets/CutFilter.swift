@@ -1,6 +1,6 @@
 import SimBase
 
-/// `cut`.
+/// The `cut` applet.
 struct CutFilter: LineFilter {
   private enum Unit { case bytes, fields }
 

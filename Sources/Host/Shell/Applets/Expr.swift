@@ -1,12 +1,12 @@
 import SimBase
 
-/// `expr`: sums and comparisons of its words.
+/// The `expr` applet, which evaluates arithmetic and comparisons given as arguments.
 struct Expr {
   private struct Failure: Error { var message: String }
 
   private let words: [String]
   private var at = 0
-  /// How many parentheses are open.
+  /// The number of open parentheses.
   private var depth = 0
 
   static func start(_ call: inout Applet.Call) -> Applet.Start {
@@ -75,7 +75,7 @@ struct Expr {
       if sign == "-" { return String(left &- right) }
       if sign == "*" { return String(left &* right) }
       if right == 0 { throw Failure(message: "division by zero") }
-      // The lowest number has no opposite.
+      // Dividing `Int64.min` by -1 would overflow.
       if right == -1 { return String(sign == "/" ? 0 &- left : 0) }
       return String(sign == "/" ? left / right : left % right)
     default:

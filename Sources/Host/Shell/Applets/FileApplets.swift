@@ -1,6 +1,6 @@
 import SimBase
 
-/// Applets that change the tree.
+/// Applets that work on files and directories: `mkdir`, `rm`, `cp`, `mv`, `chmod` and others.
 enum FileApplets {
   static func makeDirectory(_ call: inout Applet.Call) -> Applet.Start {
     var parents = false
@@ -164,7 +164,7 @@ enum FileApplets {
 
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
-  /// These paths, and where the call asks for it all that is in them but links.
+  /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
   private static func withAllBelow(_ words: [String], _ call: Applet.Call) -> [String] {
     guard call.arguments.contains(where: { recursionFlags.contains($0) }) else { return words }
     return words.flatMap { word in
@@ -173,7 +173,7 @@ enum FileApplets {
     }
   }
 
-  /// A mode after `644`, `+x`, `u+rw,go-w`; nil for nonsense.
+  /// Applies a `chmod` mode such as `644`, `+x` or `u+rw,go-w` to permission bits. Returns nil for an invalid mode.
   fileprivate static func changed(_ mode: UInt16, _ text: String) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
@@ -259,7 +259,7 @@ enum FileApplets {
     }
   }
 
-  // MARK: What they share
+  // MARK: Shared helpers
 
   private typealias Action = (inout Applet.Call, String) throws(FileError) -> Void
 
@@ -278,7 +278,7 @@ enum FileApplets {
 
   private typealias Transfer = (inout Applet.Call, String, String) throws(FileError) -> Void
 
-  /// `cp`, `mv` and `ln`: several sources go into a directory, one may get a new name.
+  /// Handles the operands of `cp`, `mv` and `ln`: several sources go into a directory; a single one may be renamed.
   private static func transfer(
     _ words: [String], _ call: inout Applet.Call, sourceIsText: Bool = false, _ action: Transfer,
     complaint: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
@@ -302,6 +302,6 @@ enum FileApplets {
 }
 
 extension FileEntry {
-  /// What `chmod` makes of permission bits; nil where the text is nonsense to it.
+  /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
   public static func mode(_ text: String, from mode: UInt16) -> UInt16? { FileApplets.changed(mode, text) }
 }

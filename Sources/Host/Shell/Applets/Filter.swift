@@ -1,15 +1,15 @@
 import SimBase
 
-/// What an applet prints, and what it writes into files on the way.
+/// Collects an applet's standard output, standard error and file writes.
 struct Sink: Sendable {
   var out: [UInt8] = []
   var err: [UInt8] = []
-  /// What goes into files: `tee`, `sort -o`, `w` of `sed`, `>` of `awk`.
+  /// Pending writes to files, from `tee`, `sort -o`, the `w` command of `sed`, and `>` in `awk`.
   var additions: [FileAddition] = []
-  /// What the applet has done beside printing, in the measure of `Bounds`.
+  /// The work that the applet has done apart from printing, in the units of `WorkBudget`.
   var work = 0
 
-  /// Whether the applet has had its share of the turn: what is left to do waits for the next one.
+  /// Whether the applet has used up its work budget and must yield until its next time slice.
   var isTired: Bool { work + Bounds.copying(out.count) >= Bounds.share }
 
   mutating func print(_ bytes: some Sequence<UInt8>) {
@@ -21,39 +21,39 @@ struct Sink: Sendable {
   mutating func complain(_ text: String) { err += Array((text + "\n").utf8) }
 }
 
-/// Bytes for the end of a file.
+/// Bytes that an applet appends to a file.
 struct FileAddition: Sendable {
   /// An absolute path.
   var path: String
   var bytes: [UInt8]
-  /// Whether what the file held before goes.
+  /// Whether the file is truncated first.
   var empties = false
 }
 
-/// An applet that reads: bytes come in as they arrive, and it prints what it can.
+/// An applet that processes a stream of input bytes incrementally.
 ///
-/// Whatever it is given and whatever it has kept, it stops when its sink is tired, and goes on when it is asked again.
+/// A filter must stop once `AppletOutput.isOverBudget` is true, and continue when `resume` is called.
 protocol Filter: Sendable {
-  /// Whether it wants no more: `head` has its lines.
+  /// Whether the filter needs no more input, as when `head` has printed its lines.
   var isSatisfied: Bool { get }
-  /// Whether it has taken more than it has worked on: it is then asked to go on before it gets more.
+  /// Whether the filter has unprocessed input. If so, `resume` is called before the filter gets more input.
   var isBehind: Bool { get }
-  /// How many bytes it keeps in memory.
+  /// The number of bytes that the filter holds in memory.
   var held: Int { get }
-  /// Whether it stays when all have ended, to see what is added to them: `tail -f`.
+  /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
   func follows(afterOpening opened: Int) -> Bool
-  /// Bytes were added to a file that it follows; `isNext` if the last ones were another file's.
+  /// Handles bytes appended to a followed file. `isNext` is true if the previous bytes came from another file.
   mutating func more(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout Sink)
-  /// A file begins, or standard input, whose name is `-`.
+  /// Starts a new input file. Standard input is named `-`.
   mutating func begin(_ source: String, _ sink: inout Sink)
   mutating func take(_ bytes: [UInt8], _ sink: inout Sink)
-  /// Works on what it has taken.
+  /// Continues processing buffered input.
   mutating func goOn(_ sink: inout Sink)
-  /// The file that began last has ended.
+  /// Handles the end of the current input file.
   mutating func endSource(_ sink: inout Sink)
-  /// All have ended; the applet's status, or nil while it has more to print.
+  /// Handles the end of all input. Returns the exit status, or nil while there is more to print.
   mutating func finish(_ sink: inout Sink) -> Int?
-  /// Commands that are to run now: `xargs`. The last ones come when it has finished.
+  /// Removes and returns the commands that `xargs` should run now. `isLast` is true once the filter has finished.
   mutating func takeCommands(isLast: Bool) -> [[String]]
 }
 
@@ -72,9 +72,9 @@ extension Filter {
 
 /// A filter that works line by line.
 protocol LineFilter: Filter {
-  /// What was read and is no line yet, or no line that was worked on.
+  /// Buffered input: an incomplete line, or lines that are not yet processed.
   var rest: ByteQueue { get set }
-  /// A line without its end; only the last of a file may lack one.
+  /// Processes one line, given without its newline. Only the last line of a file can have `hasEnd` false.
   mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink)
 }
 

@@ -1,8 +1,8 @@
 import SimBase
 
-/// A filter at work on its sources.
+/// The state of a running filter applet and its input files.
 struct FilterRun: Sendable {
-  /// The applet's name, for complaints.
+  /// The applet's name, for error messages.
   var name: String
   var filter: any Filter
   /// Paths; `-` is standard input.
@@ -11,16 +11,16 @@ struct FilterRun: Sendable {
   var hasBegun = false
   /// The device under `/dev` that is being read.
   var device: Int?
-  /// What was read and not given to the filter yet: large files go in pieces.
+  /// Input that has not been passed to the filter yet; large files are passed in chunks.
   var unread = ByteQueue()
-  /// Whether all of the present source was read.
+  /// Whether the current source has been read to its end.
   var isAtEnd = false
   var status = 0
   /// How many of the sources could be opened.
   var opened = 0
-  /// How much of each file was read, in the order of the sources; nil for what is no file.
+  /// The number of bytes read from each source, in order; nil for a source that is not a regular file.
   var lengths: [Int?] = []
-  /// The source whose bytes were the last to come.
+  /// The source that most recently supplied bytes.
   var last = ""
 
   init(name: String, _ filter: any Filter, sources: [String]) {
@@ -29,7 +29,7 @@ struct FilterRun: Sendable {
     self.sources = sources.isEmpty ? ["-"] : sources
   }
 
-  /// Lets the filter work on what was read, until it is tired or needs more.
+  /// Feeds buffered input to the filter until it exhausts its work budget or needs more input.
   fileprivate mutating func work(_ sink: inout Sink) {
     while !filter.isSatisfied, !sink.isTired {
       if filter.isBehind {
@@ -51,7 +51,7 @@ struct FilterRun: Sendable {
 }
 
 extension ShellProcess {
-  /// Starts an applet; false where there is none of that name.
+  /// Starts the applet named by the first argument. Returns false if there is no such applet.
   mutating func startApplet(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Bool {
     guard let applet = applet(named: arguments[0]) else { return false }
     var call = Applet.Call(
@@ -100,12 +100,12 @@ extension ShellProcess {
     Applet(rawValue: name).flatMap { $0 != .sudo || configuration.isMachine ? $0 : nil }
   }
 
-  /// Which of a strand's descriptors lead to the terminal that the shell has.
+  /// Returns the task's standard file descriptors that are connected to the shell's terminal.
   private func terminals(of strand: Strand) -> Set<Int> {
     Set((0...2).filter { strand.descriptors[$0].map(plumbing.isStandard) ?? false })
   }
 
-  /// Lets a filter work for its share, on what it has or on what it reads next, and passes on what it prints.
+  /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
   mutating func continueFilter(_ strand: inout Strand, _ turn: inout Turn) {
     guard var run = strand.filter else { return }
     strand.filter = nil
@@ -144,7 +144,7 @@ extension ShellProcess {
     }
   }
 
-  /// Gives a filter what it reads next, from where it left off; the open file that it has to wait for, if any.
+  /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
   private mutating func read(
     _ run: inout FilterRun, _ strand: Strand, _ turn: inout Turn, _ sink: inout Sink
   ) -> Int? {
@@ -182,7 +182,7 @@ extension ShellProcess {
     run.device = nil
   }
 
-  /// Reads a file; what cannot be read is complained about and passed over.
+  /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
   private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout Sink) {
     do throws(FileError) {
       let bytes = try turn.files.read(strand.absolute(source))
@@ -201,7 +201,7 @@ extension ShellProcess {
     }
   }
 
-  /// Passes on what was added to the files that a filter follows; one that has become shorter is read anew.
+  /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
   private func follow(_ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout Sink) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
@@ -216,7 +216,7 @@ extension ShellProcess {
     }
   }
 
-  /// Writes what an applet has printed; false, after a complaint, where a disk is full.
+  /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
   private mutating func flush(_ sink: Sink, of name: String, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
     turn.work += sink.work
     var isWritten = true
@@ -238,7 +238,7 @@ extension ShellProcess {
     return isWritten
   }
 
-  /// Runs the commands of `xargs` one after another, then lets it read on; any failure makes its status 123.
+  /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.
   mutating func continueXargs(_ run: XargsRun, _ strand: inout Strand, _ turn: inout Turn) {
     var run = run
     if run.next > 0 && strand.status != 0 { run.hasFailed = true }
@@ -258,12 +258,12 @@ extension ShellProcess {
   }
 }
 
-/// The commands of `xargs` at work.
+/// The progress of `xargs` through a batch of commands.
 struct XargsRun: Sendable {
   var commands: [[String]]
   var next = 0
   var hasFailed: Bool
-  /// The `xargs` that has more to read when they are done.
+  /// The `xargs` filter to resume after this batch, if it has more input to read.
   var before: Shared<FilterRun>?
 
   init(_ commands: [[String]], of run: FilterRun, readsOn: Bool) {
@@ -272,11 +272,11 @@ struct XargsRun: Sendable {
     before = readsOn ? Shared(run) : nil
   }
 
-  /// The status of an `xargs` whose commands have not all done well.
+  /// The exit status of `xargs` when any of its commands failed.
   static let failure = 123
 }
 
 extension Duration {
-  /// As long as there is time: `sleep infinity`.
+  /// An unlimited duration, for `sleep infinity`.
   static let forever = Duration(nanoseconds: .max)
 }

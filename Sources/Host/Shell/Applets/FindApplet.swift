@@ -1,6 +1,6 @@
 import SimBase
 
-/// `find`, with names, kinds and depths.
+/// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
   static func start(_ call: inout Applet.Call) -> Applet.Start {
     var words = call.arguments[...]
@@ -23,7 +23,7 @@ enum FindApplet {
       }
     }
     var status = 0
-    // The next one stands last.
+    // A stack: the next path to visit is last.
     var waiting = (roots.isEmpty ? ["."] : roots).reversed().map { ($0, 0) }
     while let (word, depth) = waiting.popLast() {
       let absolute = call.absolute(word)

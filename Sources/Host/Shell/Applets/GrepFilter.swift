@@ -1,6 +1,6 @@
 import SimBase
 
-/// `grep`, `egrep` and `fgrep`.
+/// The `grep`, `egrep` and `fgrep` applets.
 struct GrepFilter: LineFilter {
   var rest = ByteQueue()
   private var patterns: [PosixRegex] = []
@@ -20,7 +20,7 @@ struct GrepFilter: LineFilter {
   private var number = 0
   private var hits = 0
   private var hasMatched = false
-  /// Lines that may yet be shown before a match, and how many are still to be shown after one.
+  /// Recent lines, buffered as leading context for the next match (`-B`).
   private var waiting: [(number: Int, bytes: [UInt8])] = []
   private var trailing = 0
   private var lastShown = 0
@@ -129,7 +129,7 @@ struct GrepFilter: LineFilter {
     show(number, bytes, ":", &sink)
   }
 
-  /// Where a line fits; one empty range stands for a match whose place nobody asks for.
+  /// Returns the ranges that match in a line. If the options need no positions, a match is one empty range.
   private func matches(_ bytes: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
     for pattern in patterns {

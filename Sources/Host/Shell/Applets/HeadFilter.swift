@@ -1,6 +1,6 @@
 import SimBase
 
-/// `head`.
+/// The `head` applet.
 struct HeadFilter: Filter {
   private var count = 10
   private var countsBytes = false
@@ -35,7 +35,7 @@ struct HeadFilter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  // With several files each has its own head, so only a single source may end the reading.
+  // With several files, each file's first lines are printed, so reading stops early only for a single source.
   var isSatisfied: Bool { left <= 0 && !showsNames && !hasSeveral }
   private var hasSeveral = false
 
@@ -64,14 +64,14 @@ struct HeadFilter: Filter {
 }
 
 extension OptionReader {
-  /// The operands, with the options that still stand between them skipped.
+  /// Skips the remaining options and returns the operands.
   mutating func operandsLeft() -> [String] {
     while next() != nil {}
     return operands
   }
 }
 
-/// `head -n -3`: all but the last lines.
+/// Implements `head` with a negative count (`head -n -3`), which prints all but the last lines.
 struct AllButFilter: Filter {
   private var ending: Ending
 

@@ -1,7 +1,7 @@
-/// Lines that a filter keeps because it cannot print them yet, and how much memory they take.
+/// Lines that a filter buffers until it can print them, with their memory use.
 struct KeptLines: Sendable {
   private(set) var lines: [ArraySlice<UInt8>] = []
-  /// The bytes of the lines and of what points to them.
+  /// The memory use in bytes, including the overhead of each slice.
   private(set) var held = 0
 
   private static func size(_ line: ArraySlice<UInt8>) -> Int { line.count + MemoryLayout<ArraySlice<UInt8>>.size }
@@ -18,19 +18,18 @@ struct KeptLines: Sendable {
   }
 }
 
-/// The end of what a filter has read, as many lines or bytes as are wanted: `tail`, and the part that `head -n -3` keeps back.
+/// Buffers the last lines or bytes of a stream, for `tail` and for `head -n -3`.
 ///
-/// What is no longer wanted goes in blocks, so that a stream without an end is followed in little memory; a line without
-/// an end is kept whole.
+/// Older data is dropped in blocks, so an endless stream needs little memory. An unterminated line is kept whole.
 struct Ending: Sendable {
-  /// How many lines or bytes it is to have.
+  /// The number of lines or bytes to retain.
   let count: Int
   let countsBytes: Bool
   private(set) var bytes: [UInt8] = []
-  /// How long `bytes` may grow before it is looked at again.
+  /// The size of `bytes` at which older data is next dropped.
   private var limit = Ending.block
 
-  /// Smaller inputs are kept whole, as a program keeps its output back until it has a block.
+  /// The block size in bytes. Smaller inputs are buffered whole, like a real program's block-buffered output.
   static var block: Int { 65_536 }
 
   init(count: Int, countsBytes: Bool) {
@@ -38,7 +37,7 @@ struct Ending: Sendable {
     self.countsBytes = countsBytes
   }
 
-  /// Takes what has come, and returns what does not belong to the end any more.
+  /// Appends input and returns the older bytes that were dropped from the buffer.
   mutating func append(_ more: [UInt8]) -> ArraySlice<UInt8> {
     bytes += more
     if bytes.count < limit { return [] }
@@ -49,11 +48,11 @@ struct Ending: Sendable {
     return gone
   }
 
-  /// Where the end begins.
+  /// The index in `bytes` at which the last `count` lines or bytes begin.
   var start: Int {
     if countsBytes { return max(0, bytes.count - count) }
     if count == 0 { return bytes.count }
-    // A line feed at the very end ends the last line and begins no other.
+    // A trailing line feed ends the last line; it does not start a new one.
     var at = bytes.last == newlineByte ? bytes.count - 1 : bytes.count
     for _ in 0..<count {
       guard let before = bytes.lastLineFeed(in: 0..<at) else { return 0 }

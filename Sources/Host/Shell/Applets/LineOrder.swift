@@ -1,4 +1,4 @@
-/// Which of two lines comes first: what the options of `sort` say.
+/// Compares lines according to the options of `sort`.
 struct LineOrder: Sendable {
   typealias Line = ArraySlice<UInt8>
 
@@ -18,7 +18,7 @@ struct LineOrder: Sendable {
     var skipsBlanks = false
     var isSet = false
 
-    /// Takes a letter that says how to compare; false for one that does not.
+    /// Applies an ordering option such as `n` or `r`. Returns false for any other letter.
     mutating func take(_ letter: String) -> Bool {
       switch letter {
       case "n", "g": isNumeric = true
@@ -38,10 +38,10 @@ struct LineOrder: Sendable {
   var keys: [Key] = []
   var order = Order()
   var separator: UInt8?
-  /// Whether lines with equal keys are equal, whatever else is in them.
+  /// Whether lines with equal keys compare equal, with no fallback to comparing the whole lines.
   var onlyKeysCount = false
 
-  /// Reads `2,3nr`; nil for nonsense.
+  /// Parses a sort key such as `2,3nr`. Returns nil for invalid text.
   static func key(_ text: String) -> Key? {
     var key = Key()
     let ends = text.split(separator: ",", maxSplits: 1)
@@ -60,10 +60,10 @@ struct LineOrder: Sendable {
     return ends.isEmpty ? nil : key
   }
 
-  /// Below 0 if the first line comes first, 0 if neither does.
+  /// Returns a negative number if `a` sorts first, a positive number if `b` does, and 0 for a tie.
   func compare(_ a: Line, _ b: Line) -> Int {
     let order = compareKeys(a, b)
-    // The last resort of `sort`: the whole lines, unless equal keys are to be equal.
+    // Like `sort`, break ties by comparing the whole lines, unless only the keys count.
     if order != 0 || onlyKeysCount { return order }
     let whole = bytewise(a, b)
     return self.order.isReversed ? -whole : whole
@@ -102,7 +102,7 @@ struct LineOrder: Sendable {
     a.elementsEqual(b) ? 0 : a.lexicographicallyPrecedes(b) ? -1 : 1
   }
 
-  /// Runs of digits compare by value, the rest by bytes.
+  /// Compares as `sort -V` does: runs of digits by value, the rest byte by byte.
   private func versionwise(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
     var one = a
     var other = b

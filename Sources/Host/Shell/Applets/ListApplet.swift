@@ -1,6 +1,6 @@
 import SimBase
 
-/// `ls`.
+/// The `ls` applet.
 enum ListApplet {
   private struct Options {
     var isLong = false
@@ -118,7 +118,7 @@ enum ListApplet {
     }
   }
 
-  /// Recent times with the hour, older ones with the year.
+  /// Formats a modification time: with the time of day if it is recent, otherwise with the year.
   private static func date(_ entry: FileEntry, _ call: Applet.Call) -> String {
     let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
     let age = (call.now - entry.modified).seconds

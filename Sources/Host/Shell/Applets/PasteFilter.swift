@@ -1,6 +1,6 @@
 import SimBase
 
-/// `paste -s` and `paste`, of one source or several files.
+/// The `paste` applet, including `paste -s`.
 struct PasteFilter: LineFilter {
   var rest = ByteQueue()
   private var isSerial = false
@@ -8,7 +8,7 @@ struct PasteFilter: LineFilter {
   private var columns: [KeptLines] = []
   /// How many rows were printed.
   private var printed = 0
-  /// How many columns one source is dealt into: `paste - -`.
+  /// The number of columns that the lines of standard input are distributed over, as in `paste - -`.
   private var dealt = 1
 
   static func start(_ call: inout Applet.Call) -> Applet.Start {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// `printf`: formats its words, over and over while words are left.
+/// The `printf` applet. The format is reused until all arguments are consumed.
 enum Printf {
   static func start(_ call: inout Applet.Call) -> Applet.Start {
     var words = call.arguments[...]
@@ -21,13 +21,13 @@ enum Printf {
           guard show(conversion, &words, &call, &status) else { return .done(status) }
         }
       }
-      // A format that takes no words is written once.
+      // A format that consumes no arguments is written once.
       if words.count == before { break }
     } while !words.isEmpty
     return .done(status)
   }
 
-  /// Writes one conversion; false when `\c` in a `%b` ends it all.
+  /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func show(
     _ conversion: Format.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call, _ status: inout Int
   ) -> Bool {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// `sed`: a script of commands, each for the lines that its addresses choose.
+/// The `sed` applet, which runs each command of a script on the lines that match its addresses.
 ///
 /// Source: POSIX.1-2017, `sed`; `-i`, `-E`, `I`, `\+` and `first~step` as GNU has them.
 struct Sed: LineFilter {
@@ -48,7 +48,7 @@ struct Sed: LineFilter {
     var second: Address?
     var isNegated = false
     var action: Action
-    /// Whether a range has begun and not ended, and the line at which a counted one ends.
+    /// Whether the current line is inside this command's address range.
     var isInRange = false
     var rangeEnd = 0
   }
@@ -57,26 +57,26 @@ struct Sed: LineFilter {
   private var commands: [Command]
   private let isQuiet: Bool
   private var number = 0
-  /// What `h` has put aside.
+  /// The hold space.
   private var hold: [UInt8] = []
   private var hasChanged = false
   private var lastRegex: PosixRegex?
   private var appended: [[UInt8]] = []
   private var hasQuit = false
   private var status = 0
-  /// The line read last: it is worked on when the next one comes, so that `$` knows the last.
+  /// The line read last. It is processed when the next line arrives, so that `$` can recognise the last line.
   private var waiting: (bytes: [UInt8], hasEnd: Bool)?
-  /// Where the script goes on with the next line, after `n`, or after `N` with what the space already holds.
+  /// The command at which the script resumes on the next line after `n` or `N`; for `N`, also the pattern space.
   private var resumption: (space: [UInt8]?, at: Int)?
-  /// The line that the script is at work on.
+  /// The line that the script is currently processing.
   private var working: Working?
-  /// With `-i`, the script as it begins each file, where that file is, and what it is to hold.
+  /// With `-i`, the initial state of the commands, which is restored for each file.
   private var fresh: [Command]?
   private let directory: String
   private var file = ""
   private var edited: [UInt8] = []
 
-  /// How many bytes expressions have been looked for in since that was last counted.
+  /// The cost of the regular expression searches that has not yet been charged to the work budget.
   private var searched = 0
 
   private struct Working: Sendable {
@@ -137,7 +137,7 @@ struct Sed: LineFilter {
     rest.count + hold.count + edited.count + (working?.space.count ?? 0) + (resumption?.space?.count ?? 0)
   }
 
-  /// With `-i` each file is by itself.
+  /// With `-i`, resets the script's state, so that each file is edited independently.
   mutating func begin(_ source: String, _ sink: inout Sink) {
     guard let fresh else { return }
     commands = fresh
@@ -194,7 +194,7 @@ struct Sed: LineFilter {
     number += 1
     var next = Working(space: bytes, at: 0, hasEnd: hasEnd, isLast: isLast)
     if let at = resumption?.at {
-      // What is there already grows in place: scripts that gather all lines are common.
+      // Append to the pattern space in place, because scripts that accumulate all lines are common.
       var before = resumption?.space
       resumption = nil
       before?.append(newlineByte)
@@ -207,7 +207,7 @@ struct Sed: LineFilter {
     run(&sink)
   }
 
-  /// Runs the script on its line until that is done or the sink is tired.
+  /// Runs the script on the current line until the script ends or the work budget is exhausted.
   private mutating func run(_ sink: inout Sink) {
     guard var line = working else { return }
     working = nil

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Reads a `sed` script.
+/// Parses a `sed` script.
 struct SedReader {
   struct Failure: Error { var message: String }
 
@@ -139,7 +139,7 @@ struct SedReader {
     return String(decoding: bytes[start..<at], as: UTF8.self).trimmed()
   }
 
-  /// The text of `a`, `i` and `c`: on the same line, or on the lines after a backslash.
+  /// Parses the text argument of `a`, `i` or `c`, from the same line or from the lines after a backslash.
   private mutating func text() -> String {
     skipBlanks()
     if peek == UInt8(ascii: "\\") {
@@ -156,7 +156,7 @@ struct SedReader {
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// The bytes up to the delimiter, which is taken. A backslash before the delimiter is dropped.
+  /// Reads up to the delimiter and consumes it. A backslash before the delimiter is dropped.
   private mutating func delimited(_ delimiter: UInt8, isRegex: Bool) throws(Failure) -> [UInt8] {
     var text: [UInt8] = []
     var isInBracket = false
@@ -170,7 +170,7 @@ struct SedReader {
       if isRegex && byte == UInt8(ascii: "[") && !isInBracket {
         isInBracket = true
         text.append(byte)
-        // A bracket that opens the list, or follows its `^`, is a member.
+        // A `]` directly after `[` or `[^` is a literal member of the bracket expression.
         if peek == UInt8(ascii: "^") { _ = (text.append(bytes[at]), at += 1) }
         if peek == UInt8(ascii: "]") { _ = (text.append(bytes[at]), at += 1) }
         continue
@@ -219,7 +219,7 @@ struct SedReader {
     return substitution
   }
 
-  /// A replacement: `&`, `\1`, `\n` and the case changes of GNU.
+  /// Parses the replacement of an `s` command, with `&`, `\1`, `\n` and GNU's case conversions.
   static func pieces(_ bytes: [UInt8]) -> [Sed.ReplacementPiece] {
     var pieces: [Sed.ReplacementPiece] = []
     var plain: [UInt8] = []

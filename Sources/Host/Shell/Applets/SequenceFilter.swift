@@ -1,6 +1,6 @@
 import SimBase
 
-/// `seq`: numbers, as many as are wanted, printed as they are made.
+/// The `seq` applet. Numbers are printed as they are generated, so a sequence may be of any length.
 struct SequenceFilter: Filter {
   private let last: Int
   private let step: Int
@@ -31,7 +31,7 @@ struct SequenceFilter: Filter {
     if step == 0 { return call.fail("increment is 0") }
     var sequence = SequenceFilter(
       from: first, to: numbers[numbers.count - 1], by: step, separator: Array(separator.utf8), isPadded: isPadded)
-    // Most are short, and over at once.
+    // Most sequences are short enough to finish immediately.
     if let status = sequence.finish(&call.sink) { return .done(status) }
     return .filter(sequence, [])
   }
@@ -40,7 +40,7 @@ struct SequenceFilter: Filter {
     self.last = last
     self.step = step
     self.separator = separator
-    // The last number that is reached may be shorter than `last`, and then is the first or the one before it longer.
+    // The padding width comes from the last number actually reached, which may have fewer digits than `last`.
     let hasAny = step > 0 ? first <= last : first >= last
     next = hasAny ? first : nil
     let (span, isTooWide) = last.subtractingReportingOverflow(first)
@@ -48,7 +48,7 @@ struct SequenceFilter: Filter {
     width = isPadded ? max(String(first).count, String(reached).count) : 0
   }
 
-  /// It reads nothing: all that it has to say comes at its end.
+  /// Always true: `seq` reads no input and prints everything from `finish`.
   var isSatisfied: Bool { true }
   mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {}
 

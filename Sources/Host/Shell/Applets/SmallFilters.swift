@@ -1,6 +1,6 @@
 import SimBase
 
-/// `tee`.
+/// The `tee` applet.
 struct TeeFilter: Filter {
   private var paths: [String] = []
 
@@ -27,7 +27,7 @@ struct TeeFilter: Filter {
   }
 }
 
-/// `rev`.
+/// The `rev` applet.
 struct ReverseFilter: LineFilter {
   var rest = ByteQueue()
 
@@ -37,7 +37,7 @@ struct ReverseFilter: LineFilter {
   }
 }
 
-/// `tac`.
+/// The `tac` applet.
 struct TacFilter: LineFilter {
   var rest = ByteQueue()
   private var kept = KeptLines()
@@ -52,7 +52,7 @@ struct TacFilter: LineFilter {
   }
 }
 
-/// `nl`: numbers the lines that are not empty, or with `-ba` all.
+/// The `nl` applet, which numbers non-empty lines, or all lines with `-ba`.
 struct NumberFilter: LineFilter {
   var rest = ByteQueue()
   private var countsAll = false
@@ -75,7 +75,7 @@ struct NumberFilter: LineFilter {
   }
 }
 
-/// `cat`.
+/// The `cat` applet.
 struct CatFilter: LineFilter {
   var rest = ByteQueue()
   private var isNumbered = false
@@ -104,7 +104,7 @@ struct CatFilter: LineFilter {
   }
 }
 
-/// A number right-aligned in a column.
+/// Right-aligns a number in a column of the given width.
 func padded(_ number: Int, _ width: Int) -> String {
   let text = String(number)
   return String(repeating: " ", count: max(0, width - text.count)) + text

@@ -1,9 +1,9 @@
 import SimBase
 
-/// `sort`.
+/// The `sort` applet.
 ///
-/// Lines are put in order some thousand at a time as they come, and merged when they are printed, so that neither a
-/// large file nor an endless one holds up the others.
+/// Lines are sorted in runs of about two thousand as they arrive and merged on output, so that a large or endless input
+/// does not block other processes.
 struct SortFilter: LineFilter {
   private typealias Line = ArraySlice<UInt8>
 
@@ -12,12 +12,12 @@ struct SortFilter: LineFilter {
   private var isUnique = false
   private var onlyChecks = false
   private var target: String?
-  /// Lines in the order in which they came.
+  /// The unsorted lines of the current run, in input order.
   private var fresh = KeptLines()
   private var runs: [[Line]] = []
   private var heldInRuns = 0
   private var merge: LineMerge?
-  /// The line before, where the next one is compared with it, and the number of that.
+  /// The previous line, which `-c` and `-u` compare with the next line.
   private var last: Line?
   private var number = 0
   private var disorder: String?
@@ -63,7 +63,7 @@ struct SortFilter: LineFilter {
   private static var runLength: Int { 2_048 }
 
   private mutating func endRun(_ sink: inout Sink) {
-    // Places break ties, so that the order is the same everywhere.
+    // Input position breaks ties, so that the sort is stable on every platform.
     let sorted = fresh.lines.enumerated().sorted { a, b in
       let order = order.compare(a.element, b.element)
       return order != 0 ? order < 0 : a.offset < b.offset
@@ -104,11 +104,11 @@ struct SortFilter: LineFilter {
   }
 }
 
-/// Runs of sorted lines on their way into one.
+/// Merges runs of sorted lines into one sorted sequence.
 private struct LineMerge: Sendable {
   private let runs: [[ArraySlice<UInt8>]]
   private let order: LineOrder
-  /// The runs that have lines left with the place of the next one: a heap, whose first has the next line of all.
+  /// A min-heap of the runs that have lines left, each with the index of its next line.
   private var heads: [(run: Int, next: Int)]
 
   init(_ runs: [[ArraySlice<UInt8>]], _ order: LineOrder) {
@@ -132,7 +132,7 @@ private struct LineMerge: Sendable {
     return runs[first.run][first.next]
   }
 
-  /// Puts a head where it belongs, below those that come before it.
+  /// Moves a heap entry down until the heap order is restored.
   private mutating func sink(_ start: Int) {
     var place = start
     while true {

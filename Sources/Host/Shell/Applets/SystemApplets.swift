@@ -1,8 +1,8 @@
 import SimBase
 
-/// Applets that look at the running system.
+/// The `sysctl`, `sudo` and `watch` applets.
 enum SystemApplets {
-  /// Shows and sets what is below `/proc/sys`.
+  /// Prints or sets kernel parameters under `/proc/sys`.
   static func sysctl(_ call: inout Applet.Call) -> Applet.Start {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
@@ -37,12 +37,12 @@ enum SystemApplets {
     if call.user.userID != 0 { return call.fail("changing a process's user is not modelled: start the shell as root") }
     if call.arguments.isEmpty { return call.fail("usage: sudo COMMAND") }
     let words = reader.operands
-    // `sudo -i` and `sudo su` ask for the shell that this one is.
+    // `sudo -i` and `sudo su` ask for a root shell, which the current shell already is.
     if words.isEmpty || words[0] == "su" && words.dropFirst().allSatisfy(["-", "root"].contains) { return .done(0) }
     return .run(words[0].contains("=") ? ["env"] + words : words, nil)
   }
 
-  /// Runs a command again and again, each time on a clean screen.
+  /// Runs a command repeatedly, clearing the screen each time.
   static func watch(_ call: inout Applet.Call) -> Applet.Start {
     var reader = OptionReader(call.arguments, permutes: false)
     var pause = "2"

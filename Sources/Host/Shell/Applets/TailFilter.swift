@@ -1,18 +1,18 @@
 import SimBase
 
-/// `tail`; with `-f` it stays after the end, looks every second what was added, and ends by a signal only.
+/// The `tail` applet. With `-f` it checks for appended data every second and exits only on a signal.
 struct TailFilter: Filter {
   private var count = 10
   private var countsBytes = false
-  /// Whether it prints all but the first: `tail -n +3`.
+  /// Whether the count is measured from the start of the input, as in `tail -n +3`.
   private var fromStart = false
   private(set) var follows = false
-  /// Whether it waits for files that are not there yet.
+  /// Whether `tail` waits for files that do not exist yet (`-F`).
   private var retries = false
   private var showsNames = false
   private var hasShown = false
   private var ending = Ending(count: 0, countsBytes: false)
-  /// With `fromStart`, how many lines or bytes are to be passed over still, and what was not.
+  /// With `fromStart`, the number of lines or bytes still to skip.
   private var skips = 0
   private var block: [UInt8] = []
 

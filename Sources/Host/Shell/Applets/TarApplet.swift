@@ -1,9 +1,9 @@
 import Archives
 import SimBase
 
-/// `tar`: makes, lists and unpacks archives.
+/// The `tar` applet, which creates, lists and extracts archives.
 ///
-/// **Differs from Docker:** `-z` writes gzip's format without making anything smaller, and an archive is read from a file only.
+/// **Differs from Docker:** `-z` writes the gzip format without compressing, and an archive is read only from a file.
 struct TarApplet {
   private var verb: Character?
   private var file: String = "-"
@@ -56,7 +56,7 @@ struct TarApplet {
     "--preserve-permissions": "p", "--verbose": "v",
   ]
 
-  /// `czf FILE` as `-c -z -f FILE`.
+  /// Converts old-style options such as `czf FILE` to `-c -z -f FILE`.
   private static func dashed(_ words: [String]) -> [String] {
     guard let first = words.first, !first.hasPrefix("-") else { return words }
     var rest = words.dropFirst()

@@ -1,14 +1,14 @@
 import SimBase
 
-/// `test` and `[`: conditions on texts, numbers and files.
+/// The `test` and `[` applets, which evaluate conditions on strings, numbers and files.
 ///
-/// Source: POSIX.1-2017, `test`; the words of the errors are busybox's.
+/// Source: POSIX.1-2017, `test`; the error messages are busybox's.
 struct Test {
   private struct Failure: Error { var message: String }
 
   private let words: [String]
   private var at = 0
-  /// How many signs and parentheses the present word is within.
+  /// The nesting depth of `!` and parentheses at the current argument.
   private var depth = 0
   private let call: Applet.Call
 
@@ -59,7 +59,7 @@ struct Test {
     depth += 1
     defer { depth -= 1 }
     if depth > 100 { throw Failure(message: "expression nested too deeply") }
-    // A lone `!`, or one before an operator, is a text.
+    // A lone `!`, or a `!` before a binary operator, is an ordinary string.
     if at + 1 < words.count, words[at] == "!",
       !(at + 2 < words.count && isBinary(words[at + 1]) && at + 3 == words.count)
     {

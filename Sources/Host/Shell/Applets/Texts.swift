@@ -1,6 +1,6 @@
 import SimBase
 
-/// Applets that only print.
+/// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
 enum Texts {
   static func constant(_ text: String, _ call: inout Applet.Call, status: Int = 0) -> Applet.Start {
     call.sink.print(text)
@@ -112,7 +112,7 @@ enum Texts {
   }
 }
 
-/// Applets that take paths apart.
+/// The `basename`, `dirname`, `readlink` and `realpath` applets.
 enum Names {
   static func basename(_ call: inout Applet.Call) -> Applet.Start {
     guard let path = call.arguments.first else { return call.fail("missing operand") }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// `tr`: bytes by bytes.
+/// The `tr` applet, which translates, deletes or squeezes bytes.
 struct TranslateFilter: Filter {
   private var map: [UInt8] = Array(0...255)
   private var deleted: [Bool] = Array(repeating: false, count: 256)
@@ -38,7 +38,7 @@ struct TranslateFilter: Filter {
     return .filter(filter, [])
   }
 
-  /// The bytes of a set: ranges, classes and escapes written out.
+  /// Expands the ranges, classes and escapes of a `tr` set into its bytes.
   private static func members(_ text: String) -> [UInt8] {
     let bytes = Escapes.resolved(Array(text.utf8)).bytes
     var members: [UInt8] = []

@@ -1,6 +1,6 @@
 import SimBase
 
-/// `uniq`.
+/// The `uniq` applet.
 struct UniqFilter: LineFilter {
   var rest = ByteQueue()
   private var counts = false

@@ -1,10 +1,10 @@
 import SimBase
 
-/// `envsubst`, with which start scripts fill in a proxy's configuration.
+/// The `envsubst` applet, which entrypoint scripts use to fill in configuration templates.
 struct VariableFilter: LineFilter {
   var rest: ByteQueue = ByteQueue()
   private let environment: Table<String, String>
-  /// The variables that its argument names; nil for all.
+  /// The variables to substitute, from the first argument; nil substitutes all.
   private let wanted: [String]?
 
   init(_ call: Applet.Call) {

@@ -1,8 +1,8 @@
 import SimBase
 
-/// `xargs`: gathers words, then runs commands with them.
+/// The `xargs` applet, which reads arguments from its input and runs commands with them.
 ///
-/// A command line holds 128 KiB of words at most, as GNU's does; what has come by then runs before more is read.
+/// As in GNU `xargs`, a command line holds at most 128 KiB of arguments; a full batch runs before more is read.
 struct XargsFilter: Filter {
   private var command: [String] = ["echo"]
   private var most = Int.max
@@ -11,9 +11,9 @@ struct XargsFilter: Filter {
   private var isNullSeparated = false
   private var unread = ByteQueue()
   private var words: [String] = []
-  /// How many bytes the words have.
+  /// The total size of `words` in bytes.
   private var size = 0
-  /// The word that is being read, the quote that is open in it, and whether a backslash came last.
+  /// The argument being read, or nil between arguments.
   private var current: [UInt8]?
   private var quote: UInt8?
   private var isEscaped = false
@@ -37,7 +37,7 @@ struct XargsFilter: Filter {
     return .filter(filter, [])
   }
 
-  /// Whether there is enough for a while: for one long command line, or for many short ones.
+  /// Whether a batch is ready to run: enough arguments for one long command line or for many short ones.
   private var hasEnough: Bool { size >= 131_072 || most < words.count / 1_024 }
 
   var isBehind: Bool { !unread.isEmpty && !hasEnough }
@@ -66,7 +66,7 @@ struct XargsFilter: Filter {
     }
   }
 
-  /// Words as `xargs` sees them: quotes and backslashes keep blanks together.
+  /// Reads one input byte in the default mode, where quotes and backslashes protect blanks.
   private mutating func readQuoted(_ byte: UInt8) {
     if isEscaped {
       keep(byte)

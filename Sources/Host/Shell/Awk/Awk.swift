@@ -1,16 +1,16 @@
 import SimBase
 
-/// `awk`: patterns and actions over records and fields.
+/// The `awk` applet.
 ///
-/// The program is read into a tree (`AwkReader`), made into steps (`AwkCompiler`) and run by a machine that can stop after
-/// each of them (`AwkMachine`). Arrays are walked in the order of their keys, numbers before texts, where real ones leave the
-/// order open.
+/// The program is parsed into a tree (`AwkParser`), compiled to instructions (`AwkCompiler`) and run by an interpreter
+/// that can pause after any instruction (`AwkMachine`). Arrays are iterated in key order, numbers before strings; real
+/// implementations leave the order unspecified.
 ///
-/// **Differs from Docker:** no `getline`, no pipes and no `system`: what they would run has its own place in the shell.
+/// **Differs from Docker:** `getline`, pipes and `system` are not supported; use the shell to run other commands.
 struct Awk: LineFilter {
   var rest = ByteQueue()
   private var machine: AwkMachine
-  /// `name=value` among the files, to be obeyed when the beginning is done.
+  /// The `name=value` operands, which are assigned after the `BEGIN` block has run.
   private var assignments: [String] = []
   private var hasBegun = false
   private var hasEnded = false
@@ -52,7 +52,7 @@ struct Awk: LineFilter {
       awk.assignments = operands.filter { !files.contains($0) }
       awk.machine.start(awk.machine.code.begin)
       awk.goOn(&call.sink)
-      // Many only begin, and are over at once.
+      // A program with only a `BEGIN` block usually finishes immediately.
       if awk.isSatisfied, let status = awk.finish(&call.sink) { return .done(status) }
       return .filter(awk, files)
     } catch {
@@ -105,7 +105,7 @@ struct Awk: LineFilter {
     machine.run(&sink)
     if machine.at != nil { return nil }
     if !hasEnded && machine.complaint == nil {
-      // An `exit` elsewhere still leads through END.
+      // `END` runs even after an `exit` in another block.
       hasEnded = true
       machine.startAgain(machine.code.end)
       machine.run(&sink)

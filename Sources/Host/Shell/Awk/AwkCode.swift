@@ -1,16 +1,16 @@
-/// An `awk` program as a list of small steps for a machine with a stack.
+/// An `awk` program compiled to instructions for a stack machine.
 ///
-/// A tree can only be walked to its end. A list can be left after any step and taken up again there, so a program that
-/// counts for ever holds up nobody.
+/// Unlike a tree walk, an instruction list can be paused and resumed anywhere, so an endless loop does not block the
+/// simulation.
 struct AwkCode: Sendable {
   var operations: [AwkOperation] = []
-  /// Where the parts begin. Each ends with `.end`.
+  /// The index of the first instruction of `BEGIN`; likewise `rules` and `end`. Each section ends with `.end`.
   var begin = 0
   var rules = 0
   var end = 0
-  /// Whether there is anything to do with input.
+  /// Whether the program needs input, that is, has rules or an `END` block.
   var readsInput = false
-  /// How many variables and arrays it names, and how many ranges of records it has.
+  /// The names of the global variables and arrays, by slot.
   var names: [String] = []
   var rangeCount = 0
   var functions: [Function] = []
@@ -21,7 +21,7 @@ struct AwkCode: Sendable {
   }
 }
 
-/// Something that can be assigned to. What says which element or field it is lies on the stack.
+/// The target of an `awk` assignment. An element's subscript or a field's number is on the stack.
 enum AwkPlace: Sendable {
   case global(Int)
   case local(Int)
@@ -29,7 +29,7 @@ enum AwkPlace: Sendable {
   case field
 }
 
-/// An array by the variable that names it; a parameter stands for the array that the caller has given.
+/// A reference to an `awk` array by variable slot. A local refers to the array that the caller passed.
 enum AwkArray: Sendable {
   case global(Int)
   case local(Int)
@@ -40,11 +40,11 @@ enum AwkSign: String, Sendable {
   case less = "<", lessOrEqual = "<=", equal = "==", different = "!=", greater = ">", greaterOrEqual = ">="
 }
 
-/// One step. What it takes from the stack is named in the order in which it was put there.
+/// One instruction of the `awk` stack machine. Operands are listed in brackets, in the order they were pushed.
 enum AwkOperation: Sendable {
   case push(AwkValue)
   case drop
-  /// Makes a subscript of so many values.
+  /// Joins the given number of values into one array subscript.
   case subscriptOf(Int)
   /// [address] → value
   case load(AwkPlace)
@@ -60,7 +60,7 @@ enum AwkOperation: Sendable {
   case number
   case not
   case truth
-  /// Whether the record matches.
+  /// Pushes whether the current record matches the regular expression.
   case matchRecord(PosixRegex)
   /// [subject] or [subject, expression]
   case match(PosixRegex?, isNegated: Bool)
@@ -73,9 +73,9 @@ enum AwkOperation: Sendable {
   case jumpUnless(Int)
   case jumpInRange(Int, to: Int)
   case setRange(Int, Bool)
-  /// Begins a walk over an array's subscripts.
+  /// Starts iterating over an array's subscripts.
   case walk(AwkArray)
-  /// Gives the next one to a variable; after the last, ends the walk and jumps.
+  /// Assigns the next subscript to a variable; after the last one, ends the iteration and jumps to `end`.
   case walkOn(AwkPlace, end: Int)
   case endWalk
 
@@ -89,9 +89,9 @@ enum AwkOperation: Sendable {
 
   /// [values…] → result
   case builtin(AwkBuiltin, Int)
-  /// [subject] or [subject, separator]; with an expression that is written out, that.
+  /// [subject] or [subject, separator]; a literal regular expression is stored in the instruction instead.
   case split(AwkArray, PosixRegex?, hasSeparator: Bool)
-  /// [expression, replacement, address]; without the first where it is written out.
+  /// [expression, replacement, address]; the expression is omitted if it is a literal.
   case substitute(AwkPlace, PosixRegex?, isGlobal: Bool)
   /// [subject] or [subject, expression]
   case find(PosixRegex?)

@@ -1,11 +1,11 @@
-/// Makes the steps of a parsed `awk` program.
+/// Compiles a parsed `awk` program to stack machine instructions.
 struct AwkCompiler {
   private var code = AwkCode()
   private var globals: [String: Int] = [:]
   private var functions: [String: Int] = [:]
   /// The parameters of the function that is being compiled.
   private var locals: [String: Int] = [:]
-  /// The loops around the present statement: the jumps out of them and to their next round, whose ends are not known yet.
+  /// For each enclosing loop, the `break` and `continue` jumps whose targets are not known yet.
   private var loops: [(breaks: [Int], continues: [Int])] = []
 
   static func code(of program: AwkProgram) -> AwkCode {
@@ -15,7 +15,7 @@ struct AwkCompiler {
   }
 
   private init() {
-    // These come first, so that the machine knows their places.
+    // The built-in variables get the first slots, which the interpreter relies on.
     for variable in AwkVariable.allCases { _ = global(variable.rawValue) }
   }
 
@@ -54,7 +54,7 @@ struct AwkCompiler {
     return here - 1
   }
 
-  /// Lets a jump that was emitted before its target was known lead here.
+  /// Sets the target of an earlier forward jump to the next instruction.
   private mutating func land(_ jump: Int) {
     switch code.operations[jump] {
     case .jump: code.operations[jump] = .jump(here)
@@ -172,7 +172,7 @@ struct AwkCompiler {
     }
   }
 
-  /// The body of a loop; `continue` leads behind it. The jumps of `break`, which lead behind the loop.
+  /// Compiles a loop body and patches its `continue` jumps. Returns its `break` jumps for the caller to patch.
   private mutating func compileLoop(_ body: AwkStatement) -> [Int] {
     loops.append(([], []))
     compile(body)
@@ -236,7 +236,7 @@ struct AwkCompiler {
     }
   }
 
-  /// `&&` and `||`: the right side is looked at only where the left one settles nothing.
+  /// Compiles `&&` or `||`, evaluating the right side only if the left side does not decide the result.
   private mutating func compileEither(_ a: AwkExpression, _ b: AwkExpression, isSettledBy settles: Bool) {
     compile(a)
     let skip = emit(settles ? .jumpIf(0) : .jumpUnless(0))
@@ -248,7 +248,7 @@ struct AwkCompiler {
     land(end)
   }
 
-  /// Puts on the stack what says which element or field a place is.
+  /// Emits code that pushes the subscript or field number of an assignment target, and returns the target.
   private mutating func address(of expression: AwkExpression) -> AwkPlace {
     switch expression {
     case .variable(let name): return variable(name)
@@ -260,7 +260,7 @@ struct AwkCompiler {
       return .field
     case .group(let inner): return address(of: inner)
     default:
-      // No place at all: the value goes nowhere.
+      // The expression is not assignable, so the value is discarded.
       emit(.push(.number(-1)))
       return .field
     }
@@ -271,7 +271,7 @@ struct AwkCompiler {
     emit(.subscriptOf(subscripts.count))
   }
 
-  /// An expression that is written out between slashes needs no reading at run time; another one is put on the stack.
+  /// Returns a literal regular expression as is. For any other expression, emits code to push it and returns nil.
   private mutating func compilePattern(_ expression: AwkExpression) -> PosixRegex? {
     if case .regex(let regex) = expression { return regex }
     compile(expression)

@@ -1,6 +1,6 @@
-/// The tokens of an `awk` program, one ahead. A slash is a sign; who expects a value there asks for the regular expression.
+/// Tokenizes an `awk` program, one token ahead. A slash is an operator unless the parser asks for a regex literal.
 ///
-/// A copy of it is a place to come back to.
+/// The parser backtracks by restoring a copy of the lexer.
 ///
 /// Source: POSIX.1-2017, `awk`, lexical conventions.
 struct AwkLexer {
@@ -10,7 +10,7 @@ struct AwkLexer {
     case number(Double)
     case text(String)
     case name(String)
-    /// A name with `(` right behind it: a call.
+    /// A name directly followed by `(`, which starts a function call.
     case callName(String)
     case sign(String)
     case newline
@@ -106,7 +106,7 @@ struct AwkLexer {
     return String(decoding: Escapes.resolved(text).bytes, as: UTF8.self)
   }
 
-  /// A regular expression, whose opening slash has been read as a sign.
+  /// Reads a regex literal whose opening slash was already read as an operator token.
   mutating func regex() throws(Failure) -> PosixRegex {
     if token == .sign("/=") { at -= 1 }
     var text: [UInt8] = []

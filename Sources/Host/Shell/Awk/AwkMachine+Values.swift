@@ -1,6 +1,6 @@
 import SimBase
 
-/// What `awk` makes of values: sums, comparisons, texts, and the functions that it brings along.
+/// Arithmetic, comparisons, string operations and built-in functions of the `awk` interpreter.
 extension AwkMachine {
   func binary(_ sign: AwkSign, _ a: AwkValue, _ b: AwkValue) -> AwkValue {
     let order: Int
@@ -38,7 +38,7 @@ extension AwkMachine {
     }
   }
 
-  /// Whole powers by multiplying, and square roots: what programs here need, and the same on every machine.
+  /// Computes integer powers and square roots only, which give identical results on every platform.
   private static func power(_ base: Double, _ exponent: Double) -> Double {
     if exponent == 0.5 { return base.squareRoot() }
     guard exponent == exponent.rounded(), exponent.magnitude <= 1_024 else { return .nan }
@@ -47,12 +47,12 @@ extension AwkMachine {
     return exponent < 0 ? 1 / result : result
   }
 
-  /// The nearest whole number that there is.
+  /// Truncates a number to `Int64`, clamping at the limits. NaN becomes 0.
   static func whole(_ value: Double) -> Int64 {
     value.isNaN ? 0 : value >= 9.2e18 ? .max : value <= -9.2e18 ? .min : Int64(value)
   }
 
-  // MARK: Texts
+  // MARK: Strings
 
   func split(_ text: String, by separator: String) -> [String] {
     if text.isEmpty { return [] }
@@ -122,7 +122,7 @@ extension AwkMachine {
     return String(result)
   }
 
-  /// A text with the matches of an expression replaced; `&` stands for what has matched.
+  /// Replaces matches of a regular expression, as `sub` and `gsub` do. `&` in the replacement is the matched text.
   func substituted(
     _ subject: [UInt8], _ regex: PosixRegex?, _ replacement: [UInt8], isGlobal: Bool
   ) -> (result: [UInt8], count: Int) {
@@ -131,7 +131,7 @@ extension AwkMachine {
     var result: [UInt8] = []
     var at = 0
     for match in matches {
-      // More than fits is made by nobody: whoever holds so much is killed.
+      // Stop at the memory limit: a process that holds this much is killed anyway.
       if result.count > ShellProcess.mostMemory { break }
       result += subject[at..<match.range.lowerBound]
       var isEscaped = false
@@ -174,7 +174,7 @@ extension AwkMachine {
   }
 }
 
-/// A subscript: those that are whole numbers come first, in their order.
+/// An `awk` array subscript. Integer subscripts sort numerically, before all others.
 struct AwkKey: Comparable, Sendable {
   let text: String
   let number: Int?

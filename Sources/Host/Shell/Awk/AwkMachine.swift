@@ -1,29 +1,29 @@
 import SimBase
 
-/// The variables that `awk` itself reads or sets, in the order of their numbers.
+/// The built-in variables of `awk`, in slot order.
 enum AwkVariable: String, CaseIterable {
   case FS, OFS, ORS, RS, SUBSEP, CONVFMT, OFMT, NR, NF, FNR, FILENAME, RSTART, RLENGTH, ENVIRON
 
   var number: Int { AwkVariable.allCases.firstIndex(of: self) ?? 0 }
 }
 
-/// An `awk` program at work: its variables, its record, and where it is.
+/// Interprets a compiled `awk` program, and holds its variables, current record and program counter.
 ///
-/// It goes step by step and may be left after any of them.
+/// Execution can be paused after any instruction.
 struct AwkMachine: Sendable {
-  /// A function that runs, and what it will leave as it found it.
+  /// An active function call, with the state to restore on return.
   private struct Call: Sendable {
     var returnsTo: Int
     var locals: Int
     var walks: Int
-    /// The first of the arrays that its parameters had to be given.
+    /// The index of the first temporary array created for the call's parameters.
     var temporaries: Int
   }
 
   let code: AwkCode
-  /// The step that is next; nil while it waits to be started.
+  /// The index of the next instruction; nil while no section is running.
   private(set) var at: Int?
-  /// Whether it has been told to end, and with which status.
+  /// Whether the program has stopped through `exit` or an error.
   private(set) var hasExited = false
   private(set) var status = 0
   private(set) var complaint: String?
@@ -35,7 +35,7 @@ struct AwkMachine: Sendable {
   private var localArrays: [Int] = []
   private var walks: [(keys: [AwkKey], next: Int)] = []
   private var isInRange: [Bool]
-  /// Arrays by number: those of the variables first, then those that parameters were given for a while.
+  /// Arrays by slot: first those of global variables, then temporary ones for function parameters.
   private var arrays: [Table<AwkKey, AwkValue>]
   private var heldInArrays = 0
 
@@ -63,7 +63,7 @@ struct AwkMachine: Sendable {
     set { globals[variable.number] = newValue }
   }
 
-  /// How many bytes it keeps in memory.
+  /// The number of bytes that the interpreter holds in memory.
   var held: Int {
     func size(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkMachine.size($1) } }
     return size(globals) + size(stack) + size(locals) + size(fields) + record.utf8.count + heldInArrays
@@ -77,22 +77,22 @@ struct AwkMachine: Sendable {
     }
   }
 
-  // MARK: Being driven
+  // MARK: Control
 
-  /// Begins one of the program's parts.
+  /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
   mutating func start(_ part: Int) {
     at = part
     (stack, calls, locals, localArrays, walks) = ([], [], [], [], [])
     dropArrays(from: code.names.count)
   }
 
-  /// The same after an `exit`, for what comes at the end.
+  /// Starts a section even after `exit`, which is needed to run `END`.
   mutating func startAgain(_ part: Int) {
     hasExited = false
     start(part)
   }
 
-  /// Gives a variable of the program a value from outside; one that it does not name is of no use to it.
+  /// Assigns a value from the command line to a variable. Variables that the program never uses are ignored.
   mutating func assign(_ name: String, _ value: String) {
     guard let number = code.names.firstIndex(of: name) else { return }
     set(.global(number), .input(String(decoding: Escapes.resolved(Array(value.utf8)).bytes, as: UTF8.self)), "")
@@ -115,7 +115,7 @@ struct AwkMachine: Sendable {
     stop()
   }
 
-  /// Goes on until the part is done or the sink is tired.
+  /// Executes instructions until the section ends or the work budget is exhausted.
   mutating func run(_ sink: inout Sink) {
     while let place = at {
       if sink.isTired { return }
@@ -269,9 +269,9 @@ struct AwkMachine: Sendable {
     return values
   }
 
-  // MARK: Places
+  // MARK: Assignment targets
 
-  /// What says which element or field a place is, as text; nothing for a variable.
+  /// Pops the subscript or field number of an assignment target. Returns an empty string for a plain variable.
   private mutating func popAddress(of place: AwkPlace) -> String {
     switch place {
     case .global, .local: ""
@@ -288,7 +288,7 @@ struct AwkMachine: Sendable {
       let number = number(of: array)
       let key = AwkKey(address)
       if let found = arrays[number][key] { return found }
-      // Asking for an element makes it.
+      // In awk, reading an element creates it.
       setElement(key, .unset, in: number)
       return .unset
     case .field:
@@ -358,7 +358,7 @@ struct AwkMachine: Sendable {
 
   // MARK: Calls
 
-  /// Begins a function. A parameter is a value and an array at once: the caller's, where a variable was named, else a new one.
+  /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new one.
   private mutating func call(_ function: AwkCode.Function, _ given: [AwkArray?]) {
     let values = take(given.count)
     let known = given.map { array in array.map { number(of: $0) } }
@@ -377,7 +377,7 @@ struct AwkMachine: Sendable {
   }
 
   private mutating func giveBack() {
-    // Outside of a function, it ends what is done with the record.
+    // Outside a function, `return` ends the processing of the current record.
     guard let call = calls.popLast() else { return at = nil }
     dropArrays(from: call.temporaries)
     locals.removeLast(locals.count - call.locals)
@@ -398,7 +398,7 @@ struct AwkMachine: Sendable {
     case ("/dev/stderr", _): sink.err += text.utf8
     case (_, .file(let appends)):
       let path = FileTree.absolute(path, from: directory)
-      // The first `>` empties the file; all that follows goes behind.
+      // The first `>` truncates the file; later writes append.
       let isFirst = opened.insert(path).inserted
       sink.additions.append(FileAddition(path: path, bytes: Array(text.utf8), empties: isFirst && !appends))
     case (_, .standard): break
@@ -416,7 +416,7 @@ struct AwkMachine: Sendable {
     }
   }
 
-  /// The expression that a text means. The last ones are kept: most programs use the same for every record.
+  /// Compiles a dynamic regular expression. Results are cached, since most programs use the same for every record.
   private mutating func regex(_ text: String) -> PosixRegex? {
     if let known = regexes[text] { return known }
     if regexes.count == 32 { regexes = [:] }

@@ -1,4 +1,4 @@
-/// An `awk` program, parsed.
+/// The syntax tree of an `awk` program.
 struct AwkProgram: Sendable {
   var begin: [AwkStatement] = []
   var rules: [AwkRule] = []
@@ -6,7 +6,7 @@ struct AwkProgram: Sendable {
   var functions: [String: AwkFunction] = [:]
 }
 
-/// A pattern with its action.
+/// An `awk` pattern with its action.
 struct AwkRule: Sendable {
   enum Pattern: Sendable {
     case always
@@ -14,11 +14,11 @@ struct AwkRule: Sendable {
     case range(AwkExpression, AwkExpression)
   }
   var pattern: Pattern
-  /// Nil prints the record.
+  /// The action; nil means the default action, which prints the record.
   var body: [AwkStatement]?
 }
 
-/// A function of the program's own.
+/// A user-defined `awk` function.
 struct AwkFunction: Sendable {
   var parameters: [String]
   var body: [AwkStatement]
@@ -38,7 +38,7 @@ indirect enum AwkStatement: Sendable {
   case give(AwkExpression?)
 }
 
-/// Where `print > "file"` goes.
+/// The output redirection of `print > "file"`.
 struct AwkTarget: Sendable {
   var path: AwkExpression
   var appends: Bool

@@ -1,4 +1,4 @@
-/// Expressions, the loosest binding first: each calls the next tighter one.
+/// Parses `awk` expressions, with one function for each precedence level, lowest first.
 ///
 /// Source: POSIX.1-2017, `awk`, table *Expressions in Decreasing Precedence*.
 extension AwkReader {

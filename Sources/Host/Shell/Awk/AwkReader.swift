@@ -1,5 +1,5 @@
-/// Reads an `awk` program: recursive descent over an `AwkLexer`, which it tells where a slash begins a regular
-/// expression. Here are the program and its statements; `+Expressions` has the values.
+/// A recursive-descent parser for `awk` programs. It tells the lexer where a slash starts a regex literal.
+/// This file parses rules and statements; `+Expressions` parses expressions.
 ///
 /// Source: POSIX.1-2017, `awk`, grammar.
 struct AwkReader {
@@ -7,11 +7,11 @@ struct AwkReader {
 
   var lexer: AwkLexer
   var token: AwkLexer.Token { lexer.token }
-  /// Whether `in` and `>` mean something else here: within `for (…` and `print …`.
+  /// Whether `in` is not an operator here, as in a `for (…)` header. `forbidsGreater` does this for `>` in `print`.
   var forbidsIn = false
   var forbidsGreater = false
-  /// How many values and statements the present token is within, and how many have been joined in the present statement: each
-  /// is a level of the tree, and trees are followed by functions that call each other.
+  /// The current nesting depth. Like `joined`, the number of chained operators in the current statement, it is limited
+  /// because each adds a level to a tree that is walked recursively.
   private var depth = 0
   private var joined = 0
 
@@ -96,7 +96,7 @@ struct AwkReader {
 
   private static let tooDeep = Failure(message: "program nested too deeply")
 
-  /// Reads something that may have its like within itself.
+  /// Runs a recursive parsing step, enforcing the nesting limit.
   mutating func nested<Result>(_ read: (inout AwkReader) throws(Failure) -> Result) throws(Failure) -> Result {
     depth += 1
     defer { depth -= 1 }
@@ -104,7 +104,7 @@ struct AwkReader {
     return try read(&self)
   }
 
-  /// One more value joins those on its left.
+  /// Counts one more chained operator in the current statement, and throws if there are too many.
   mutating func join() throws(Failure) {
     joined += 1
     if joined > 1_000 { throw AwkReader.tooDeep }

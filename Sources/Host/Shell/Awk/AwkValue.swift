@@ -1,11 +1,11 @@
 import SimBase
 
-/// A value of `awk`: a number, a text, or a text that came from outside and counts as a number if it looks like one.
+/// An `awk` value: a number, a string, or input text, which counts as a number if it looks like one.
 enum AwkValue: Sendable {
   case number(Double)
   case text(String)
   case input(String)
-  /// A variable that nothing was assigned to: 0 and empty at once.
+  /// An uninitialised variable, which is both 0 and the empty string.
   case unset
 
   var number: Double {
@@ -24,7 +24,7 @@ enum AwkValue: Sendable {
     }
   }
 
-  /// Whole numbers print as such, others by the format.
+  /// Formats a number: integers without a fraction, other numbers with the given `printf` format.
   static func text(of value: Double, _ format: String) -> String {
     if value == value.rounded(), value.magnitude < 1e16 { return String(Int64(value)) }
     guard
@@ -35,7 +35,7 @@ enum AwkValue: Sendable {
     return String(decoding: conversion.fraction(value), as: UTF8.self)
   }
 
-  /// Whether it is compared as a number.
+  /// Whether the value is compared as a number.
   var isNumeric: Bool {
     switch self {
     case .number, .unset: true
@@ -58,7 +58,7 @@ enum AwkValue: Sendable {
     return !bare.isEmpty && numberLength(Array(bare.utf8)) == bare.utf8.count
   }
 
-  /// The number that a text begins with; 0 if it begins with none.
+  /// Returns the number at the start of a string, or 0 if there is none.
   static func leadingNumber(_ text: String) -> Double {
     let bytes = Array(text.utf8.drop { $0 == 32 || (9...13).contains($0) })
     return Double(String(decoding: bytes.prefix(numberLength(bytes)), as: UTF8.self)) ?? 0

@@ -1,22 +1,22 @@
 import SimBase
 
-/// Writes to a file tree. They can be applied to a tree that others have changed meanwhile.
+/// A set of writes to a file tree, which can be applied even if the tree has changed since.
 public struct FileChanges: Sendable, Equatable, Archivable {
-  /// By path; nil for what was removed.
+  /// The new entries by path; nil marks a removed path.
   var entries: Table<String, FileEntry?> = [:]
-  /// New attributes of entries whose content stays whatever it is by then.
+  /// Attribute changes by path, which leave the entry's content untouched.
   var attributes: Table<String, FileAttributes> = [:]
 
   public init() {}
 
-  /// The writes that turn one tree into another.
+  /// Computes the writes that change `old` into `new`.
   public init(from old: FileTree, to new: FileTree) {
     new.entries.changes(since: old.entries) { path, before, after in
       if before != after { entries[path] = .some(after) }
     }
   }
 
-  /// The writes that give a tree what it lacks of another.
+  /// Computes the writes that add to `tree` the entries that exist only in `other`.
   public init(adding other: FileTree, to tree: FileTree) {
     for (path, entry) in other.entries where tree.entries[path] == nil { entries[path] = entry }
   }
@@ -45,7 +45,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
 }
 
 extension FileTree {
-  /// Applies changes. A path that cannot exist any more, below a file say, is left out.
+  /// Applies changes. A path that can no longer exist, for example below a regular file, is skipped.
   public mutating func apply(_ changes: FileChanges) {
     for (name, entry) in changes.entries {
       let path = FileTree.normal(name)
@@ -68,8 +68,8 @@ extension FileTree {
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
-  /// Takes over what another tree has beyond `base`. What it replaces is kept as `PATH.orig`, unless
-  /// `fresh` has it too.
+  /// Copies in the entries of `other` that differ from `base`. A replaced entry is saved as `PATH.orig`, unless it is
+  /// identical to the entry in `fresh`.
   public mutating func adopt(_ other: FileTree, beyond base: FileTree, fresh: FileTree) {
     var changes = FileChanges()
     for case (let path, let entry?) in FileChanges(from: base, to: other).entries {
@@ -80,6 +80,6 @@ extension FileTree {
     apply(changes)
   }
 
-  /// Whether it is an unchanged copy of another tree. Takes constant time.
+  /// Returns whether this tree is an unmodified copy of `other`, in constant time.
   public func isCopy(of other: FileTree) -> Bool { entries.isShared(with: other.entries) }
 }

@@ -1,8 +1,8 @@
 import SimBase
 
-/// One thing in a file tree: a directory, a file or a symbolic link.
+/// A directory, a regular file or a symbolic link in a file tree.
 public struct FileEntry: Sendable, Equatable {
-  /// What an entry is.
+  /// The type of an entry, with its data.
   public enum Content: Sendable, Equatable {
     /// A directory; its children are entries of their own.
     case directory
@@ -20,31 +20,29 @@ public struct FileEntry: Sendable, Equatable {
     }
   }
 
-  /// What it is.
+  /// The entry's type and data.
   public var content: Content
   /// Permission bits: `0o644`.
   public var mode: UInt16
-  /// The number of the user who owns it.
+  /// The owner's user ID.
   public var user: UInt32 = 0
-  /// The number of the group that owns it.
+  /// The owner's group ID.
   public var group: UInt32 = 0
-  /// When it last changed.
+  /// The time of the last modification.
   public var modified: Instant
 
-  /// An entry.
   public init(_ content: Content, mode: UInt16, modified: Instant) {
     self.content = content
     self.mode = mode
     self.modified = modified
   }
 
-  /// Whether it is a directory.
   public var isDirectory: Bool { content == .directory }
 
-  /// Whether it is a symbolic link.
+  /// Whether the entry is a symbolic link.
   public var isLink: Bool { if case .link = content { true } else { false } }
 
-  /// How many bytes a file has; a directory counts as one block, a link as its target's text.
+  /// The size in bytes. A directory counts as one block, and a link as the length of its target path.
   public var size: Int {
     switch content {
     case .directory: 4096
@@ -76,38 +74,38 @@ public struct FileEntry: Sendable, Equatable {
   }
 }
 
-/// Why a file tree refused.
+/// A failed file system operation; the cases correspond to `errno` values.
 public enum FileError: Error, Sendable, Equatable {
-  /// Nothing is there, or a directory on the way is missing.
+  /// The path or one of its parent directories does not exist.
   case notFound
-  /// A part of the path that must be a directory is none.
+  /// A path component is not a directory.
   case notDirectory
-  /// A directory stands where a file is wanted.
+  /// The path is a directory, but the operation needs a file.
   case isDirectory
-  /// Something is there already.
+  /// The path already exists.
   case exists
-  /// The directory has something in it.
+  /// The directory is not empty.
   case notEmpty
-  /// It takes an owner or the superuser, or nobody may.
+  /// The operation is reserved for the owner or root, or is never allowed.
   case notPermitted
-  /// Its mode, or that of a directory above it, forbids it.
+  /// The permissions of the entry or of a parent directory deny access.
   case denied
   /// A directory cannot move into itself.
   case invalid
-  /// Links that lead to each other.
+  /// Symbolic links form a loop.
   case linkLoop
-  /// It is mounted for reading only.
+  /// The path is on a read-only mount.
   case readOnly
-  /// Something is mounted on it.
+  /// The path is a mount point.
   case busy
   /// The disk is full.
   case noSpace
-  /// Its path is longer than a path may be.
+  /// The path exceeds the maximum length.
   case nameTooLong
-  /// What is open there is not for writing.
+  /// The file descriptor is not open for writing.
   case badDescriptor
 
-  /// The C library's sentence for it.
+  /// The error message, as `strerror` gives it.
   public var sentence: String {
     switch self {
     case .notFound: "No such file or directory"
@@ -129,12 +127,12 @@ public enum FileError: Error, Sendable, Equatable {
 }
 
 extension FileTree {
-  /// Where a program is among the directories of a `PATH`; nil if it is in none.
+  /// Searches the directories of a `PATH` for a program. Returns its path, or nil if it is not found.
   public func program(named name: String, on path: some StringProtocol) -> String? {
     path.split(separator: ":").map { "\($0)/\(name)" }.first { entry($0)?.isDirectory == false }
   }
 
-  /// Whether a file is a program for a processor and no text: an ELF file, or one with a zero byte near its beginning.
+  /// Returns whether the bytes are a binary file: an ELF file, or any file with a zero byte near its start.
   public static func isBinary(_ bytes: [UInt8]) -> Bool {
     bytes.starts(with: [0x7F, 0x45, 0x4C, 0x46]) || bytes.prefix(128).contains(0)
   }

@@ -1,23 +1,23 @@
 import SimBase
 
-/// Who may do what in a tree. A `real` path has no links in it.
+/// Permission checks. A parameter named `real` is a path with all symbolic links resolved.
 ///
 /// Source: Linux `fs/namei.c` (`generic_permission`, `may_delete`), `fs/attr.c`.
 extension FileTree {
-  /// What is wanted of an entry, as its bit in a mode.
+  /// A kind of file access; the raw value is its permission bit.
   enum Use: UInt16 {
     case read = 4
     case write = 2
     case enter = 1
   }
 
-  /// Whether its user may use what is at a path in this way.
+  /// Returns whether the current user has the given access to a path.
   func allows(_ use: Use, _ path: String) -> Bool {
     guard let real = realPath(path), (try? check(use, real)) != nil else { return false }
     return use != .write || (try? checkWritable(real)) != nil
   }
 
-  /// Refuses what the mode of an entry forbids, or that of a directory above it.
+  /// Throws if the permissions of the entry or of a parent directory deny the access.
   func check(_ use: Use, _ real: String) throws(FileError) {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
     if real != "/" { try check(.enter, FileTree.directory(of: real)) }
@@ -26,7 +26,7 @@ extension FileTree {
     if (entry.mode >> shift) & use.rawValue == 0 { throw .denied }
   }
 
-  /// Refuses to take an entry out of its directory. In a sticky one, such as `/tmp`, that is for owners.
+  /// Throws if the entry may not be removed. In a sticky directory such as `/tmp`, only an owner may remove it.
   func checkRemovable(_ real: String) throws(FileError) {
     if readOnly.contains(real) { throw .busy }
     try checkWritable(real)
@@ -35,19 +35,19 @@ extension FileTree {
     if !owns(real), !owns(directory), let above = linkEntry(directory), above.mode & 0o1000 != 0 { throw .notPermitted }
   }
 
-  /// Whether its user may do what an entry's owner may.
+  /// Returns whether the current user owns the entry or has `CAP_FOWNER`.
   func owns(_ real: String) -> Bool {
     guard let user, !user.capabilities.contains(.ownAll), let entry = linkEntry(real) else { return true }
     return entry.user == user.userID
   }
 
-  /// Whether its user may give an entry to these. An owner may only choose among his own groups.
+  /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
   func mayGive(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
     guard let user, !user.capabilities.contains(.changeOwner), let entry = linkEntry(real) else { return true }
     return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isIn(group))
   }
 
-  /// Refuses to change what is mounted for reading only.
+  /// Throws if the path is on a read-only mount.
   func checkWritable(_ real: String) throws(FileError) {
     if let kernel, !kernel.isWritable, KernelFiles.covers(real) { throw .readOnly }
     // The longest path that covers this one decides.

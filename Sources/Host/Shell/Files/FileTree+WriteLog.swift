@@ -1,20 +1,20 @@
 import SimBase
 
-/// Records what a program writes, so that the owner of the files gets those writes and nothing else.
+/// Records a program's writes, so that only those are applied to the original file tree.
 ///
-/// A program works on a view that may be out of date. Whatever it only reads never leaves that view.
+/// A program works on a copy that may be stale. Files that it only reads are never copied back.
 extension FileTree {
   enum WriteKind: Sendable {
     /// The entry was created, filled, replaced or removed.
     case content
-    /// Only its mode, owner or time was set.
+    /// Only the entry's mode, owner or modification time changed.
     case attributes
   }
 
-  /// Begins a new record of writes.
+  /// Starts recording writes, discarding any earlier record.
   public mutating func recordWrites() { writeLog = Table() }
 
-  /// Ends the record, and returns the writes in it.
+  /// Stops recording and returns the recorded writes.
   public mutating func takeWrites() -> FileChanges {
     var changes = FileChanges()
     for (path, kind) in writeLog.take() ?? Table() {

@@ -1,65 +1,63 @@
 import SimBase
 
-/// A file system as a value: what a container, a node or a lab's laptop has on its disk.
+/// An in-memory file system with value semantics: the disk of a container, a node or a lab's laptop.
 ///
-/// Entries are kept in one table by absolute path, so a copy costs nothing and the children of a directory are a prefix
-/// scan. Paths given to it are absolute; `.` and `..` and symbolic links are followed on the way. Owners and modes
-/// count while it has a `user`.
+/// Entries are stored in one sorted map by absolute path, so copies are cheap and listing a directory is a prefix scan.
+/// Paths must be absolute; `.`, `..` and symbolic links are resolved. Permissions are enforced while `user` is set.
 ///
-/// **Differs from Docker:** no inodes, so a hard link is a copy, and a file that is renamed while open is open no more.
+/// **Differs from Docker:** no inodes, so a hard link is a copy, and an open descriptor does not follow a renamed file.
 public struct FileTree: Sendable, Equatable {
   /// Invariant: every entry's parent is a directory in the table; the root is always there.
   var entries: Table<String, FileEntry>
-  /// Paths at and below which nothing may change, while what is mounted there is for reading only. One with a `!` before it is
-  /// below such a path, and may change all the same. Not archived.
+  /// The read-only mount points. A path with a `!` prefix is a writable exception below one of them. Not archived.
   public var readOnly: [String] = []
-  /// How many bytes may be added before its disk is full; nil where nobody counts. Not archived, and no part of what it is.
+  /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
   public var room: Int?
-  /// Who uses it now; nil for the machine itself, which may do all. Not archived, and no part of what it is.
+  /// The user whose permissions apply; nil for unrestricted access. Not archived, and ignored by `==`.
   var user: UserIdentity?
-  /// What lies beneath its own entries in `/proc` and `/sys`. Not archived, and no part of what it is.
+  /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
   public var kernel: KernelFiles?
   /// What was written since `recordWrites`; nil while nothing is recorded. Not archived, and ignored by `==`.
   var writeLog: Table<String, WriteKind>?
 
-  /// A tree with nothing but its root.
+  /// Creates a tree that contains only the root directory.
   public init() {
     entries = Table([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
-  /// A stand-in that holds nothing at all, while the real tree is elsewhere.
+  /// An empty placeholder, used while the real tree is moved elsewhere.
   static let none = FileTree(entries: Table())
 
   private init(entries: Table<String, FileEntry>) { self.entries = entries }
 
-  /// The same files, under the same protection.
+  /// Two trees are equal if they have the same entries and the same read-only paths.
   public static func == (a: FileTree, b: FileTree) -> Bool { a.entries == b.entries && a.readOnly == b.readOnly }
 
-  // MARK: Looking
+  // MARK: Reading
 
   private func find(_ real: String) -> FileEntry? {
     entries[real] ?? (KernelFiles.covers(real) ? kernel?.make().entries[real] : nil)
   }
 
-  /// The entry at `path`, links followed; nil if there is none.
+  /// Returns the entry at `path`, following symbolic links, or nil if there is none.
   public func entry(_ path: String) -> FileEntry? {
     guard let real = try? resolve(path) else { return nil }
     return find(real)
   }
 
-  /// The entry at `path` itself: a link is not followed. Nil if there is none.
+  /// Returns the entry at `path` without following a final symbolic link, or nil if there is none.
   public func linkEntry(_ path: String) -> FileEntry? {
     guard let real = try? resolve(path, followingLast: false) else { return nil }
     return find(real)
   }
 
-  /// Whether there is anything at `path`, links followed.
+  /// Returns whether `path` exists, following symbolic links.
   public func exists(_ path: String) -> Bool { entry(path) != nil }
 
-  /// Whether there is a directory at `path`, links followed.
+  /// Returns whether `path` is a directory, following symbolic links.
   public func isDirectory(_ path: String) -> Bool { entry(path)?.isDirectory ?? false }
 
-  /// The bytes of the file at `path`.
+  /// Returns the contents of the file at `path`.
   public func read(_ path: String) throws(FileError) -> [UInt8] {
     let real = try resolve(path)
     try check(.read, real)
@@ -74,7 +72,7 @@ public struct FileTree: Sendable, Equatable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// The names in the directory at `path`, in the order of their bytes.
+  /// Returns the names in the directory at `path`, sorted bytewise.
   public func list(_ path: String) throws(FileError) -> [String] {
     let real = try resolve(path)
     guard let entry = find(real) else { throw .notFound }
@@ -91,13 +89,13 @@ public struct FileTree: Sendable, Equatable {
     return (names + shown.filter { !names.contains($0) }).sorted()
   }
 
-  /// The path with all links followed; nil if nothing is there.
+  /// Returns the path with all symbolic links resolved, or nil if it does not exist.
   public func realPath(_ path: String) -> String? {
     guard let real = try? resolve(path), find(real) != nil else { return nil }
     return real
   }
 
-  /// The files at and below `path`, named as seen from `directory`: for programs that walk.
+  /// Recursively lists the files under `path`. A relative `path` is resolved against `directory`.
   func filesBelow(_ path: String, from directory: String) -> [String] {
     let absolute = FileTree.absolute(path, from: directory)
     guard isDirectory(absolute) else { return [path] }
@@ -106,9 +104,9 @@ public struct FileTree: Sendable, Equatable {
     }
   }
 
-  // MARK: Changing
+  // MARK: Writing
 
-  /// Makes the file at `path` hold these bytes, and makes the file if need be.
+  /// Replaces the contents of the file at `path`, creating the file if needed.
   public mutating func write(
     _ path: String, _ bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
@@ -128,7 +126,7 @@ public struct FileTree: Sendable, Equatable {
     }
   }
 
-  /// Adds bytes to the end of the file at `path`, and makes the file if need be.
+  /// Appends bytes to the file at `path`, creating the file if needed.
   public mutating func append(_ path: String, _ bytes: [UInt8], at now: Instant) throws(FileError) {
     let real = try place(path)
     guard let entry = entries[real] else { return try write(path, bytes, at: now) }
@@ -142,7 +140,7 @@ public struct FileTree: Sendable, Equatable {
     log(.content, at: real)
   }
 
-  /// Makes a directory; with `parents`, those above it too, and one that is there already is no error.
+  /// Creates a directory. With `parents`, it behaves like `mkdir -p`.
   public mutating func makeDirectory(
     _ path: String, parents: Bool = false, mode: UInt16 = 0o755, at now: Instant
   ) throws(FileError) {
@@ -163,7 +161,7 @@ public struct FileTree: Sendable, Equatable {
     try add(FileEntry(.directory, mode: mode, modified: now), at: real)
   }
 
-  /// Makes a symbolic link at `path` to `target`.
+  /// Creates a symbolic link at `path` that points to `target`.
   public mutating func link(_ path: String, to target: String, at now: Instant) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     if entries.contains(real) { throw .exists }
@@ -171,7 +169,7 @@ public struct FileTree: Sendable, Equatable {
     try add(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
-  /// Takes away what is at `path`; a directory that is not empty only with `recursive`.
+  /// Removes the entry at `path`. A non-empty directory requires `recursive`.
   public mutating func remove(_ path: String, recursive: Bool = false) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     guard let entry = entries[real] else { throw .notFound }
@@ -186,7 +184,7 @@ public struct FileTree: Sendable, Equatable {
     drop(real)
   }
 
-  /// Moves what is at `source` to `target`, which it replaces if that is a file.
+  /// Moves `source` to `target`, replacing an existing file or empty directory.
   public mutating func move(_ source: String, to target: String) throws(FileError) {
     let from = try resolve(source, followingLast: false)
     guard let entry = entries[from] else { throw .notFound }
@@ -208,7 +206,7 @@ public struct FileTree: Sendable, Equatable {
     }
   }
 
-  /// Changes the mode of what is at `path`.
+  /// Sets the permission bits of the entry at `path`.
   public mutating func setMode(_ path: String, _ mode: UInt16) throws(FileError) {
     let real = try resolve(path)
     try checkWritable(real)
@@ -217,7 +215,7 @@ public struct FileTree: Sendable, Equatable {
     log(.attributes, at: real)
   }
 
-  /// Changes who owns what is at `path`; a link itself, not what it points to.
+  /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
   public mutating func setOwner(_ path: String, user: UInt32, group: UInt32) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     try checkWritable(real)
@@ -227,16 +225,16 @@ public struct FileTree: Sendable, Equatable {
     log(.attributes, at: real)
   }
 
-  // MARK: Room
+  // MARK: Disk space
 
-  /// What an entry takes beside its bytes: an inode with its name. Small files fill a disk as well.
+  /// The overhead of each entry in bytes (its inode), so that many small files also fill a disk.
   private static var entrySize: Int { 512 }
-  /// What bytes leave to entries: on a full disk a file can still be made, and stays empty.
+  /// The bytes reserved for new entries, so that an empty file can still be created on a full disk.
   private static var entryShare: Int { 65_536 }
   /// Source: Linux `include/uapi/linux/limits.h` (`PATH_MAX`).
   private static var longestPath: Int { 4_095 }
 
-  /// How many bytes its entries take, or those of them whose paths count.
+  /// Returns the disk usage in bytes of the entries whose paths satisfy the predicate.
   public func size(where counts: (String) -> Bool = { _ in true }) -> Int {
     entries.reduce(0) { $0 + (counts($1.key) ? FileTree.size($1.value, at: $1.key) : 0) }
   }
@@ -246,10 +244,10 @@ public struct FileTree: Sendable, Equatable {
     return if case .file(let bytes) = entry.content { size + bytes.count } else { size }
   }
 
-  /// How many bytes files may grow by; nil where nobody counts.
+  /// The free space for file contents in bytes; nil if unlimited.
   var roomForBytes: Int? { room.map { max($0 - FileTree.entryShare, 0) } }
 
-  /// Counts the bytes that a file grows or shrinks by.
+  /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
   private mutating func use(_ count: Int) throws(FileError) {
     if count > 0, let roomForBytes, count > roomForBytes { throw .noSpace }
     room = room.map { $0 - count }
@@ -261,7 +259,7 @@ public struct FileTree: Sendable, Equatable {
       let directory = FileTree.directory(of: real)
       try check(.write, directory)
       (entry.user, entry.group) = (UInt32(clamping: user.userID), UInt32(clamping: user.groupID))
-      // What is written over a file of the kernel's needs a directory of the tree's own.
+      // Overwriting a virtual kernel file needs its parent directory as a stored entry.
       if !entries.contains(directory) { try add(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
@@ -279,7 +277,7 @@ public struct FileTree: Sendable, Equatable {
     if let room { self.room = room + FileTree.size(entry, at: real) }
   }
 
-  /// Marks what is at `path` as changed now; makes an empty file if there is nothing.
+  /// Updates the modification time of `path`, creating an empty file if it does not exist.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try place(path)
     if !owns(real) { try check(.write, real) }
@@ -289,7 +287,7 @@ public struct FileTree: Sendable, Equatable {
 
   // MARK: Paths
 
-  /// The path without doubled slashes, `.` and `..`: links are not looked at.
+  /// Removes repeated slashes, `.` and `..` from a path, without resolving symbolic links.
   public static func normal(_ path: String) -> String {
     if isNormal(path) { return path }
     var parts: [Substring] = []
@@ -299,7 +297,7 @@ public struct FileTree: Sendable, Equatable {
     return "/" + parts.joined(separator: "/")
   }
 
-  /// Whether a path surely is so already, as most are: to take one apart costs more than to find its file.
+  /// Returns true if a path is certainly normalized. This fast check avoids splitting, which costs more than a lookup.
   private static func isNormal(_ path: String) -> Bool {
     let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
     var last: UInt8 = 0
@@ -310,12 +308,12 @@ public struct FileTree: Sendable, Equatable {
     return path.utf8.first == slash && last != slash
   }
 
-  /// The directory that a path is in.
+  /// Returns the parent directory of a path.
   public static func directory(of path: String) -> String {
     "/" + path.split(separator: "/").dropLast().joined(separator: "/")
   }
 
-  /// `path` as an absolute one, seen from `directory`.
+  /// Resolves `path` against `directory` and normalizes it.
   public static func absolute(_ path: String, from directory: String) -> String {
     normal(path.hasPrefix("/") ? path : directory + "/" + path)
   }
@@ -330,7 +328,7 @@ public struct FileTree: Sendable, Equatable {
     return keys
   }
 
-  /// The key that `path` names for writing: its directory must be there, the file need not.
+  /// Resolves a path for writing. Its parent directory must exist, but the file need not.
   private func place(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
     let real = try resolve(path, followingLast: followingLast)
     try checkWritable(real)
@@ -347,13 +345,13 @@ public struct FileTree: Sendable, Equatable {
     return real
   }
 
-  /// The key that `path` names, links followed; nothing need be there.
+  /// Resolves the symbolic links in a path. The path need not exist.
   private func resolve(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
-    // Most paths have no link: one look-up then answers.
+    // Fast path: most paths contain no link, so one lookup is enough.
     let plain = FileTree.normal(path)
     if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
     if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
-    // Nor has a new name in a real directory.
+    // A new name in an existing directory contains no link either.
     if path == plain, entries[plain] == nil, entries[FileTree.directory(of: plain)]?.isDirectory == true {
       return plain
     }
@@ -383,13 +381,13 @@ public struct FileTree: Sendable, Equatable {
 }
 
 extension FileTree: Archivable {
-  /// The entries in the order of their paths.
+  /// Encodes or decodes all entries, in path order.
   public mutating func archive(_ a: inout Archive) {
     if a.isReading { self = FileTree.none }
     archiveChanges(&a, since: FileTree.none)
   }
 
-  /// The entries that are gone, new or changed since an earlier copy; when reading, the tree takes them in.
+  /// Encodes the entries that were removed, added or changed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
     a.changes(
       of: &entries, since: old.entries, "", FileEntry(.directory, mode: 0, modified: .zero),

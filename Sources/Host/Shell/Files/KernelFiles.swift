@@ -1,14 +1,14 @@
-/// What a kernel shows below `/proc` and `/sys`. It is on no disk, and made only when somebody looks.
+/// The virtual files under `/proc` and `/sys`, which are generated on demand and never stored.
 public struct KernelFiles: Sendable {
   let isWritable: Bool
   let make: @Sendable () -> FileTree
 
-  /// The files that `make` gives. Only a privileged container may write over them.
+  /// Creates virtual files that `make` generates. They are writable only in a privileged container.
   public init(isWritable: Bool, _ make: @escaping @Sendable () -> FileTree) {
     (self.isWritable, self.make) = (isWritable, make)
   }
 
-  /// Whether a path is the kernel's.
+  /// Returns whether a path is under `/proc` or `/sys`.
   public static func covers(_ path: String) -> Bool {
     path.utf8.starts(with: "/proc/".utf8) || path.utf8.starts(with: "/sys/".utf8)
   }

@@ -1,10 +1,10 @@
 import Archives
 import SimBase
 
-/// **Differs from Docker:** times are told as if the world had begun with 2026, since a checksum covers them and the world
-/// knows no dates.
+/// **Differs from Docker:** timestamps assume that the simulation started at the beginning of 2026, because checksums
+/// cover them and simulated time has no calendar date.
 extension TarArchive {
-  /// Adds a file, a directory or a link of a tree.
+  /// Adds a file tree entry to the archive.
   public mutating func add(_ path: String, _ entry: FileEntry) {
     let seconds = Epoch.fixed.date(entry.modified).unixNanoseconds / 1_000_000_000
     var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
@@ -24,15 +24,15 @@ extension TarArchive.Item.Kind {
 }
 
 extension TarArchive.Item {
-  /// When the thing was last changed, by the world's clock.
+  /// The item's modification time, in simulated time.
   public var modified: Instant {
     Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(seconds).nanoseconds))
   }
 }
 
 extension FileTree {
-  /// Unpacks one thing; directories on the way are made, a file in its place is replaced. Who owns it in the archive
-  /// owns it here only where that is asked for.
+  /// Extracts one archive item, creating parent directories and replacing an existing file. The item's owner is applied
+  /// only with `keepingOwner`.
   public mutating func put(
     _ item: TarArchive.Item, under root: String, keepingOwner: Bool = false, at now: Instant
   ) throws(FileError) {

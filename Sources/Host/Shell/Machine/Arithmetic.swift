@@ -1,19 +1,19 @@
 import SimBase
 
-/// `$((…))`: whole numbers of 64 bits with C's operators, over the shell's variables.
+/// Evaluates shell arithmetic, `$((…))`: 64-bit integers, C's operators and shell variables.
 ///
-/// Source: POSIX.1-2017, Shell & Utilities, §2.6.4; the words of the errors are busybox ash's.
+/// Source: POSIX.1-2017, Shell & Utilities, §2.6.4; the error messages are busybox ash's.
 struct Arithmetic {
   struct Failure: Error { var message: String }
 
   private let bytes: [UInt8]
   private var at = 0
-  /// Whether what is read is only skipped: the other side of `&&`, `||` or `?:`.
+  /// Whether the current operand is parsed without side effects: the untaken side of `&&`, `||` or `?:`.
   private var isSkipping = false
   private(set) var variables: Variables
-  /// How many signs and parentheses, here and in the variables that led here, the present place is within.
+  /// The current nesting depth of operators and parentheses, including those of variables being evaluated.
   private var depth: Int
-  /// How many expressions may be read still: a variable may hold one that names others, and those again.
+  /// The number of expressions that may still be evaluated. Variables can hold expressions that name other variables.
   private var expressionsLeft: Int
 
   private init(_ text: String, _ variables: Variables, depth: Int, expressionsLeft: Int) {
@@ -23,7 +23,7 @@ struct Arithmetic {
     self.expressionsLeft = expressionsLeft
   }
 
-  /// The value of an expression; variables that it assigns are changed. An empty one is 0.
+  /// Evaluates an expression and applies its assignments to `variables`. An empty expression is 0.
   static func value(_ text: String, _ variables: inout Variables) throws(Failure) -> Int64 {
     var left = 10_000
     return try value(text, &variables, depth: 0, &left)
@@ -110,7 +110,7 @@ struct Arithmetic {
     return left
   }
 
-  /// The operator of this level that stands here, taken; not the beginning of a longer one.
+  /// Consumes and returns an operator of this precedence level, unless it is the start of a longer operator.
   private mutating func takeOperator(_ level: Int) -> String? {
     skipBlanks()
     for sign in Arithmetic.levels[level] where stands(sign) {
@@ -163,7 +163,7 @@ struct Arithmetic {
       at += 2
       skipBlanks()
       guard let name = takeName() else {
-        // Before a number they are two signs.
+        // Before a number, `++` and `--` are two unary signs.
         at = start
         break
       }
@@ -200,7 +200,7 @@ struct Arithmetic {
     return value
   }
 
-  /// The number that a literal stands for: decimal, `0x…` or octal `0…`.
+  /// Parses an integer literal: decimal, hexadecimal `0x…` or octal `0…`.
   static func literal(_ text: String) -> Int64? {
     if text.hasPrefix("0x") || text.hasPrefix("0X") { return Int64(text.dropFirst(2), radix: 16) }
     if text.hasPrefix("0") && text.utf8.count > 1 { return Int64(text, radix: 8) }

@@ -1,27 +1,27 @@
-/// How much of the laptop a shell may take: what it may do at one instant, and how much it may hold.
+/// Limits on the real CPU time that a simulated shell may use at one instant of simulated time.
 ///
-/// A lab is one value on one thread, so whoever works on holds up all others. Work is therefore counted, in nanoseconds of a
-/// laptop and by rule of thumb, and a shell that has had its fill yields to virtual time and goes on a little later: it is
-/// slow, and nobody else is. Frames are counted by themselves.
+/// A lab runs on one thread, so a busy shell would block everything else. Work is therefore estimated in nanoseconds of
+/// real time. A shell that exhausts its budget yields and resumes at a slightly later simulated time, so only that shell
+/// slows down. Frames are counted separately.
 ///
-/// Memory is bounded as by the kernel: by the container's own limit, and by `memory` for those that have none or a larger
-/// one. Who holds the most is then killed.
+/// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process that
+/// holds the most is killed.
 enum Bounds {
-  /// How many frames a shell may take at one instant.
+  /// The maximum number of frames that a shell executes at one instant.
   static let frames = 20_000
-  /// How much work beside them it may do at one instant.
+  /// The maximum work, apart from frames, that a shell does at one instant.
   static let work = 20_000_000
-  /// How much of it one frame of an applet may do before the others have their turn.
+  /// The maximum work that an applet does in one time slice before other processes run.
   static let share = 4_000_000
-  /// What an applet does for a line, whatever it does with it.
+  /// The fixed cost of an applet processing one line.
   static let perLine = 250
-  /// What a line costs the host that writes it into a log.
+  /// The cost of writing one line to a container's log.
   static let perLoggedLine = 200
-  /// What it costs to read a byte of a script.
+  /// The cost of parsing one byte of a script.
   static let perParsedByte = 50
-  /// What moving so many bytes from one place to another costs.
+  /// Returns the cost of copying `count` bytes.
   static func copying(_ count: Int) -> Int { count / 4 }
 
-  /// How many frames may wait for others: functions in functions. The stack of a real process, 8 MiB, ends sooner.
+  /// The maximum depth of the frame stack, which limits recursion. A real process's 8 MiB stack overflows sooner.
   static let depth = 50_000
 }

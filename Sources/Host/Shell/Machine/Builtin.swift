@@ -1,4 +1,4 @@
-/// The commands that the shell itself must do: they change it, or wait for it.
+/// The shell's builtin commands, which change the shell's state or control its processes.
 enum Builtin: String, CaseIterable, Sendable {
   case colon = ":"
   case `true`, `false`, cd, pwd, exit, `return`, `break`, `continue`, shift, set, export, unset, readonly, local, read,
@@ -8,7 +8,7 @@ enum Builtin: String, CaseIterable, Sendable {
     builtin, exec
   case nohup, time, timeout, sh, ash, bash, busybox, which
 
-  /// Whether it is found under `/bin` as well.
+  /// Whether the builtin also exists as a program under `/bin`.
   var isAlsoAFile: Bool {
     switch self {
     case .true, .false, .pwd, .kill, .nohup, .time, .timeout, .sh, .ash, .bash, .busybox, .which: true

@@ -1,21 +1,20 @@
-/// Bytes that come in at one end and go out at the other, line by line or all at once.
+/// A FIFO byte buffer that can be read line by line or all at once.
 ///
-/// What has gone out is only stepped over, and no byte is searched twice for a line feed: neither a million short lines
-/// nor one endless line costs more than their bytes.
+/// Consumed bytes are skipped instead of moved, and no byte is searched twice for a line feed, so the cost is linear for
+/// many short lines and for one very long line.
 struct ByteQueue: Sendable {
   private var bytes: [UInt8] = []
-  /// Where the first byte stands that has not gone out.
+  /// The index of the first unconsumed byte.
   private var start = 0
-  /// No line feed stands between `start` and here.
+  /// The index up to which the buffer is known to contain no line feed.
   private var searched = 0
 
-  /// A queue of these bytes.
   init(_ bytes: [UInt8] = []) { self.bytes = bytes }
 
-  /// How many bytes are in it.
+  /// The number of unconsumed bytes.
   var count: Int { bytes.count - start }
   var isEmpty: Bool { start == bytes.count }
-  /// Whether some of them were not searched for a line feed yet.
+  /// Whether some bytes have not been searched for a line feed yet.
   var mayHaveLine: Bool { searched < bytes.count }
 
   mutating func append(_ more: [UInt8]) {
@@ -31,7 +30,7 @@ struct ByteQueue: Sendable {
     bytes += more
   }
 
-  /// The next line without its line feed; nil while the line feed has not come.
+  /// Removes and returns the next line without its line feed, or returns nil if no line is complete.
   mutating func takeLine() -> ArraySlice<UInt8>? {
     guard let end = bytes.firstLineFeed(in: searched..<bytes.count) else {
       searched = bytes.count
@@ -43,7 +42,7 @@ struct ByteQueue: Sendable {
     return line
   }
 
-  /// Up to so many bytes.
+  /// Removes and returns up to `limit` bytes.
   mutating func take(atMost limit: Int) -> [UInt8] {
     if count <= limit { return takeAll() }
     let part = Array(bytes[start..<start + limit])

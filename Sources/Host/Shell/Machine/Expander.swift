@@ -1,15 +1,14 @@
 import SimBase
 
-/// Turns words into fields: parameters, substitutions, field splitting, pathnames.
+/// Performs shell word expansion: parameters, command substitution, field splitting and globbing.
 ///
-/// A command substitution has to run before its word can be finished, and running takes time. So an expansion that
-/// meets one without its answer stops with `.ask`; the machine runs the command, adds its output to the answers and
-/// expands again from the beginning, on the variables as they were. An expansion is thus a pure function of words,
-/// variables and answers.
+/// A command substitution takes simulated time to run. When the expander meets one whose output it lacks, it throws
+/// `.ask`. The shell runs the command, appends the output to `answers` and restarts the expansion with the original
+/// variables. Expansion is thus a pure function of words, variables and answers.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.
 struct Expander {
-  /// What an expansion needs to be told before it can go on.
+  /// A value that the shell must supply before an expansion can continue.
   enum Question: Sendable {
     case output(of: Command)
     case random
@@ -17,14 +16,14 @@ struct Expander {
 
   /// Why an expansion stopped.
   enum Stop: Error {
-    /// With the variables as they are at that point: `${x:=1}$(echo $x)`.
+    /// The expansion needs a value. Carries the variables as they are at that point, for `${x:=1}$(echo $x)`.
     case ask(Question, Variables)
     case failure(String)
-    /// What the words stand for is more than there is room for.
+    /// The result would exceed the memory limit.
     case outOfMemory
   }
 
-  /// What an expansion reads besides variables.
+  /// The shell state, other than variables, that an expansion reads.
   struct Surroundings: Sendable {
     var name: String
     var positional: [String]
@@ -36,13 +35,13 @@ struct Expander {
     var isGlobbing = true
     var expandsBraces = false
     var failsOnUnset = false
-    /// How many bytes an expansion may make.
+    /// The maximum number of bytes that an expansion may produce.
     var memory = Int.max
   }
 
   private enum Segment {
     case text(String, isQuoted: Bool)
-    /// The outcome of an expansion outside quotes: split at the separators.
+    /// The result of an unquoted expansion, which is subject to field splitting.
     case loose(String)
     case boundary
   }
@@ -50,12 +49,12 @@ struct Expander {
   private typealias Piece = (text: String, isQuoted: Bool)
 
   let surroundings: Surroundings
-  /// Let go of once expanded, so that what follows changes the tree in place.
+  /// The file tree for globbing. It is released after expansion, so that later writes do not copy it.
   private(set) var files: FileTree
   let answers: [String]
   private(set) var variables: Variables
   private var answered = 0
-  /// How many bytes it has made so far, of texts and of what holds them.
+  /// The number of bytes produced so far, including the overhead of each string.
   private(set) var made = 0
 
   init(_ surroundings: Surroundings, variables: Variables, files: FileTree, answers: [String]) {
@@ -65,12 +64,12 @@ struct Expander {
     self.answers = answers
   }
 
-  /// Gives up its view of the files.
+  /// Releases the reference to the file tree.
   mutating func forgetFiles() { files = .none }
 
-  // MARK: What is asked of it
+  // MARK: Entry points
 
-  /// The fields of the words: split, and pathnames looked up.
+  /// Expands words into fields, with field splitting and globbing.
   mutating func fields(_ words: [Word]) throws(Stop) -> [String] {
     var fields: [String] = []
     for word in words {
@@ -106,7 +105,7 @@ struct Expander {
     }
   }
 
-  /// What most expansions come to: a text that blanks cut. It may have a million words, so no time is lost on each.
+  /// Splits text at blanks. This is the fast path for most expansions, which may yield a million fields.
   private mutating func addPieces(
     of text: String, between blanks: [UInt8], to fields: inout [String]
   ) throws(Stop) {
@@ -124,23 +123,23 @@ struct Expander {
     }
   }
 
-  /// Counts a text that it has made.
+  /// Counts a produced string against the memory limit.
   private mutating func make(_ count: Int) throws(Stop) {
     made += count + MemoryLayout<String>.size
     if made > surroundings.memory { throw .outOfMemory }
   }
 
-  /// The word as one text: neither split nor looked up.
+  /// Expands a word into one string, without field splitting or globbing.
   mutating func text(_ word: Word) throws(Stop) -> String {
     let pieces = try pieces(word)
     try make(pieces.reduce(0) { $0 + $1.text.utf8.count })
     return pieces.count == 1 ? pieces[0].text : pieces.map(\.text).joined()
   }
 
-  /// The word as a pattern, in which quoted characters stand for themselves.
+  /// Expands a word into a glob pattern, in which quoted characters are literal.
   mutating func pattern(_ word: Word) throws(Stop) -> GlobPattern { GlobPattern(try pieces(word)) }
 
-  /// Makes an assignment.
+  /// Expands the value of an assignment and sets the variable.
   mutating func assign(_ assignment: Assignment) throws(Stop) {
     let value = try text(assignment.value)
     if variables.isReadOnly(assignment.name) { throw .failure("\(assignment.name): is read only") }
@@ -241,7 +240,7 @@ struct Expander {
     return [isQuoted ? .text(result, isQuoted: true) : .loose(result)]
   }
 
-  /// `$@` and `$*`.
+  /// Expands `$@` or `$*`.
   private mutating func list(_ name: String, isQuoted: Bool) throws(Stop) -> [Segment] {
     if isQuoted && name == "*" {
       try make(surroundings.positional.reduce(0) { $0 + $1.utf8.count })
@@ -256,9 +255,9 @@ struct Expander {
     return found
   }
 
-  /// The word of `${x:-word}`: its unquoted text is split like any expansion's outcome.
+  /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
   private mutating func substitute(_ word: Word, isQuoted: Bool) throws(Stop) -> [Segment] {
-    // Quotes around nothing are an empty field still.
+    // Empty quotes still produce an empty field.
     if word.parts.isEmpty && isQuoted { return [.text("", isQuoted: true)] }
     return try segments(word.parts).map { segment in
       switch segment {
@@ -307,7 +306,7 @@ struct Expander {
     let blanks = separators.filter(isBlank)
     var fields: [[Piece]] = []
     var current: [Piece]?
-    // "a , b" is two fields with IFS=', ': a comma after a blank that ended a field belongs to that end.
+    // "a , b" is two fields with IFS=', ': a comma after a blank that ended a field is part of the same delimiter.
     var endedByBlank = false
     for segment in segments {
       switch segment {
@@ -349,7 +348,7 @@ struct Expander {
     return fields
   }
 
-  /// The paths that a field stands for; the field itself where it is no pattern or nothing fits.
+  /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
   private func pathnames(_ pieces: [Piece]) -> [String] {
     let literal = pieces.map(\.text).joined()
     guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.isPattern($0.text) }) else {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// An open file, shared by all descriptors that lead to it.
+/// An open file, shared by all file descriptors that refer to it.
 struct OpenFile: Sendable {
   enum Kind: Sendable {
     /// The shell's own standard input.
@@ -12,37 +12,37 @@ struct OpenFile: Sendable {
     case noise
     case reader(of: Int)
     case writer(to: Int)
-    /// A file of the tree; `offset` is where reading or writing goes on.
+    /// A regular file; `offset` is the current read or write position.
     case file(path: String, offset: Int, appends: Bool)
   }
   var kind: Kind
-  /// How many descriptors lead here. Invariant: above zero.
+  /// The number of file descriptors that refer to this open file. Invariant: above zero.
   var holders = 1
 }
 
-/// Bytes between two processes of the shell.
+/// A pipe between two processes of the shell.
 struct Pipe: Sendable {
   var bytes = ByteQueue()
   var hasReader = true
   var hasWriter = true
-  /// A writer waits while there is this much unread; nil for the pipe of a command substitution.
+  /// The number of unread bytes at which a writer blocks; nil (unlimited) for a command substitution.
   var capacity: Int? = 65_536
 }
 
-/// What reading from an open file gives.
+/// The result of reading from an open file.
 enum Reading {
   case bytes([UInt8])
   case end
-  /// Nothing yet, but somebody may write.
+  /// No data is available yet, but a writer is still open.
   case nothingYet
 }
 
-/// All open files and pipes of a shell: its kernel's share of the work.
+/// The open files and pipes of a shell's processes, like the kernel's open file table.
 struct Plumbing: Sendable {
   private(set) var open = Table<Int, OpenFile>()
   private var pipes = Table<Int, Pipe>()
   private var lastID = 0
-  /// What has come in on the shell's standard input and was not read yet.
+  /// Unread bytes on the shell's standard input.
   private(set) var input = ByteQueue()
   private(set) var inputHasEnded = false
 
@@ -62,7 +62,7 @@ struct Plumbing: Sendable {
     return lastID
   }
 
-  /// A new pipe's two ends.
+  /// Creates a pipe and returns its two ends.
   mutating func makePipe(capacity: Int? = 65_536) -> (reader: Int, writer: Int) {
     lastID += 1
     let pipe = lastID
@@ -70,7 +70,7 @@ struct Plumbing: Sendable {
     return (add(.reader(of: pipe)), add(.writer(to: pipe)))
   }
 
-  /// A pipe with these bytes in it and no writer: a here-document.
+  /// Opens a here-document as a pipe that holds these bytes and has no writer.
   mutating func document(_ bytes: [UInt8]) -> Int {
     lastID += 1
     let pipe = lastID
@@ -102,7 +102,7 @@ struct Plumbing: Sendable {
 
   // MARK: Reading
 
-  /// Whether a read would answer at once.
+  /// Returns whether a read would complete without blocking.
   func isReadable(_ file: Int) -> Bool {
     switch open[file]?.kind {
     case .input: !input.isEmpty || inputHasEnded
@@ -111,7 +111,7 @@ struct Plumbing: Sendable {
     }
   }
 
-  /// Whether more may come when all that is there has been read.
+  /// Returns whether more data may arrive after the available data has been read.
   func mayGoOn(_ file: Int) -> Bool {
     switch open[file]?.kind {
     case .input: !inputHasEnded
@@ -121,13 +121,13 @@ struct Plumbing: Sendable {
     }
   }
 
-  /// How many bytes wait in the pipe that an open file reads from.
+  /// Returns the number of unread bytes in the pipe that an open file reads from.
   func unread(_ file: Int) -> Int {
     guard case .reader(let pipe)? = open[file]?.kind else { return 0 }
     return pipes[pipe]?.bytes.count ?? 0
   }
 
-  /// All that can be read now.
+  /// Reads all the data that is available now.
   mutating func read(_ file: Int, files: FileTree, dice: inout Dice) -> Reading {
     switch open[file]?.kind {
     case .input:
@@ -148,8 +148,8 @@ struct Plumbing: Sendable {
     }
   }
 
-  /// One line with its end, leaving the rest for others; the last one may lack its end. With `inParts` a line that has not
-  /// come to its end is read as far as it is there: one that is longer than a pipe never would.
+  /// Reads one line with its newline, which the last line may lack. With `inParts`, an incomplete line is returned as
+  /// far as it has arrived; otherwise a line longer than the pipe's capacity would block forever.
   mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, dice: inout Dice) -> Reading {
     func cut(_ bytes: inout ByteQueue, hasEnded: Bool) -> Reading {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
@@ -174,13 +174,13 @@ struct Plumbing: Sendable {
 
   enum Writing { case done, noReader, failed(FileError) }
 
-  /// Whether a writer need not wait.
+  /// Returns whether a write would complete without blocking.
   func hasRoom(_ file: Int) -> Bool {
     guard case .writer(let pipe)? = open[file]?.kind, let target = pipes[pipe] else { return true }
     return !target.hasReader || target.capacity.map { target.bytes.count < $0 } ?? true
   }
 
-  /// Writes all the bytes; a pipe takes them even beyond its capacity, and the writer waits afterwards.
+  /// Writes all the bytes. A pipe accepts them even beyond its capacity, and the writer blocks afterwards.
   mutating func write(
     _ bytes: [UInt8], to file: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellOrder>
   ) -> Writing {
@@ -207,7 +207,7 @@ struct Plumbing: Sendable {
       if isAtEnd {
         try files.append(path, bytes, at: now)
       } else if offset > size {
-        // A gap takes room here, as nothing is kept of a file but its bytes.
+        // Files are not sparse here, so a gap uses disk space.
         if offset - size > files.roomForBytes ?? ShellProcess.mostMemory { throw .noSpace }
         try files.append(path, [UInt8](repeating: 0, count: offset - size) + bytes, at: now)
       } else {
@@ -216,7 +216,7 @@ struct Plumbing: Sendable {
         try files.write(path, whole, at: now)
       }
     } catch {
-      // What fits is written.
+      // Write the part that fits.
       let room = files.roomForBytes ?? 0
       if error == .noSpace && isAtEnd && room > 0 { try? files.append(path, Array(bytes.prefix(room)), at: now) }
       return .failed(error)

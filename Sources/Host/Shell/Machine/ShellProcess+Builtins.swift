@@ -1,6 +1,6 @@
 import SimBase
 
-/// What the builtins do.
+/// Runs the shell's builtin commands.
 extension ShellProcess {
   mutating func run(_ builtin: Builtin, _ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
     let arguments = Array(words.dropFirst())
@@ -80,8 +80,8 @@ extension ShellProcess {
     if isBack { target = strand.variables["OLDPWD"] ?? strand.directory }
     let path = strand.absolute(target)
     guard turn.files.isDirectory(path), turn.files.allows(.enter, path) else {
-      let error: FileError =
-        turn.files.isDirectory(path) ? .denied : turn.files.exists(path) ? .notDirectory : .notFound
+      let errorIfNotDirectory: FileError = turn.files.exists(path) ? .notDirectory : .notFound
+      let error: FileError = turn.files.isDirectory(path) ? .denied : errorIfNotDirectory
       complain("cd: can't cd to \(target): \(error.sentence)", strand, &turn)
       return 1
     }
@@ -92,7 +92,7 @@ extension ShellProcess {
     return 0
   }
 
-  // MARK: Ways out
+  // MARK: return, break and continue
 
   private mutating func giveBack(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     strand.status = (arguments.first.flatMap { Int($0) } ?? strand.status) & 0xFF
@@ -119,7 +119,7 @@ extension ShellProcess {
     strand.status = 0
     guard let target else { return }
     unwind(&strand, to: target + (builtin == .continue ? 1 : 0))
-    // `continue` in a loop's condition: the next round starts with that condition.
+    // After `continue` in a loop's condition, the next iteration starts with that condition.
     if builtin == .continue, case .loopCondition(let loop, let status)? = strand.frames.last {
       strand.frames.removeLast()
       strand.frames += [.loopCondition(loop, status: status), .begin(loop.condition)]
@@ -127,7 +127,7 @@ extension ShellProcess {
   }
 }
 
-/// A word of the form `name=value`, taken apart.
+/// Splits `name=value` at the first `=`. The value is nil if there is no `=`.
 func splitAssignment(_ word: String) -> (name: String, value: String?) {
   guard let sign = word.firstIndex(of: "=") else { return (word, nil) }
   return (String(word[..<sign]), String(word[word.index(after: sign)...]))

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A command whose words are settled: who runs it, and where its descriptors lead.
+/// Runs expanded commands and applies their redirections.
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program of the host.
   mutating func dispatch(
@@ -24,7 +24,7 @@ extension ShellProcess {
     runExternal(arguments, &strand, &turn)
   }
 
-  /// A command given by its path: a script in the tree, an applet where applets live, or a program of the host.
+  /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
   private mutating func runPath(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     let path = strand.absolute(arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
@@ -35,7 +35,7 @@ extension ShellProcess {
         complain("\(arguments[0]): Permission denied", strand, &turn)
         return complete(&strand, 126, &turn)
       }
-      // A real program cannot be read, only known by its name.
+      // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
         return runScript(
           String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &strand, &turn)
@@ -64,7 +64,7 @@ extension ShellProcess {
     strand.wait = .external(id)
   }
 
-  /// Whether nothing is left to do once a strand has done what it is at, neither there nor where somebody waits for it.
+  /// Returns whether the task's current command is its last, and no parent that waits for it has more to run.
   private func isLast(_ strand: Strand) -> Bool {
     guard strand.frames.allSatisfy(\.onlyTidiesUp) else { return false }
     guard let parent = strand.parent.flatMap({ strands[$0] }) else { return true }
@@ -78,9 +78,9 @@ extension ShellProcess {
     }
   }
 
-  // MARK: Shells below this one
+  // MARK: Child shells
 
-  /// `sh …`: a script from `-c`, from a file or from standard input.
+  /// Runs `sh` with a script from `-c`, from a file or from standard input.
   mutating func runShell(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var rest = arguments.dropFirst()
     var script: String?
@@ -129,7 +129,7 @@ extension ShellProcess {
     becomeShell(script, name: name, arguments, options, &strand, &turn)
   }
 
-  /// Starts a fresh shell: in the strand itself where nothing else is left for that to do, else in a child.
+  /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
   private mutating func becomeShell(
     _ script: String?, name: String, _ arguments: [String], _ options: Strand.Options, _ strand: inout Strand,
     _ turn: inout Turn
@@ -154,13 +154,13 @@ extension ShellProcess {
     }
   }
 
-  /// `exec`: without words, redirections stay; with words, they take the shell's place.
+  /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func exec(
     _ arguments: [String], _ saved: [SavedDescriptor], _ strand: inout Strand, _ turn: inout Turn
   ) {
     for one in saved { if let file = one.file { plumbing.release(file) } }
     if arguments.isEmpty { return complete(&strand, 0, &turn) }
-    // The frames go without being undone: nothing comes back to what they would restore.
+    // Frames are dropped without being undone, because control never returns to them.
     for frame in strand.frames {
       switch frame {
       case .restoreDescriptors(let others): for one in others { if let file = one.file { plumbing.release(file) } }
@@ -170,13 +170,13 @@ extension ShellProcess {
     }
     strand.frames = [.leave, .dispatch(arguments)]
     strand.functions = Table()
-    // The shell is gone, and its traps with it; what it ignores stays ignored.
+    // Traps are reset, but ignored signals stay ignored.
     strand.traps = Table(strand.traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
   }
 
-  // MARK: Words out
+  // MARK: Output
 
-  /// Writes to a descriptor; a reader that is gone ends the strand. False where the disk is full.
+  /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
   mutating func write(_ bytes: [UInt8], to descriptor: Int, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
     guard !bytes.isEmpty, let file = strand.descriptors[descriptor] else { return true }
@@ -188,12 +188,12 @@ extension ShellProcess {
     return true
   }
 
-  /// Says that what a command printed has found no room.
+  /// Reports on standard error that a command's output could not be written because the disk is full.
   mutating func complainOfFullDisk(_ name: String, _ strand: inout Strand, _ turn: inout Turn) {
     write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &strand, &turn)
   }
 
-  /// Says something on standard error, after the shell's name.
+  /// Writes a message to standard error, prefixed with the shell's name.
   mutating func complain(_ message: String, _ strand: Strand, _ turn: inout Turn) {
     guard let file = strand.descriptors[2] else { return }
     let name = strand.name.split(separator: "/").last.map(String.init) ?? strand.name
@@ -203,7 +203,7 @@ extension ShellProcess {
 
   // MARK: Redirections
 
-  /// A redirection whose target is settled.
+  /// A redirection whose target has been expanded.
   struct Resolved {
     var descriptor: Int
     var kind: Redirection.Kind
@@ -218,7 +218,7 @@ extension ShellProcess {
     return resolved
   }
 
-  /// Makes the redirections; what the descriptors were before, or nil after a complaint, all put back.
+  /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func redirect(
     _ redirections: [Resolved], _ strand: inout Strand, _ turn: inout Turn
   ) -> [SavedDescriptor]? {
@@ -247,7 +247,7 @@ extension ShellProcess {
     strand.descriptors[descriptor] = file
   }
 
-  /// Puts descriptors back, the last change first.
+  /// Restores saved file descriptors, in reverse order.
   mutating func restore(_ saved: [SavedDescriptor], _ strand: inout Strand) {
     for one in saved.reversed() {
       if let file = strand.descriptors[one.descriptor] { plumbing.release(file) }
@@ -255,7 +255,7 @@ extension ShellProcess {
     }
   }
 
-  /// Opens what a redirection names; nil closes the descriptor.
+  /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func open(
     _ one: Resolved, _ strand: Strand, _ turn: inout Turn
   ) throws(RedirectionFailure) -> Int? {
@@ -293,7 +293,7 @@ extension ShellProcess {
       } else if truncates || !turn.files.exists(path) {
         try turn.files.write(path, [], at: turn.now)
       } else if !turn.files.allows(.write, path) || turn.files.isDirectory(path) {
-        // To hear why not.
+        // Attempt an empty write to get the specific error.
         try turn.files.append(path, [], at: turn.now)
       }
     } catch {
@@ -305,7 +305,7 @@ extension ShellProcess {
     return plumbing.add(.file(path: path, offset: 0, appends: appends))
   }
 
-  /// What stands under `/dev`; nil for a path that is a file's.
+  /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
   mutating func openDevice(_ path: String, _ strand: Strand) -> Int? {
     func same(_ descriptor: Int) -> Int? { strand.descriptors[descriptor] }
     let twin: Int?
@@ -324,7 +324,7 @@ extension ShellProcess {
 }
 
 extension Strand.Options {
-  /// Sets an option by its letter; whether there is one.
+  /// Sets a shell option by its letter. Returns false for an unknown option.
   @discardableResult
   mutating func set(_ letter: Character, _ isOn: Bool) -> Bool {
     switch letter {
@@ -338,7 +338,7 @@ extension Strand.Options {
     return true
   }
 
-  /// Sets an option by its name; whether there is one.
+  /// Sets a shell option by its `-o` name. Returns false for an unknown option.
   @discardableResult
   mutating func set(named name: String, _ isOn: Bool) -> Bool {
     switch name {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// What each frame does when its turn comes.
+/// Executes the frames on a task's stack.
 extension ShellProcess {
   mutating func advance(_ frame: Frame, _ strand: inout Strand, _ turn: inout Turn) {
     switch frame {
@@ -221,7 +221,7 @@ extension ShellProcess {
     }
   }
 
-  /// A substitution is over once its command has ended and nothing can write to its pipe any more.
+  /// Waits for a command substitution to end, then reads its output and restarts the expansion.
   private mutating func collect(
     _ reader: Int, _ child: Int, _ expansion: Expansion, _ strand: inout Strand, _ turn: inout Turn
   ) {
@@ -290,9 +290,9 @@ extension ShellProcess {
     return isPlain ? word : shellQuoted(word)
   }
 
-  // MARK: Ends
+  // MARK: Command completion
 
-  /// An error after which a shell that nobody types at is over; one at a terminal prompts anew.
+  /// Handles a fatal error: a non-interactive shell exits, and an interactive shell returns to its prompt.
   private mutating func giveUp(_ strand: inout Strand, _ turn: inout Turn) {
     if let place = strand.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
       unwind(&strand, to: place + 1)
@@ -302,9 +302,9 @@ extension ShellProcess {
     }
   }
 
-  /// Whether there may be so many more processes; if not, the shell has said so and given up.
+  /// Returns whether `count` more processes may start. If not, reports the error and aborts the command.
   mutating func canFork(_ strand: inout Strand, _ turn: inout Turn, count: Int = 1) -> Bool {
-    // The one that asks has stepped out of the table for its turn.
+    // The calling task is removed from the table while it runs, so add 1.
     if strands.count + 1 + count <= configuration.processes { return true }
     complain("can't fork: Resource temporarily unavailable", strand, &turn)
     strand.status = 2
@@ -312,7 +312,7 @@ extension ShellProcess {
     return false
   }
 
-  /// A command has ended with this status: `set -e` looks here.
+  /// Records a command's exit status and applies `set -e`.
   mutating func complete(_ strand: inout Strand, _ status: Int, _ turn: inout Turn) {
     strand.status = status
     if status != 0, strand.options.exitsOnError, !strand.isInCondition {
@@ -321,7 +321,7 @@ extension ShellProcess {
     }
   }
 
-  /// Takes frames off until so many are left, undoing what they stand for.
+  /// Pops and undoes frames until `count` are left.
   mutating func unwind(_ strand: inout Strand, to count: Int) {
     while strand.frames.count > count, let frame = strand.frames.popLast() { undo(frame, &strand) }
   }
@@ -342,7 +342,7 @@ extension ShellProcess {
     }
   }
 
-  // MARK: A person at the shell
+  // MARK: Interactive use
 
   private mutating func interact(
     _ pending: String, _ hasPrompted: Bool, _ strand: inout Strand, _ turn: inout Turn
@@ -377,5 +377,5 @@ extension ShellProcess {
   }
 }
 
-/// The word in single quotes, as the shell would take it back.
+/// Wraps a string in single quotes, so that a shell reads it back unchanged.
 func shellQuoted(_ word: String) -> String { "'" + word.replacing("'", with: "'\\''") + "'" }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// The builtins that deal with scripts, jobs and signals, and those that look for commands.
+/// The builtins for scripts, jobs, signals and command lookup.
 extension ShellProcess {
   mutating func source(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     guard let path = arguments.first else {
@@ -32,7 +32,7 @@ extension ShellProcess {
     strand.wait = .waitBuiltin(children, isForAll: arguments.isEmpty)
   }
 
-  /// The child that a word means: a process ID or `%1`.
+  /// Resolves a process ID or a job specification such as `%1` to a child process.
   func job(_ word: String, _ strand: Strand) -> Int? {
     if word.hasPrefix("%") {
       if ["%%", "%+", "%-"].contains(word) { return strand.lastBackground }
@@ -63,7 +63,7 @@ extension ShellProcess {
     return 0
   }
 
-  /// `kill`: signals go to the shell's own processes here; those of others are the host's.
+  /// Runs `kill`. Signals for this shell's processes are delivered here; other targets are passed to the host.
   mutating func kill(_ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var rest = words.dropFirst()
     var signal = 15
@@ -111,7 +111,7 @@ extension ShellProcess {
     dispatch(words, &strand, &turn, skippingFunctions: true)
   }
 
-  /// `type`, `which` and `command -v`: where a command would be found.
+  /// Prints where a command would be found, for `type`, `which` and `command -v`.
   mutating func locate(
     _ asker: Builtin, _ names: [String], _ strand: inout Strand, _ turn: inout Turn
   ) -> Int {
@@ -203,7 +203,7 @@ extension ShellProcess {
     return 0
   }
 
-  /// When `timeout` will end a program that runs outside; nil where nothing limits it.
+  /// Returns the time at which `timeout` will stop an external program, or nil if it has no time limit.
   public func limit(of id: ExternalID) -> Instant? {
     guard var current = externals[id.number]?.strand else { return nil }
     var earliest: Instant?
@@ -216,7 +216,7 @@ extension ShellProcess {
     return earliest
   }
 
-  /// `timeout`: the command and a watchman run side by side; whoever ends first ends the other.
+  /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
   mutating func runWithLimit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var rest = arguments[...]
     var signal = 15

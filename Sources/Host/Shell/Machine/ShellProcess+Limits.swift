@@ -1,17 +1,17 @@
 import SimBase
 
-/// A limit on what a process may use; -1 for none.
+/// A resource limit (`rlimit`) of a process; -1 means unlimited.
 public struct ProcessLimit: Sendable {
   var soft: Int64
   var hard: Int64
 
-  /// What it is, and how far it may be raised.
+  /// Creates a limit from its current value and the maximum to which that may be raised.
   public init(soft: Int64, hard: Int64) { (self.soft, self.hard) = (soft, hard) }
 }
 
-/// `ulimit`.
+/// The `ulimit` builtin.
 ///
-/// **Differs from Docker:** limits are shown, changed and handed on, and stop nothing.
+/// **Differs from Docker:** limits can be shown, changed and inherited, but are not enforced.
 ///
 /// Source: busybox `shell/shell_common.c` (`shell_builtin_ulimit`).
 extension ShellProcess {
@@ -19,7 +19,7 @@ extension ShellProcess {
     let letter: String
     let name: String
     let title: String
-    /// How many of the kernel's units make one of the shell's.
+    /// The size of the unit that `ulimit` displays, in the kernel's units.
     let unit: Int64
     let usual: ProcessLimit
 

@@ -1,16 +1,16 @@
 import SimBase
 
-/// What a shell's processes hold, and who is killed when that is too much.
+/// Tracks the memory use of a shell's processes and simulates the OOM killer.
 ///
-/// Nothing is counted as it grows. Whatever grows takes work, and work is counted; so the processes are looked at when enough
-/// has been done since the last look that they could have grown too large.
+/// Allocations are not counted individually. Allocating costs work, which is counted, so memory is measured whenever
+/// enough work has been done since the last measurement for the limit to have been exceeded.
 ///
-/// An applet is a process of its own here as elsewhere, although it runs in its shell's strand: it can be killed alone. What a
-/// subshell has taken over from its parent counts once, for the kernel shares it as well.
+/// An applet counts as a separate process and can be killed alone, although it runs in its shell's task. Data that a
+/// subshell inherits is counted once, because the kernel would share it too.
 extension ShellProcess {
-  /// How many bytes a shell's processes hold together at most, whatever their container may.
+  /// The maximum total memory of a shell's processes in bytes, even if the container's limit is higher.
   public static let mostMemory = 64 << 20
-  /// How many processes a shell has at most, whatever its container may.
+  /// The maximum number of processes in a shell, even if the container's limit is higher.
   public static let mostProcesses = 4_096
 
   struct Pace: Sendable {
@@ -20,26 +20,26 @@ extension ShellProcess {
   }
 
   struct Memory: Sendable {
-    /// What they held at the last look.
+    /// The total memory use in bytes at the last measurement.
     var held = 0
-    /// How much may be done until the next one.
+    /// The work that may be done before the next measurement.
     var workLeft = 65_536
-    /// Whether one of them was killed, and nobody has asked yet.
+    /// Whether a process was OOM-killed since the last call of `takeOutOfMemory`.
     var hasKilled = false
   }
 
-  /// How many bytes its processes held at the last look: cheap to ask, and right where they hold little.
+  /// The memory use in bytes at the last measurement. Cheap to read, and accurate when usage is low.
   public var heldMemory: Int { memory.held }
-  /// How many bytes its processes hold.
+  /// The current memory use of the shell's processes in bytes, measured on each access.
   public var countedMemory: Int { measured().held }
 
-  /// Whether one of its processes was killed for want of memory since this was last asked.
+  /// Returns whether a process was OOM-killed since the last call.
   public mutating func takeOutOfMemory() -> Bool {
     defer { memory.hasKilled = false }
     return memory.hasKilled
   }
 
-  /// Counts what a strand has done, and looks at the memory when that is due.
+  /// Charges a task's work to the budget, and checks memory use when a measurement is due.
   mutating func account(_ turn: inout Turn) {
     pace.work += turn.work
     memory.workLeft -= turn.work
@@ -51,7 +51,7 @@ extension ShellProcess {
     while true {
       let (held, largest) = measured()
       memory.held = held
-      // Looking takes a while as well, when there is much.
+      // Measuring also costs work, in proportion to the memory in use.
       pace.work += memory.held / 16
       guard held > configuration.memory, let largest else { break }
       kill(largest, &turn)
@@ -70,7 +70,7 @@ extension ShellProcess {
     var held: Int
   }
 
-  /// What all hold together, and the one that holds the most; nil where none is left.
+  /// Returns the total memory use and the largest process, which is nil if no process is left.
   private func measured() -> (held: Int, largest: Part?) {
     var largest: Part?
     var held = 0
@@ -87,7 +87,7 @@ extension ShellProcess {
     return (held, largest)
   }
 
-  /// Ends a process as the kernel does. A shell that has more to do sees its applet's end and says so.
+  /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
   private mutating func kill(_ part: Part, _ turn: inout Turn) {
     guard var strand = strands.removeValue(part.strand) else { return }
     memory.hasKilled = true
@@ -104,7 +104,7 @@ extension ShellProcess {
 }
 
 extension Strand {
-  /// How many bytes the process itself holds, an applet in it aside.
+  /// The memory use of the process in bytes, excluding a running applet.
   var held: Int {
     frames.reduce(variables.held + (hasOwnPositional ? Strand.held(positional) : 0)) { $0 + $1.held }
   }
@@ -113,7 +113,7 @@ extension Strand {
 }
 
 extension Frame {
-  /// How many bytes the words and answers in it take.
+  /// The memory use in bytes of the strings in this frame.
   fileprivate var held: Int {
     switch self {
     case .expand(let expansion), .collect(_, _, let expansion): Strand.held(expansion.answers)
@@ -131,7 +131,7 @@ extension Frame {
 }
 
 extension Plumbing {
-  /// What has been written for a strand and is bounded by nothing else: the output of its substitutions, its here-documents.
+  /// Returns the bytes buffered for a task in unbounded pipes: command substitution output and here-documents.
   func held(for strand: Strand) -> Int {
     var readers = strand.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
     if strand.parent == nil, let input = strand.descriptors[0] { readers.append(input) }

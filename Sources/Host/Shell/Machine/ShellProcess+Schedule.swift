@@ -1,8 +1,8 @@
 import SimBase
 
-/// Who runs when: inputs wake strands, strands run until all wait.
+/// The shell's scheduler: inputs wake tasks, and tasks run until all are blocked.
 extension ShellProcess {
-  /// How many frames a strand takes before the next one has its turn.
+  /// The number of frames that a task executes before the next task runs.
   private static var slice: Int { 128 }
 
   mutating func take(_ input: ShellInput, _ turn: inout Turn) {
@@ -43,7 +43,7 @@ extension ShellProcess {
     settle(strand)
   }
 
-  /// Puts a strand that has run back, unless it has ended for good.
+  /// Returns a task to the table after it has run, unless it is a child that has ended.
   mutating func settle(_ strand: Strand) {
     if case .ended? = strand.wait, strand.processID != configuration.processID { return }
     strands[strand.processID] = strand
@@ -62,7 +62,7 @@ extension ShellProcess {
         strand.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
           let status = reap(children, &strand)
-          // The status of a `wait` for all is 0, whatever theirs were.
+          // `wait` without arguments returns 0, whatever the children's statuses were.
           strand.status = isForAll ? 0 : status
         }
         let used = run(&strand, &turn, limit: min(ShellProcess.slice, budget))
@@ -80,7 +80,7 @@ extension ShellProcess {
       if !signals.isEmpty { hasRun = true }
     }
     if !hasRun {
-      // Whoever waits for a moment or an input is no busy loop; a program that answers at once is not waited for.
+      // Blocking on a timer or on input resets the backoff, unless this instant has already used half the budget.
       if pace.frames < Bounds.frames / 2 && pace.work < configuration.work / 2 { cutsInARow = 0 }
       nextDeadline = firstAlarm
       return
@@ -89,7 +89,7 @@ extension ShellProcess {
     cutsInARow += 1
   }
 
-  /// The strands in the order of their numbers; after a cut for too much work, those first that it has kept waiting.
+  /// Returns the task IDs in run order: ascending, starting after the task that last exhausted the work budget.
   private mutating func takeOrder() -> [Int] {
     let order = strands.keys
     guard let first = firstInTurn else { return order }
@@ -111,7 +111,7 @@ extension ShellProcess {
   private func canRun(_ id: Int, at now: Instant) -> Bool {
     guard strands.contains(id) else { return false }
     func isRunning(_ child: Int) -> Bool { strands[existing: id].running.contains(child) }
-    // Lent, not copied: a shell may have thousands that wait.
+    // Borrow the task instead of copying it: a shell may have thousands of blocked tasks.
     return switch strands[existing: id].wait {
     case nil: true
     case .until(let alarm): alarm <= now
@@ -123,7 +123,7 @@ extension ShellProcess {
     }
   }
 
-  /// Runs a strand until it waits, ends or has had its share; how many frames that took.
+  /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
   private mutating func run(_ strand: inout Strand, _ turn: inout Turn, limit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
@@ -145,7 +145,7 @@ extension ShellProcess {
     return used
   }
 
-  /// Hands hungry programs what their standard input holds.
+  /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
   private mutating func feedPrograms(_ turn: inout Turn) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.isHungry {
@@ -186,7 +186,7 @@ extension ShellProcess {
     if let command = strand.traps[signal] {
       if command.isEmpty { return }
       strand.pendingSignals.append(signal)
-      // `wait` and `read` return at once; what runs in the foreground is waited for first.
+      // A trapped signal interrupts `wait` and `read`; a foreground command is allowed to finish first.
       switch strand.wait {
       case .waitBuiltin: strand.wait = nil
       case .readable where strand.frames.last.map({ if case .read = $0 { true } else { false } }) ?? false:
@@ -206,7 +206,7 @@ extension ShellProcess {
     die(of: signal, &strand, &turn)
   }
 
-  /// The program that has taken the place of the shell itself, by `exec` or as its last command, and so gets this signal.
+  /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
   public func successor(for signal: Int) -> ExternalID? {
     guard let strand = strands[configuration.processID], case .external(let id)? = strand.wait,
       strand.frames.allSatisfy(\.isSpent), strand.traps[signal] == nil
@@ -214,15 +214,15 @@ extension ShellProcess {
     return id
   }
 
-  /// Whether a program stands in the strand's place that handles signals: one that it was started as, that `exec` put
-  /// there, or that is a script's last command, for which a shell makes room as well.
+  /// Returns whether the task was replaced by a program that handles signals: as its initial command, by `exec`, or as
+  /// a script's last command.
   private func isMortal(_ strand: Strand) -> Bool {
     guard case .external? = strand.wait else { return false }
     let program = strand.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
     return configuration.mortalPrograms.contains(program) && strand.frames.allSatisfy(\.isSpent)
   }
 
-  /// A shell that somebody types at gives up its command at ^C, prompts anew, and ignores TERM.
+  /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
   private mutating func interrupt(_ signal: Int, above place: Int, _ strand: inout Strand, _ turn: inout Turn) {
     guard signal == Signal.interrupt else { return }
     if case .external(let id)? = strand.wait {
@@ -237,7 +237,7 @@ extension ShellProcess {
     if configuration.isTerminal { write([newlineByte], to: 1, &strand, &turn) }
   }
 
-  /// Runs the trap of a signal; what it does leaves `$?` alone.
+  /// Runs the trap for a signal, preserving `$?`.
   private mutating func handle(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
     guard let command = strand.traps[signal], !command.isEmpty else { return }
     let (commands, error) = ShellParser.script(command)
@@ -245,7 +245,7 @@ extension ShellProcess {
     strand.frames.append(.script(commands, next: 0, error: error))
   }
 
-  /// Ends a strand by a signal, and what it waits for with it.
+  /// Terminates a task with a signal, and sends the signal to its children and its external program.
   mutating func die(of signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
     if case .external(let id)? = strand.wait {
       externals[id.number] = nil
@@ -259,7 +259,7 @@ extension ShellProcess {
 
   // MARK: Children
 
-  /// Starts a strand below another, with these frames and these descriptors in place of the parent's.
+  /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
   mutating func spawn(
     below parent: inout Strand, _ frames: [Frame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
   ) -> Int {
@@ -274,14 +274,14 @@ extension ShellProcess {
     return child.processID
   }
 
-  /// The status of the last of these children, which have all ended.
+  /// Reaps children that have ended and returns the exit status of the last.
   mutating func reap(_ children: [Int], _ strand: inout Strand) -> Int {
     var status = 0
     for child in children { status = strand.ended.removeValue(child) ?? 127 }
     return status
   }
 
-  /// Has nothing more to do: runs the EXIT trap if there is one, then ends.
+  /// Runs the task's EXIT trap, if it has one, and then ends the task.
   mutating func leave(_ strand: inout Strand, _ turn: inout Turn) {
     if let command = strand.traps.removeValue(0), !command.isEmpty {
       let (commands, error) = ShellParser.script(command)
@@ -291,7 +291,7 @@ extension ShellProcess {
     finish(&strand, strand.status, &turn)
   }
 
-  /// Ends a strand: its descriptors close, its parent learns its status.
+  /// Ends a task: closes its descriptors and reports its exit status to its parent.
   mutating func finish(_ strand: inout Strand, _ status: Int, _ turn: inout Turn) {
     unwind(&strand, to: 0)
     strand.status = status
@@ -327,7 +327,7 @@ enum Signal {
     (13, "PIPE"), (14, "ALRM"), (15, "TERM"), (17, "CHLD"), (18, "CONT"), (19, "STOP"), (20, "TSTP"), (28, "WINCH"),
   ]
 
-  /// The signal of this name or number: `TERM`, `SIGTERM`, `15`.
+  /// Parses a signal name or number, such as `TERM`, `SIGTERM` or `15`.
   static func number(_ text: String) -> Int? {
     if let number = Int(text) { return (0...64).contains(number) ? number : nil }
     let upper = text.uppercased()
@@ -339,6 +339,6 @@ enum Signal {
 
   static let all = names.dropFirst()
 
-  /// Whether a process that does nothing about it ends by it.
+  /// Returns whether the default action of a signal terminates the process.
   static func isFatal(_ number: Int) -> Bool { ![0, 17, 18, 19, 20, 28].contains(number) }
 }

@@ -113,7 +113,7 @@ extension ShellProcess {
     case .bytes(let line):
       var more = read
       more.text += line
-      // Source: busybox `shell/shell_common.c` (`shell_builtin_read`): it steps over them.
+      // Source: busybox `shell/shell_common.c` (`shell_builtin_read`), which skips NUL bytes.
       more.text.removeAll { $0 == 0 }
       turn.work += Bounds.perLine + more.text.count
       let isWhole = line.last == newlineByte
@@ -129,7 +129,7 @@ extension ShellProcess {
     }
   }
 
-  /// Splits a line among the names; the last one takes the rest.
+  /// Splits a line into the variables of a `read` command; the last variable gets the remainder.
   func assign(_ read: ReadCommand, _ line: [UInt8], _ strand: inout Strand) {
     let separators = Array((strand.variables["IFS"] ?? " \t\n").utf8)
     func isBlank(_ byte: UInt8) -> Bool { separators.contains(byte) && (byte == 32 || byte == 9 || byte == 10) }

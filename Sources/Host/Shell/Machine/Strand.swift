@@ -2,22 +2,22 @@ import SimBase
 
 /// One process of a shell: the shell itself, a subshell, a pipeline's stage or a background job.
 ///
-/// What it still has to do is its stack of frames; its descriptors lead into the plumbing that all of them share.
+/// Its remaining work is a stack of frames. Its descriptors refer to the `OpenFileTable` that all tasks share.
 struct Strand: Sendable {
-  /// What a strand waits for.
+  /// The condition that a blocked task is waiting for.
   enum Wait: Sendable {
     case until(Instant)
-    /// An open file has something to read, or never will again.
+    /// Waits until an open file has data or reaches end of file.
     case readable(Int)
-    /// An open file takes more.
+    /// Waits until an open file accepts more data.
     case room(Int)
     case children([Int])
-    /// The same for `wait`, which a trapped signal interrupts.
+    /// Waits for children in the `wait` builtin, which a trapped signal interrupts.
     case waitBuiltin([Int], isForAll: Bool)
     case external(ExternalID)
-    /// A child, but no longer than this.
+    /// Waits for a child, with a deadline.
     case child(Int, until: Instant)
-    /// It has ended; only the first strand of a session stays.
+    /// The task has ended. Only the shell's main task stays in the table in this state.
     case ended
   }
 
@@ -27,52 +27,52 @@ struct Strand: Sendable {
     var traces = false
     var isGlobbing = true
     var failsInPipes = false
-    /// As bash does, and a plain shell does not.
+    /// Whether brace expansion is on, as in bash but not in a POSIX shell.
     var expandsBraces = false
 
-    /// `$-`.
+    /// The option letters that `$-` expands to.
     var flags: String {
       (exitsOnError ? "e" : "") + (isGlobbing ? "" : "f") + (failsOnUnset ? "u" : "") + (traces ? "x" : "")
     }
   }
 
   let processID: Int
-  /// `$$`: the shell that it belongs to, which a subshell shares.
+  /// The value of `$$`: the process ID of the shell, which its subshells share.
   var shellID: Int
-  /// The strand that started it; nil for the shell itself.
+  /// The parent task's process ID; nil for the shell itself.
   var parent: Int?
-  /// `$0`, which also opens its complaints.
+  /// The value of `$0`, which also prefixes error messages.
   var name: String
-  /// What `ps` shows of it.
+  /// The command line that `ps` shows.
   var title: String
   var frames: [Frame] = []
-  /// The filter at work. It stands here and not in its frame, so that what it has read grows in place.
+  /// The running filter applet. It is stored here instead of in its frame, so that its buffers are mutated in place.
   var filter: FilterRun?
   var wait: Wait?
   var variables: Variables
   var functions = Table<String, Command>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
-  /// Whether they are not those of its parent.
+  /// Whether the positional parameters were set by this task instead of inherited.
   private(set) var hasOwnPositional = true
   var directory: String
   var descriptors = Table<Int, Int>()
   var options = Options()
-  /// What `ulimit` shows otherwise than usual.
+  /// The `ulimit` values that differ from the defaults.
   var limits = Table<String, ProcessLimit>()
-  /// `$?`.
+  /// The value of `$?`.
   var status = 0
   var lastBackground: Int?
-  /// Background children that `wait` may still ask after, then their statuses.
+  /// The children that are still running; `ended` holds the exit statuses of those not yet reaped.
   var running: [Int] = []
   var ended = Table<Int, Int>()
-  /// Commands by signal; 0 is EXIT. An empty command ignores the signal.
+  /// Trap commands by signal number; 0 is EXIT. An empty command ignores the signal.
   var traps = Table<Int, String>()
   var pendingSignals: [Int] = []
-  /// Whether it runs within a condition, so that `set -e` does not apply.
+  /// Whether the task was started within a condition, so that `set -e` does not apply.
   var isTested = false
-  /// The status of the last command substitution, which a bare assignment takes over.
+  /// The status of the last command substitution, which becomes the status of an assignment-only command.
   var substitutionStatus: Int?
-  /// How far `getopts` has come within a word.
+  /// The position of `getopts` within a group of option letters.
   var optionPlace = 0
 
   init(processID: Int, parent: Int?, name: String, title: String, variables: Variables, directory: String) {
@@ -85,7 +85,7 @@ struct Strand: Sendable {
     self.directory = directory
   }
 
-  /// What a subshell starts as: a copy with nothing to do yet, no children and default traps.
+  /// Returns the initial state of a subshell: a copy with no frames, no children and default traps.
   func child(processID child: Int) -> Strand {
     var strand = Strand(
       processID: child, parent: processID, name: name, title: title, variables: variables.inherited,
@@ -104,7 +104,7 @@ struct Strand: Sendable {
     return strand
   }
 
-  /// Whether a failure now is somebody's condition, so that `set -e` looks away.
+  /// Whether the current command is being tested as a condition, so that `set -e` does not apply.
   var isInCondition: Bool { isTested || frames.contains(where: \.testsStatus) }
 
   var surroundings: Expander.Surroundings {
@@ -117,46 +117,46 @@ struct Strand: Sendable {
   func absolute(_ path: String) -> String { FileTree.absolute(path, from: directory) }
 }
 
-/// Something a strand has yet to do. The last frame is done first; it may put more above itself.
+/// A unit of pending work on a task's stack. The top frame runs first and may push more frames.
 enum Frame: Sendable {
   case begin(Command)
-  /// The commands of a script, then its error if its reading stopped at one.
+  /// Runs the commands of a script, then reports the syntax error at which parsing stopped, if any.
   case script([Command], next: Int, error: SyntaxError?)
   case sequence([Command], next: Int)
   case expand(Expansion)
-  /// A substitution runs; its output is read from here.
+  /// Waits for a command substitution and reads its output from `reader`.
   case collect(reader: Int, child: Int, Expansion)
   case negate
   /// The right side of `&&` or `||`.
   case then(Command, onSuccess: Bool)
-  /// The first clause's condition is being judged.
+  /// Chooses a branch of an `if` after the first clause's condition has run.
   case conditional(ArraySlice<Clause>, otherwise: Command?)
   case loopCondition(Loop, status: Int)
   case loopBody(Loop)
   case forEach(ForEach, values: [String], next: Int)
   case children([Int])
-  /// The child of `timeout`.
+  /// Waits for the child of `timeout` and signals it at the deadline.
   case limited(child: Int, until: Instant, signal: Int)
   case call(positional: [String], locals: [SavedVariable])
-  /// The end of a file that `.` reads: where `return` goes.
+  /// Marks the end of a sourced file, which is where `return` unwinds to.
   case sourced(positional: [String]?)
   case restoreDescriptors([SavedDescriptor])
   case restoreVariables([SavedVariable])
-  /// The strand's filter reads on.
+  /// Continues the task's filter applet.
   case filter
   /// `yes` prints these lines for ever.
   case yes([UInt8])
-  /// A command whose words are settled.
+  /// Runs a command whose arguments are fully expanded.
   case dispatch([String])
   case xargs(XargsRun)
   case read(ReadCommand)
   case interactive(pending: String, hasPrompted: Bool)
   /// Sets `$?`: after a trap, or before the end.
   case status(Int)
-  /// Ends the strand with `$?`.
+  /// Ends the task with the status in `$?`.
   case leave
 
-  /// Whether what runs above this frame is somebody's condition.
+  /// Whether this frame tests the exit status of the command that runs above it.
   var testsStatus: Bool {
     switch self {
     case .negate, .then, .conditional, .loopCondition: true
@@ -164,7 +164,7 @@ enum Frame: Sendable {
     }
   }
 
-  /// Whether nothing is left to do when what runs above this frame is done.
+  /// Whether this frame has no more commands to run after the frames above it.
   var isSpent: Bool {
     switch self {
     case .leave: true
@@ -174,7 +174,7 @@ enum Frame: Sendable {
     }
   }
 
-  /// The same, or only what a command has changed for itself is to be put back.
+  /// Whether this frame has no more commands to run, or only restores descriptors or variables.
   var onlyTidiesUp: Bool {
     switch self {
     case .restoreDescriptors, .restoreVariables: true
@@ -190,7 +190,7 @@ enum Frame: Sendable {
   }
 }
 
-/// Words on their way to becoming fields, with the answers that they have got so far.
+/// A word expansion in progress, with the command substitution results collected so far.
 struct Expansion: Sendable {
   enum Purpose: Sendable {
     case simple(SimpleCommand)
@@ -208,16 +208,16 @@ struct SavedVariable: Sendable {
   var variable: Variables.Variable?
 }
 
-/// A descriptor as it was before a redirection: the open file, or nothing.
+/// A file descriptor's open file before a redirection; `file` is nil if the descriptor was closed.
 struct SavedDescriptor: Sendable {
   var descriptor: Int
   var file: Int?
 }
 
-/// `read`, while its line is not there yet.
+/// A `read` builtin that is waiting for its line.
 struct ReadCommand: Sendable {
   var names: [String]
   var isRaw = false
-  /// The line so far: one that ends in a backslash goes on.
+  /// The line read so far. A trailing backslash continues it on the next line.
   var text: [UInt8] = []
 }

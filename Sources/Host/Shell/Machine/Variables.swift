@@ -7,27 +7,27 @@ struct Variables: Sendable {
     var value: String?
     var isExported = false
     var isReadOnly = false
-    /// The process that set it, counted from the first.
+    /// The subshell depth of the process that set the value.
     fileprivate var generation: Int32 = 0
 
-    /// Takes a value; how many more bytes this process holds for it.
+    /// Sets the value and returns the change in this process's memory use, in bytes.
     fileprivate mutating func take(_ value: String, in generation: Int32) -> Int {
       defer { (self.value, self.generation) = (value, generation) }
       return value.utf8.count - size(in: generation)
     }
 
-    /// How many bytes a process holds for it.
+    /// Returns the bytes that the value adds to a process's memory use; an inherited value counts as 0.
     fileprivate func size(in generation: Int32) -> Int { self.generation == generation ? value?.utf8.count ?? 0 : 0 }
   }
 
   private var table = Table<String, Variable>()
   private var generation: Int32 = 0
-  /// How many bytes the values have that were set in this process: what it has taken over from its parent is the parent's.
+  /// The total size in bytes of the values set in this process. Inherited values count towards the parent.
   private(set) var held = 0
 
   init() {}
 
-  /// Variables that are all exported: what a program is started with.
+  /// Creates variables from a program's initial environment; all are exported.
   init(exported: Table<String, String>) {
     generation = 1
     for (name, value) in exported { table[name] = Variable(value: value, isExported: true) }
@@ -38,7 +38,7 @@ struct Variables: Sendable {
 
   func isReadOnly(_ name: String) -> Bool { table[name]?.isReadOnly ?? false }
 
-  /// The same variables for a child.
+  /// A copy of the variables for a child process.
   var inherited: Variables {
     var variables = self
     variables.generation += 1
@@ -54,14 +54,14 @@ struct Variables: Sendable {
   mutating func unexport(_ name: String) { table.update(name) { $0.isExported = false } }
   mutating func makeReadOnly(_ name: String) { table[name, default: Variable()].isReadOnly = true }
 
-  /// What is known of a name, for putting it back as it was.
+  /// Returns a variable's value and flags, for a later `restore`.
   func saved(_ name: String) -> Variable? { table[name] }
   mutating func restore(_ name: String, _ variable: Variable?) {
     held += (variable?.size(in: generation) ?? 0) - (table[name]?.size(in: generation) ?? 0)
     table[name] = variable
   }
 
-  /// What a program that is started now finds in its environment.
+  /// The exported variables, which form the environment of a new program.
   var environment: Table<String, String> {
     Table(table.compactMap { entry in entry.value.isExported ? entry.value.value.map { (entry.key, $0) } : nil })
   }

@@ -1,16 +1,16 @@
 import SimBase
 
-/// `a{b,c}d` and `{1..5}`: one word made into several, before anything else in it is looked at.
+/// Expands braces, as in `a{b,c}d` and `{1..5}`, before any other expansion.
 ///
-/// A few letters may stand for more words than there is memory for, so what they make is counted on the way.
+/// A short pattern can expand to more than fits in memory, so the output size is checked as it grows.
 ///
-/// Source: GNU bash `braces.c`. busybox's ash has none; a shell that is started as bash does.
+/// Source: GNU bash `braces.c`. busybox ash has no brace expansion, so it is enabled only for bash.
 struct BraceExpansion {
-  /// The words would take more bytes than there are.
+  /// The expansion would exceed the memory limit.
   struct TooLarge: Error {}
 
   fileprivate enum Element {
-    /// A letter outside of quotes.
+    /// An unquoted character.
     case plain(Character)
     case part(WordPart)
 
@@ -18,14 +18,14 @@ struct BraceExpansion {
   }
 
   private let elements: [Element]
-  /// Where the brace that opens at a place closes; nil at all other places, and where it never does.
+  /// For each opening brace, the index of its closing brace; nil for unmatched braces and all other elements.
   private let ends: [Int?]
   private var bytesLeft: Int
 
-  /// How deep braces may stand in braces; what is deeper stands for itself.
+  /// The maximum nesting depth of braces; deeper braces are literal.
   private static var depth: Int { 100 }
 
-  /// The words that a word stands for; nil if it has no braces that count.
+  /// Returns the words that a word expands to, or nil if it has no unquoted brace.
   static func words(of word: Word, memory: Int) throws(TooLarge) -> [Word]? {
     guard word.parts.contains(where: { if case .text(let text, false) = $0 { text.contains("{") } else { false } })
     else { return nil }
@@ -87,7 +87,7 @@ struct BraceExpansion {
     if bytesLeft < 0 { throw TooLarge() }
   }
 
-  /// What stands between two braces: a list, or a sequence; nil for anything else.
+  /// Expands the list or sequence between two braces. Returns nil if it is neither.
   private mutating func alternatives(in range: Range<Int>, depth: Int) throws(TooLarge) -> [Word]? {
     var pieces: [Range<Int>] = []
     var start = range.lowerBound
@@ -106,14 +106,14 @@ struct BraceExpansion {
     return words
   }
 
-  /// `1..5`, `05..1`, `a..e`, each perhaps with a step behind; nil for anything else.
+  /// Expands a sequence such as `1..5`, `05..1` or `a..e`, with an optional step. Returns nil for other text.
   private mutating func sequence(_ elements: ArraySlice<Element>) throws(TooLarge) -> [Word]? {
     var text = ""
     for element in elements {
       guard let character = element.character else { return nil }
       text.append(character)
     }
-    // Two dots stand between the parts: between two dots is nothing.
+    // The separator is `..`, so every second component must be empty.
     let split = text.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     guard split.count == 3 || split.count == 5,
       stride(from: 1, to: split.count, by: 2).allSatisfy({ split[$0].isEmpty })
@@ -159,7 +159,7 @@ struct BraceExpansion {
 }
 
 extension Word {
-  /// A word of these elements, letters in a row as one text: patterns are looked for in whole texts.
+  /// Builds a word, merging adjacent characters into one text part so that glob patterns are recognised.
   fileprivate init(_ elements: ArraySlice<BraceExpansion.Element>) {
     var run = ""
     for element in elements {

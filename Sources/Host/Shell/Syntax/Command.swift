@@ -1,4 +1,4 @@
-/// A command of the shell's language, parsed.
+/// A parsed shell command.
 indirect enum Command: Sendable {
   case simple(SimpleCommand)
   case pipeline([Command], isNegated: Bool)
@@ -15,7 +15,7 @@ indirect enum Command: Sendable {
   case redirected(Command, [Redirection])
 }
 
-/// Assignments, words and redirections: what most commands are.
+/// A POSIX simple command: assignments, words and redirections.
 struct SimpleCommand: Sendable {
   var assignments: [Assignment] = []
   var words: [Word] = []
@@ -28,20 +28,20 @@ struct Assignment: Sendable {
   var value: Word
 }
 
-/// `if` or `elif` with what follows its `then`.
+/// An `if` or `elif` condition with its `then` body.
 struct Clause: Sendable {
   var condition: Command
   var body: Command
 }
 
-/// `while` or `until`.
+/// A `while` or `until` loop.
 struct Loop: Sendable {
   var condition: Command
   var body: Command
   var isUntil: Bool
 }
 
-/// `for name in words`; without words, over the positional parameters.
+/// A `for name in words` loop. Without words, it iterates over the positional parameters.
 struct ForEach: Sendable {
   var name: String
   var words: [Word]?
@@ -54,7 +54,7 @@ struct Case: Sendable {
   var body: Command?
 }
 
-/// Where a descriptor of a command leads.
+/// A redirection of one of a command's file descriptors.
 struct Redirection: Sendable {
   enum Kind: Sendable {
     case read, write, append, readWrite
@@ -73,7 +73,7 @@ struct Redirection: Sendable {
 struct Word: Sendable {
   var parts: [WordPart] = []
 
-  /// The text of a word that stands for itself alone, as most do; nil for others.
+  /// The word's text if it needs no expansion, as is usual; otherwise nil.
   var plainText: String? {
     guard parts.count == 1, case .text(let text, let isQuoted) = parts[0] else { return nil }
     return isQuoted || !text.utf8.contains(where: { "*?[{".utf8.contains($0) }) ? text : nil
@@ -100,12 +100,12 @@ indirect enum WordPart: Sendable {
   case tilde(String)
 }
 
-/// `$name` or `${name…}`.
+/// A parameter expansion, `$name` or `${name…}`.
 struct Parameter: Sendable {
   enum Operation: Sendable {
     case plain
     case length
-    /// `${x:-w}`; without the colon an empty value counts as one.
+    /// `${x:-w}`; without the colon, an empty value counts as set.
     case orElse(Word, colon: Bool)
     case orAssign(Word, colon: Bool)
     case orFail(Word, colon: Bool)
@@ -119,10 +119,10 @@ struct Parameter: Sendable {
   var operation: Operation
 }
 
-/// Why a text is no command.
+/// A syntax error in a shell script.
 struct SyntaxError: Error, Sendable {
-  /// What the shell says after `syntax error: `.
+  /// The text that the shell prints after `syntax error: `.
   var message: String
-  /// Whether more text could mend it: an interactive shell then asks for another line.
+  /// Whether more input could complete the command, in which case an interactive shell asks for another line.
   var isIncomplete = false
 }

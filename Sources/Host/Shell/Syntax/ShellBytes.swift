@@ -1,4 +1,4 @@
-// What single bytes are to a shell's grammar.
+// Character classes of the shell grammar.
 
 let newlineByte = UInt8(ascii: "\n")
 

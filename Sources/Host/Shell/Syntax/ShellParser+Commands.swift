@@ -1,6 +1,6 @@
 import SimBase
 
-/// A single command: compound, a function's definition, or simple.
+/// Parses a single command: a compound command, a function definition or a simple command.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.9.
 extension ShellParser {
@@ -126,7 +126,7 @@ extension ShellParser {
     return .choice(subject, cases)
   }
 
-  /// `name() body`; nil where no function's definition stands.
+  /// Parses a function definition, `name() body`. Returns nil if none starts here.
   private mutating func function() throws(SyntaxError) -> Command? {
     let start = at
     if reserved == "function" {

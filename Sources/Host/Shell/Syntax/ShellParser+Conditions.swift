@@ -1,13 +1,13 @@
 import SimBase
 
-/// `[[ … ]]`, `(( … ))` and `for (( … ))`: what bash has beyond POSIX, read as the plain commands that they stand for.
+/// Parses bash's `[[ … ]]`, `(( … ))` and `for (( … ))` by translating them to POSIX commands.
 ///
-/// Within `[[ ]]` words are neither split nor looked up as paths, `==` and `!=` compare with a pattern and `=~` with a
-/// regular expression; so a comparison is a `case`, and everything else a `[` over quoted words.
+/// Within `[[ ]]` there is no field splitting or globbing, `==` and `!=` match a pattern, and `=~` matches a regular
+/// expression. A pattern comparison therefore becomes a `case`, and everything else a `[` with quoted words.
 ///
 /// Source: GNU bash `parse.y` (`cond_expr`); **Differs from bash:** `=~` leaves no `BASH_REMATCH`.
 extension ShellParser {
-  /// `[[ … ]]`, which begins here.
+  /// Parses the `[[ … ]]` at the current position.
   mutating func condition() throws(SyntaxError) -> Command {
     at += 2
     let tree = try anyOf()
@@ -74,14 +74,14 @@ extension ShellParser {
     }
   }
 
-  /// The next word before the end of the condition or one of its signs; nil where none stands.
+  /// Parses the next word of a condition. Returns nil at `]]` or at an operator.
   private mutating func operand() throws(SyntaxError) -> Word? {
     skipConditionBlanks()
     if standsCondition("]]") { return nil }
     return try word()
   }
 
-  /// A word in which parentheses and bars are letters.
+  /// Parses the right side of `=~`, in which parentheses and `|` are literal characters.
   private mutating func regularExpression() throws(SyntaxError) -> Word {
     skipConditionBlanks()
     var end = at
@@ -95,7 +95,7 @@ extension ShellParser {
       end += byte == UInt8(ascii: "\\") ? 2 : 1
     }
     end = min(end, bytes.count)
-    // Backslashes are the expression's own; `$` and quotes are the shell's.
+    // Backslashes belong to the regular expression; the shell handles `$` and quotes.
     let doubled = bytes[at..<end].flatMap { $0 == UInt8(ascii: "\\") ? [$0, $0] : [$0] }
     var inner = inner(doubled.filter { $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\"") })
     at = end
@@ -128,16 +128,15 @@ extension ShellParser {
 
   // MARK: Arithmetic commands
 
-  /// `((…))`, which begins here; nil where the parentheses are two subshells.
+  /// Parses `((…))`. Returns nil if the parentheses are two nested subshells.
   mutating func arithmeticCommand() throws(SyntaxError) -> Command? {
     guard let text = takeDoubleParentheses() else { return nil }
     return isNotZero(try sum(text))
   }
 
-  /// `for ((first; while; then))`, whose head begins here; nil where none does.
+  /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
   ///
-  /// What is done after each round stands before every look at the condition but the first, so that `continue` does not
-  /// pass it by.
+  /// The step runs before every test of the condition except the first, so that `continue` does not skip it.
   mutating func countingLoop(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError) -> Command? {
     let start = at
     guard let text = takeDoubleParentheses() else { return nil }
@@ -165,10 +164,10 @@ extension ShellParser {
 }
 
 extension Word {
-  /// A word of one plain text.
+  /// Creates a word with one unquoted text part.
   fileprivate init(text: String) { parts = [.text(text, isQuoted: false)] }
 
-  /// The word as within double quotes: what it expands to stays whole.
+  /// The word as if in double quotes, so that its expansion is not split.
   fileprivate var quoted: Word {
     Word(
       parts: parts.map { part in

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Redirections, here-documents among them.
+/// Parses redirections, including here-documents.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.7.
 extension ShellParser {
@@ -65,7 +65,7 @@ extension ShellParser {
     var body: [UInt8] = []
     while true {
       if line >= bytes.count {
-        // A document that the end of the text cuts off is accepted, as by ash, except where more lines may come.
+        // Like ash, accept a here-document that lacks its delimiter. An interactive shell asks for more lines.
         resumeAfterLine = bytes.count
         return try hereBody(body, isLiteral: isLiteral, isCutOff: true)
       }

@@ -1,10 +1,10 @@
 import SimBase
 
-/// Words: quotes, `$`, backquotes, and what stands within braces.
+/// Parses words, with their quotes, `$` expansions and backquotes.
 extension ShellParser {
   var isWordEnd: Bool { peek.map(isMeta) ?? true }
 
-  /// The next word, or nil where none stands.
+  /// Parses the next word. Returns nil if no word starts here.
   mutating func word(inAssignment: Bool = false) throws(SyntaxError) -> Word? {
     if !inAssignment { skipBlanks() }
     if isWordEnd { return nil }
@@ -22,7 +22,7 @@ extension ShellParser {
     at = end
   }
 
-  /// One piece of an unquoted stretch of a word.
+  /// Parses the next part of a word, outside double quotes.
   private mutating func part(_ parts: inout [WordPart]) throws(SyntaxError) {
     guard let byte = peek else { return }
     switch byte {
@@ -34,7 +34,7 @@ extension ShellParser {
     case UInt8(ascii: "\""):
       at += 1
       let inner = try quotedParts(until: UInt8(ascii: "\""))
-      // "" is a word of its own, though empty.
+      // "" is a word, although it is empty.
       parts += inner.isEmpty ? [.text("", isQuoted: true)] : inner
     case UInt8(ascii: "\\"):
       if peek(1) == newlineByte {
@@ -59,7 +59,7 @@ extension ShellParser {
     }
   }
 
-  /// The pieces between double quotes, the closing one taken; with nil, the pieces of a here-document up to its end.
+  /// Parses word parts up to and including the closing quote. With nil, parses to the end, as for a here-document.
   mutating func quotedParts(until end: UInt8?) throws(SyntaxError) -> [WordPart] {
     var parts: [WordPart] = []
     while let byte = peek {
@@ -92,7 +92,7 @@ extension ShellParser {
     parts.append(.text(String(decoding: bytes[start..<at], as: UTF8.self), isQuoted: isQuoted))
   }
 
-  /// One whole character, which may be several bytes.
+  /// Consumes one UTF-8 character, which may be several bytes.
   private mutating func takeCharacter() -> String {
     let start = at
     at += 1
@@ -100,7 +100,7 @@ extension ShellParser {
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
-  // MARK: Dollars
+  // MARK: Expansions
 
   private mutating func dollar(isQuoted: Bool) throws(SyntaxError) -> WordPart {
     try nested { (parser: inout ShellParser) throws(SyntaxError) in try parser.expansion(isQuoted: isQuoted) }
@@ -127,7 +127,7 @@ extension ShellParser {
     return .text("$", isQuoted: isQuoted)
   }
 
-  /// `$(…)`, its opening taken.
+  /// Parses a command substitution after its opening `$(`.
   private mutating func substitution(isQuoted: Bool) throws(SyntaxError) -> WordPart {
     var probe = self
     probe.skipBlanks()
@@ -140,14 +140,14 @@ extension ShellParser {
     return .command(body, isQuoted: isQuoted)
   }
 
-  /// `$((…))`; nil, and nothing taken, where the parentheses turn out to be a subshell in a substitution.
+  /// Parses `$((…))`. Returns nil and consumes nothing if it is really a subshell in a command substitution.
   private mutating func arithmetic(isQuoted: Bool) throws(SyntaxError) -> WordPart? {
     guard let sum = takeDoubleParentheses() else { return nil }
     var inner = inner(sum)
     return .arithmetic(Word(parts: try inner.quotedParts(until: nil)), isQuoted: isQuoted)
   }
 
-  /// What stands in the `((…))` that begins here; nil, and nothing taken, where none does or it ends otherwise.
+  /// Consumes `((…))` and returns its content. Returns nil and consumes nothing if there is no matching `))`.
   mutating func takeDoubleParentheses() -> [UInt8]? {
     guard peek == UInt8(ascii: "("), peek(1) == UInt8(ascii: "(") else { return nil }
     var depth = 0
@@ -185,7 +185,7 @@ extension ShellParser {
     return .command(.sequence(script.commands), isQuoted: isQuoted)
   }
 
-  /// `${…}`, its opening taken.
+  /// Parses a parameter expansion after its opening `${`.
   private mutating func braced(isQuoted: Bool) throws(SyntaxError) -> Parameter {
     if peek == UInt8(ascii: "#"), peek(1) != UInt8(ascii: "}") {
       at += 1
@@ -251,8 +251,7 @@ extension ShellParser {
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
-  /// A word up to the closing brace, or the other byte given, which is taken. Within double quotes a single quote is a
-  /// letter.
+  /// Parses a word up to and including `}` or `other`. Within double quotes, a single quote is a literal character.
   private mutating func bracedWord(
     alsoUntil other: UInt8? = nil, isQuoted: Bool = false
   ) throws(SyntaxError) -> Word {
@@ -276,7 +275,7 @@ extension ShellParser {
     throw unterminated()
   }
 
-  /// `$'…'`, its opening taken: backslash escapes as in C.
+  /// Parses an ANSI-C quoted string after its opening `$'`.
   private mutating func ansiQuoted() throws(SyntaxError) -> String {
     let start = at
     while let byte = peek, byte != UInt8(ascii: "'") { at += byte == UInt8(ascii: "\\") ? 2 : 1 }

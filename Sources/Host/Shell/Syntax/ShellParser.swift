@@ -1,21 +1,20 @@
 import SimBase
 
-/// Reads a script: recursive descent over its bytes, with no token list in between.
+/// A recursive-descent parser for shell scripts, which works on bytes without a separate lexer.
 ///
-/// The shell's language has no fixed tokens: what a word is depends on where it stands. So the parser skips blanks,
-/// looks at the next byte and decides. Here-documents are read the moment their `<<` is met, from the line after the
-/// current one; `resumeAfterLine` then says where the next line really begins.
+/// Shell tokens depend on context, so the parser skips blanks and decides from the next byte. A here-document is read as
+/// soon as its `<<` is found, starting on the following line; `resumeAfterLine` records where the script continues.
 ///
-/// Here are lists and pipelines, and the small steps of all parts; `+Commands` reads one command, `+Words` a word,
-/// `+Redirections` what goes where, `+Conditions` what only bash has.
+/// This file has lists, pipelines and shared helpers. `+Commands`, `+Words` and `+Redirections` parse those constructs,
+/// and `+Conditions` parses bash extensions.
 ///
-/// Source: POSIX.1-2017, Shell & Utilities, §2.10 (grammar); busybox ash for the words of its errors.
+/// Source: POSIX.1-2017, Shell & Utilities, §2.10 (grammar); busybox ash for the error messages.
 struct ShellParser {
   let bytes: [UInt8]
   var at: Int
-  /// Where reading goes on after the current line, if here-documents stood below it.
+  /// The offset at which parsing resumes after the current line, if here-documents follow that line.
   var resumeAfterLine: Int?
-  /// How many commands and expansions the present place is within.
+  /// The current nesting depth of commands and expansions.
   private var depth = 0
   /// Whether the last here-document met the end of the text before its delimiter.
   var hasOpenHereDocument = false
@@ -27,7 +26,7 @@ struct ShellParser {
     at = start
   }
 
-  /// The complete commands of a script, and what stopped the reading if it was an error.
+  /// Parses a script. Returns its complete commands, and the syntax error at which parsing stopped, if any.
   static func script(_ text: String) -> (commands: [Command], error: SyntaxError?) {
     var parser = ShellParser(text)
     var commands: [Command] = []
@@ -39,14 +38,14 @@ struct ShellParser {
     }
   }
 
-  /// Whether a here-document of the script lacks its end: a person who types it has more to say.
+  /// Returns whether the script ends in an unterminated here-document, so that more input is needed.
   static func endsInHereDocument(_ text: String) -> Bool {
     var parser = ShellParser(text)
     while (try? parser.completeCommand()) != nil {}
     return parser.hasOpenHereDocument
   }
 
-  /// The next complete command, up to the end of its line; nil at the end of the text.
+  /// Parses the next complete command, up to the end of its line. Returns nil at the end of the text.
   mutating func completeCommand() throws(SyntaxError) -> Command? {
     try skipLines()
     if isAtEnd { return nil }
@@ -84,7 +83,7 @@ struct ShellParser {
     }
   }
 
-  /// Commands up to one of these reserved words, or up to `)` or `;;` where those may end it.
+  /// Parses commands up to one of the terminators, which are reserved words, `)` or `;;`.
   mutating func list(until ends: [String]) throws(SyntaxError) -> Command {
     var items: [Command] = []
     while true {
@@ -148,7 +147,7 @@ struct ShellParser {
       guard peek == UInt8(ascii: "|"), peek(1) != UInt8(ascii: "|") else { break }
       at += 1
       if peek == UInt8(ascii: "&") {
-        // `|&` sends standard error along.
+        // `|&` also pipes standard error.
         at += 1
         let both = Redirection(
           descriptor: 2, kind: .duplicate, target: Word(parts: [.text("1", isQuoted: false)]))
@@ -162,14 +161,14 @@ struct ShellParser {
 
   // MARK: Depth
 
-  /// Commands in commands are read by functions in functions, and those need more stack than a long line of brackets deserves.
+  /// The nesting limit, which keeps the recursive parser from overflowing the stack.
   private static var mostDepth: Int { 100 }
-  /// How many commands `&&` and `||` may join: each is a level of the tree.
+  /// The maximum number of commands joined by `&&` and `||`; each adds a level to the syntax tree.
   static var longestChain: Int { 1_000 }
 
   static let tooDeep = SyntaxError(message: "commands nested too deeply")
 
-  /// Reads something that may have its like within itself.
+  /// Runs a recursive parsing step, enforcing the nesting limit.
   mutating func nested<Result>(
     _ read: (inout ShellParser) throws(SyntaxError) -> Result
   ) throws(SyntaxError) -> Result {
@@ -179,20 +178,20 @@ struct ShellParser {
     return try read(&self)
   }
 
-  /// A parser for a part of the text that has been cut out: it is as deep as the place where that stood.
+  /// Returns a parser for an extracted part of the text, which inherits the current nesting depth.
   func inner(_ bytes: [UInt8]) -> ShellParser {
     var parser = ShellParser(bytes)
     parser.depth = depth
     return parser
   }
 
-  // MARK: Small steps
+  // MARK: Scanning
 
   var isAtEnd: Bool { at >= bytes.count }
   var peek: UInt8? { at < bytes.count ? bytes[at] : nil }
   func peek(_ ahead: Int) -> UInt8? { at + ahead < bytes.count ? bytes[at + ahead] : nil }
 
-  /// Skips blanks, continued lines and comments: all that may stand between words.
+  /// Skips blanks, line continuations and comments.
   mutating func skipBlanks() {
     while let byte = peek {
       if byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") || byte == UInt8(ascii: "\r") {
@@ -223,7 +222,7 @@ struct ShellParser {
     }
   }
 
-  /// The reserved word that stands here, unquoted and whole; nil for anything else.
+  /// The unquoted reserved word at the current position, or nil if there is none.
   var reserved: String? {
     var end = at
     while end < bytes.count, end - at < 9, !isMeta(bytes[end]) {
@@ -254,7 +253,7 @@ struct ShellParser {
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
-  /// The error for what stands here.
+  /// Returns the syntax error for the token at the current position.
   func unexpected() -> SyntaxError {
     guard let byte = peek else { return incomplete(nil) }
     if byte == newlineByte { return SyntaxError(message: "unexpected newline") }

@@ -1,7 +1,7 @@
-/// What a text is to a shell, for those who collect one line by line.
+/// Questions about shell syntax, for callers that collect a script line by line.
 public enum ShellText {
-  /// Whether a script is whole: no quote, here-document, parenthesis or compound command is still open, and no
-  /// backslash ends it. One that is wrong in another way is whole.
+  /// Returns whether a script is complete: no quote, here-document, parenthesis or compound command is open, and it does
+  /// not end in a backslash. A script with any other syntax error counts as complete.
   public static func isWhole(_ script: String) -> Bool {
     let backslashes = script.reversed().prefix { $0 == "\\" }.count
     if backslashes % 2 == 1 { return false }
@@ -9,7 +9,7 @@ public enum ShellText {
     return !ShellParser.endsInHereDocument(script)
   }
 
-  /// The names of the commands that a shell runs itself, in the order of their bytes.
+  /// The names of all builtins and applets, sorted.
   public static let ownCommands: [String] =
     (Applet.names + Builtin.allCases.map(\.rawValue)).sorted()
 }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A moment as a calendar shows it: proleptic Gregorian, UTC.
+/// A date and time in UTC, in the proleptic Gregorian calendar.
 struct Calendar: Sendable {
   let unixSeconds: Int64
   let nanosecond: Int
@@ -8,7 +8,7 @@ struct Calendar: Sendable {
   let month: Int
   let day: Int
   let dayOfYear: Int
-  /// 0 is Sunday.
+  /// The day of the week; 0 is Sunday.
   let weekday: Int
   let hour: Int
   let minute: Int
@@ -42,7 +42,7 @@ struct Calendar: Sendable {
     "December",
   ]
 
-  /// The moment in the form that `strftime` would give it.
+  /// Formats the date and time as `strftime` does.
   func formatted(_ format: String) -> String {
     var text = ""
     var rest = format[...]
@@ -99,7 +99,7 @@ struct Calendar: Sendable {
   }
 }
 
-/// `date`.
+/// The `date` applet.
 enum DateApplet {
   static func start(_ call: inout Applet.Call) -> Applet.Start {
     var format = "%a %b %e %H:%M:%S %Z %Y"

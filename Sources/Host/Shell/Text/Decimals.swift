@@ -1,8 +1,8 @@
 import SimBase
 
-/// Decimal forms of binary fractions, exact and rounded half to even on the true value, as the C library prints them.
+/// Formats floating-point numbers as C's `printf` does, rounding the exact value half to even.
 enum Decimals {
-  /// The exact decimal digits of a number from 0 up: those before the point and those after it.
+  /// Returns the exact decimal digits of a non-negative number, before and after the point.
   private static func exact(_ value: Double) -> (whole: [UInt8], fraction: [UInt8]) {
     if value == 0 { return ([0], []) }
     var digits: [UInt8] = []  // least significant first
@@ -37,7 +37,7 @@ enum Decimals {
     }
   }
 
-  /// Cuts digits after `count`, rounding half to even; true when a one has to be carried out at the front.
+  /// Rounds to `count` digits, half to even. Returns true if a carry overflows the first digit.
   private static func round(_ digits: inout [UInt8], to count: Int) -> Bool {
     if digits.count <= count {
       digits += [UInt8](repeating: 0, count: count - digits.count)
@@ -71,7 +71,7 @@ enum Decimals {
     return text(digits[..<split]) + (precision > 0 ? "." + text(digits[split...]) : "")
   }
 
-  /// The first digits that matter and the power of ten of the first one.
+  /// Returns the first `count` significant digits and the decimal exponent of the first.
   private static func leading(_ value: Double, _ count: Int) -> (digits: [UInt8], exponent: Int) {
     let (whole, fraction) = exact(value)
     let all = whole + fraction
@@ -94,7 +94,7 @@ enum Decimals {
     return mantissa + (exponent < 0 ? "e-" : "e+") + (power.count < 2 ? "0" : "") + power
   }
 
-  /// `%g`: the shorter of the two forms, without trailing zeros.
+  /// Formats a number as `%g` does: fixed or scientific notation, without trailing zeros.
   static func general(_ value: Double, _ precision: Int) -> String {
     func trimmed(_ text: String) -> String {
       guard text.contains(".") else { return text }

@@ -1,6 +1,6 @@
 /// Backslash escapes as `echo -e`, `printf` and `$'…'` read them.
 enum Escapes {
-  /// The bytes with their escapes resolved; `isCut` tells that `\c` ended the text.
+  /// Resolves the backslash escapes in `raw`. `isCut` is true if `\c` ended the text.
   static func resolved(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {
     var bytes: [UInt8] = []
     var at = 0

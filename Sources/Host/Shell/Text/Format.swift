@@ -1,11 +1,11 @@
 import SimBase
 
-/// A `printf` format taken apart; `awk` uses it too.
+/// A parsed `printf` format string, also used by `awk`.
 struct Format: Sendable {
   enum Piece: Sendable {
     case text([UInt8])
     case conversion(Conversion)
-    /// `\c`: nothing after it counts.
+    /// The `\c` escape, which suppresses all further output.
     case cut
   }
 
@@ -24,7 +24,7 @@ struct Format: Sendable {
 
   private(set) var pieces: [Piece] = []
 
-  /// Takes a format apart; `awk` has resolved the escapes already.
+  /// Parses a format. `awk` turns `resolvesEscapes` off because its lexer has already resolved them.
   init(_ text: String, resolvesEscapes: Bool = true) {
     let bytes = Array(text.utf8)
     var at = 0
@@ -115,7 +115,7 @@ extension Format.Conversion {
     if value < 0 { isLeft = true }
   }
 
-  /// A precision below zero is none.
+  /// Sets the precision; a negative value means no precision.
   mutating func setPrecision(_ value: Int) { precision = value < 0 ? nil : min(value, 10_000) }
 
   func padded(_ bytes: [UInt8]) -> [UInt8] {
@@ -156,7 +156,7 @@ extension Format.Conversion {
     return padded(Array((sign + digits).utf8))
   }
 
-  /// `%f`, `%e` and `%g`.
+  /// Formats a number for `%f`, `%e` or `%g`.
   func fraction(_ value: Double) -> [UInt8] {
     let sign = value.sign == .minus && !value.isNaN ? "-" : hasPlus ? "+" : hasBlank ? " " : ""
     if value.isNaN { return padded(Array("nan".utf8)) }

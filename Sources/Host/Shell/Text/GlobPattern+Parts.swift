@@ -1,23 +1,23 @@
-/// Which part of a text fits a pattern: `${x#…}`, `${x%%…}`, `${x/…/…}`.
+/// Matches a pattern against part of a string, for `${x#…}`, `${x%%…}` and `${x/…/…}`.
 ///
-/// Trying every part by itself would take the square of the text's length, and a container may well cut a megabyte. So the
-/// pattern is walked along the text once, in all the places at the same time where it may stand.
+/// Trying each substring would take quadratic time, and a value may be a megabyte long. The pattern is therefore run as
+/// an NFA, in a single pass over the text.
 extension GlobPattern {
-  /// The text without the shortest or longest beginning that fits.
+  /// Returns the text without its shortest or longest matching prefix.
   func removedPrefix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
     guard let end = end(from: 0, in: bytes, longest: longest) else { return text }
     return String(decoding: bytes[end...], as: UTF8.self)
   }
 
-  /// The text without the shortest or longest end that fits.
+  /// Returns the text without its shortest or longest matching suffix.
   func removedSuffix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
     let start = starts(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
-  /// The text with the first, or every, longest stretch that fits replaced; nil if it would be too long.
+  /// Replaces the first longest match, or all of them. Returns nil if the result would exceed `limit` bytes.
   func replaced(in text: String, with other: String, all: Bool, atMost limit: Int) -> String? {
     let bytes = Array(text.utf8)
     let replacement = Array(other.utf8)
@@ -40,9 +40,9 @@ extension GlobPattern {
     return String(decoding: result + bytes[at...], as: UTF8.self)
   }
 
-  /// Where the shortest or longest stretch ends that begins at `start` and fits; nil if none does.
+  /// Returns the end of the shortest or longest match that begins at `start`, or nil if there is none.
   private func end(from start: Int, in bytes: [UInt8], longest: Bool) -> Int? {
-    // Place i: the pieces before the i-th have been met. `inside` says that the i-th is in the middle of a character.
+    // `ready[i]`: the pieces before piece i have matched. `inside[i]`: piece i is within a multi-byte character.
     var ready = [Bool](repeating: false, count: pieces.count + 1)
     var inside = ready
     ready[0] = true
@@ -59,7 +59,7 @@ extension GlobPattern {
       }
       guard let next else { break }
       var isAlive = false
-      // From the end, so that no place is read after it was written.
+      // Iterate backwards, so that no state is read after it was written.
       ready[pieces.count] = false
       for place in pieces.indices.reversed() {
         guard ready[place] else {
@@ -83,11 +83,11 @@ extension GlobPattern {
     return found
   }
 
-  /// For each place of the text, its end included, whether all from there on fits. With `stopsAtFirst` only the last such
-  /// place is told.
+  /// Returns, for each offset including the end, whether the suffix from there matches. With `stopsAtFirst`, only the
+  /// shortest matching suffix is marked.
   private func starts(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
-    // Place i: the pieces from the i-th on fit the text from here on. `beyond` is the same after the present character.
+    // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.
     var fits = [Bool](repeating: false, count: pieces.count + 1)
     var beyond = fits
     for at in (0...bytes.count).reversed() {

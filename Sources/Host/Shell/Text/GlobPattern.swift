@@ -1,6 +1,6 @@
 import SimBase
 
-/// A shell pattern: `*`, `?`, `[…]`, where quoted characters stand for themselves.
+/// A shell glob pattern with `*`, `?` and `[…]`. Quoted characters are literal.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.13.
 struct GlobPattern: Sendable {
@@ -13,7 +13,7 @@ struct GlobPattern: Sendable {
 
   var pieces: [Piece] = []
 
-  /// A pattern of texts, some of them quoted.
+  /// Creates a pattern from text segments, each quoted or unquoted.
   init(_ texts: [(text: String, isQuoted: Bool)]) {
     for (text, isQuoted) in texts {
       let bytes = Array(text.utf8)
@@ -21,18 +21,18 @@ struct GlobPattern: Sendable {
     }
   }
 
-  /// A pattern that nothing in is quoted.
+  /// Creates a pattern from unquoted text.
   init(_ text: String) { self.init([(text, false)]) }
 
-  /// Whether an unquoted text could be a pattern at all.
+  /// Returns whether the text contains `*`, `?` or `[`.
   static func isPattern(_ text: String) -> Bool { text.utf8.contains { $0 == 42 || $0 == 63 || $0 == 91 } }
 
-  /// Whether the whole text fits.
+  /// Returns whether the whole text matches the pattern.
   func matches(_ text: String) -> Bool { matches(Array(text.utf8)[...]) }
 
-  /// Whether all of these bytes fit.
+  /// Returns whether the whole byte sequence matches the pattern.
   func matches(_ bytes: ArraySlice<UInt8>) -> Bool {
-    // The classic walk: only the last star may need another try.
+    // The usual glob algorithm: only the most recent `*` needs backtracking.
     var piece = 0
     var at = bytes.startIndex
     var star: (piece: Int, at: Int)?
@@ -57,7 +57,7 @@ struct GlobPattern: Sendable {
     return true
   }
 
-  /// How many bytes the piece takes at this place; nil if it does not fit.
+  /// Returns the number of bytes that the piece matches at this offset, or nil if it does not match.
   private func width(of piece: Piece, _ bytes: ArraySlice<UInt8>, _ at: Int) -> Int? {
     switch piece {
     case .exactly(let byte): return bytes[at] == byte ? 1 : nil
@@ -89,16 +89,16 @@ struct GlobPattern: Sendable {
   }
 }
 
-/// How many bytes the UTF-8 character at this place has.
+/// Returns the length in bytes of the UTF-8 character at this offset.
 func characterWidth(_ bytes: ArraySlice<UInt8>, _ at: Int) -> Int {
   var end = at + 1
   if bytes[at] >= 0xC0 { while end < bytes.endIndex, bytes[end] & 0xC0 == 0x80 { end += 1 } }
   return end - at
 }
 
-/// Bracket expressions, as patterns and regular expressions share them.
+/// Parses bracket expressions, for both glob patterns and regular expressions.
 enum ByteClass {
-  /// Reads `…]` after its `[`; nil, and nothing taken, where no `]` follows.
+  /// Parses a bracket expression after its `[`. Returns nil and consumes nothing if there is no `]`.
   static func bracket(
     _ bytes: [UInt8], _ at: inout Int, negation: [UInt8]
   ) -> (ranges: [ClosedRange<UInt8>], isNegated: Bool)? {
@@ -128,7 +128,7 @@ enum ByteClass {
     return (ranges, isNegated)
   }
 
-  /// The bytes of a named class, `alpha` and its like.
+  /// Returns the byte ranges of a POSIX character class such as `alpha`.
   static func named(_ name: String) -> [ClosedRange<UInt8>] {
     switch name {
     case "alpha": [65...90, 97...122]

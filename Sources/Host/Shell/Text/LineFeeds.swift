@@ -1,6 +1,6 @@
-/// Finding line feeds eight bytes at a time: containers may print megabytes, and every one of them is looked through.
+/// Searches for line feeds eight bytes at a time, because containers may print megabytes and all of it is scanned.
 extension [UInt8] {
-  /// A byte's highest bit is set where that byte of eight is a line feed.
+  /// Returns a mask in which the high bit of each byte is set if that byte of `word` is a line feed.
   ///
   /// Source: Warren, *Hacker's Delight*, "Find First 0-Byte".
   private static func marks(_ word: UInt64) -> UInt64 {
@@ -9,7 +9,7 @@ extension [UInt8] {
     return ~(((other & low) &+ low) | other | low)
   }
 
-  /// Where the first line feed of a range stands; nil if there is none.
+  /// Returns the index of the first line feed in a range, or nil if there is none.
   public func firstLineFeed(in range: Range<Int>) -> Int? {
     withUnsafeBytes { bytes in
       var at = range.lowerBound
@@ -26,7 +26,7 @@ extension [UInt8] {
     }
   }
 
-  /// Where the last line feed of a range stands; nil if there is none.
+  /// Returns the index of the last line feed in a range, or nil if there is none.
   func lastLineFeed(in range: Range<Int>) -> Int? {
     withUnsafeBytes { bytes in
       var end = range.upperBound
@@ -43,7 +43,7 @@ extension [UInt8] {
     }
   }
 
-  /// How many line feeds there are.
+  /// The number of line feeds.
   var lineFeedCount: Int {
     withUnsafeBytes { bytes in
       var found = 0

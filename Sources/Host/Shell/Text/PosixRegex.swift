@@ -1,10 +1,10 @@
 import SimBase
 
-/// A regular expression as grep, sed, awk and expr know it: basic or extended, over the bytes of a line.
+/// A POSIX basic or extended regular expression over bytes, as used by grep, sed, awk and expr.
 ///
-/// It finds the leftmost match. Where the expression has alternatives it looks for the longest from there, as POSIX
-/// wants; elsewhere the greedy one is the longest. An expression is read into a tree, made into a `RegexProgram` and tried by a
-/// `RegexMatcher`; one that would try for too long is walked along the line in all its states at once.
+/// It finds the leftmost match. With alternatives it searches for the longest match there, as POSIX requires; otherwise
+/// the greedy match is the longest. An expression is parsed, compiled to a `RegexProgram` and run by `RegexMatcher`,
+/// which falls back from backtracking to NFA simulation if matching takes too long.
 ///
 /// Source: POSIX.1-2017, Base Definitions, chapter 9; `\+`, `\?`, `\|`, `\w`, `\s`, `\b`, `\<`, `\>` are GNU's.
 package struct PosixRegex: Sendable {
@@ -12,7 +12,7 @@ package struct PosixRegex: Sendable {
 
   struct Match: Sendable {
     var range: Range<Int>
-    /// The groups from the first on; nil for one that took no part.
+    /// The capture groups, starting with group 1; nil for a group that did not participate.
     var groups: [Range<Int>?]
 
     /// Group 0 is the whole match.
@@ -36,7 +36,7 @@ package struct PosixRegex: Sendable {
   private let program: RegexProgram
   var groupCount: Int { program.groupCount }
 
-  /// Reads an expression.
+  /// Compiles a regular expression.
   package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(Failure) {
     var reader = RegexReader(bytes: Array(text.utf8), isExtended: isExtended)
     let root = try reader.whole()
@@ -47,7 +47,7 @@ package struct PosixRegex: Sendable {
     self.program = program
   }
 
-  /// The expression that means this very text.
+  /// Creates a regular expression that matches the text literally.
   package init(literal text: String, ignoresCase: Bool = false) {
     program = RegexProgram(literal: Array(text.utf8), ignoresCase: ignoresCase)
   }
@@ -60,7 +60,7 @@ package struct PosixRegex: Sendable {
 
   package func matches(_ bytes: [UInt8]) -> Bool { firstMatch(in: bytes) != nil }
 
-  /// All matches from left to right; an empty one right after another match does not count.
+  /// Returns all matches from left to right, except an empty match directly after another match.
   func allMatches(in bytes: [UInt8]) -> [Match] {
     var matcher = RegexMatcher(program, bytes)
     var found: [Match] = []
@@ -79,7 +79,7 @@ package struct PosixRegex: Sendable {
   }
 }
 
-/// Reads the two notations.
+/// Parses basic and extended regular expressions.
 private struct RegexReader {
   let bytes: [UInt8]
   let isExtended: Bool
@@ -89,7 +89,7 @@ private struct RegexReader {
   private var depth = 0
   var hasBackReferences = false
 
-  /// How deep parentheses may stand in parentheses.
+  /// The maximum nesting depth of groups.
   private static var mostDepth: Int { 100 }
 
   init(bytes: [UInt8], isExtended: Bool) {
@@ -103,7 +103,7 @@ private struct RegexReader {
     return node
   }
 
-  /// Whether an operator stands here: bare in extended expressions, after a backslash in basic ones.
+  /// Returns whether this operator comes next: bare in extended syntax, or after a backslash in basic syntax.
   private func stands(_ sign: Character) -> Bool {
     guard let byte = sign.asciiValue else { return false }
     if isExtended { return at < bytes.count && bytes[at] == byte }
@@ -157,7 +157,7 @@ private struct RegexReader {
     return node
   }
 
-  /// `{2,5}`; nil, and nothing taken, where the brace is only a brace.
+  /// Parses an interval such as `{2,5}`. Returns nil and consumes nothing if the brace is a literal.
   private mutating func bounds() throws(PosixRegex.Failure) -> (Int, Int?)? {
     let start = at
     _ = take("{")

@@ -1,10 +1,9 @@
-/// Tries an expression on a line.
+/// Matches a compiled regular expression against a line.
 ///
-/// At each place it follows one way after the other: what a step could also have done waits on a list. That is quick for almost
-/// all expressions, and endless for a few. When it has taken too long, the expression's states are walked along the line
-/// together instead, which takes a time that is known, and says only where the match is.
+/// It backtracks with an explicit stack, which is fast for almost all expressions and exponential for a few. When its step
+/// limit is exceeded, it falls back to NFA simulation, which takes bounded time but finds only the range of the match.
 struct RegexMatcher {
-  /// Something to go back to: another way, a shorter run, or a value that has to be put back on the way there.
+  /// A backtracking point: an alternative, a shorter repetition, or a saved value to restore.
   private enum Choice {
     case way(step: Int, at: Int)
     case run(step: Int, from: Int, to: Int)
@@ -21,7 +20,7 @@ struct RegexMatcher {
   private var opened: [Int]
   private var groups: [Range<Int>?]
   private var marks: [Int]
-  /// How many steps may be taken still before the other way of searching is the better one.
+  /// The number of backtracking steps left before falling back to NFA simulation.
   private var patience = 0
 
   private static var patienceForALine: Int { 50_000 }
@@ -52,9 +51,9 @@ struct RegexMatcher {
     return nil
   }
 
-  /// Finds the match by walking all states together, then its groups, which are easy to find between known ends.
+  /// Finds the match by NFA simulation, then finds its groups by backtracking between the known ends.
   private mutating func search(from start: Int) -> PosixRegex.Match? {
-    // What an earlier group has taken is no state.
+    // An NFA cannot match back-references.
     if program.hasBackReferences { return nil }
     var walk = RegexWalk(program, bytes)
     guard let range = walk.firstMatch(from: start) else { return nil }
@@ -65,7 +64,7 @@ struct RegexMatcher {
     return PosixRegex.Match(range: range, groups: Array(repeating: nil, count: program.groupCount))
   }
 
-  /// The match that starts here: the first that is found, the longest where that is wanted, or the one with a known end.
+  /// Returns a match at `start`: the first found, the longest if that is required, or one that ends at `wanted`.
   private mutating func match(_ start: Int, endingAt wanted: Int?) -> Outcome {
     choices.removeAll(keepingCapacity: true)
     for place in groups.indices { groups[place] = nil }
@@ -88,7 +87,7 @@ struct RegexMatcher {
     return best.map { .match($0) } ?? .none
   }
 
-  /// Takes a step; false where it leads nowhere, or at the end.
+  /// Executes one instruction. Returns false if it fails or is the end of the program.
   private mutating func take(_ step: inout Int, _ at: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):
@@ -128,7 +127,7 @@ struct RegexMatcher {
     return true
   }
 
-  /// Goes back to the last choice; false if none is left.
+  /// Returns to the most recent backtracking point. Returns false if none is left.
   private mutating func goBack(_ step: inout Int, _ at: inout Int) -> Bool {
     while let choice = choices.popLast() {
       switch choice {
@@ -136,7 +135,7 @@ struct RegexMatcher {
         (step, at) = (other, place)
         return true
       case .run(let next, let from, let to):
-        // One character less.
+        // Shorten the repetition by one character.
         var end = to - 1
         while end > from, bytes[end] & 0xC0 == 0x80 { end -= 1 }
         if bytes[end] & 0xC0 != 0xC0 { end = to - 1 }
@@ -153,7 +152,7 @@ struct RegexMatcher {
 }
 
 extension RegexProgram {
-  /// How many bytes a character has here that fits; nil if none does.
+  /// Returns the byte length of the character at `at` if it matches, or nil otherwise.
   func width(of single: Single, _ bytes: [UInt8], _ at: Int) -> Int? {
     guard at < bytes.count else { return nil }
     let byte = bytes[at]
@@ -166,7 +165,7 @@ extension RegexProgram {
     }
   }
 
-  /// Whether a condition on a place holds.
+  /// Returns whether an anchor or word boundary assertion holds at this offset.
   func holds(_ step: Step, _ bytes: [UInt8], _ at: Int) -> Bool {
     func isWord(_ place: Int) -> Bool { place >= 0 && place < bytes.count && isNameByte(bytes[place]) }
     return switch step {
@@ -178,7 +177,7 @@ extension RegexProgram {
     }
   }
 
-  /// The letter in the other case.
+  /// Swaps the case of an ASCII letter.
   private func swapped(_ byte: UInt8) -> UInt8 {
     (65...90).contains(byte) ? byte + 32 : (97...122).contains(byte) ? byte - 32 : byte
   }

@@ -1,9 +1,8 @@
-/// A regular expression as a list of steps, for a matcher that keeps what it has yet to try on a list of its own.
+/// A regular expression compiled to instructions, for a matcher with an explicit backtracking stack.
 ///
-/// Trees are followed by functions that call each other, and a line of some ten thousand bytes then needs more stack than a
-/// thread has. Here a long line only makes a list longer.
+/// A recursive matcher would overflow the thread's stack on a line of some ten thousand bytes.
 struct RegexProgram: Sendable {
-  /// What one character has to be.
+  /// A test that matches a single character.
   enum Single: Sendable {
     case byte(UInt8)
     case any
@@ -12,16 +11,16 @@ struct RegexProgram: Sendable {
 
   enum Step: Sendable {
     case single(Single)
-    /// As many as there are; fewer if the rest wants it so.
+    /// A greedy repetition of a single-character test.
     case run(Single)
     case lineStart, lineEnd, wordStart, wordEnd, wordEdge
     case open(Int)
     case close(Int)
     case again(Int)
-    /// The first way, and if that leads nowhere the second.
+    /// Tries the first target, and backtracks to the second.
     case split(Int, Int)
     case jump(Int)
-    /// Notes where a round begins; `moved` gives up one that has taken nothing and would go on for ever.
+    /// Records where an iteration starts; `moved` rejects an iteration that consumed nothing and would loop forever.
     case mark(Int)
     case moved(Int)
     case end
@@ -33,10 +32,10 @@ struct RegexProgram: Sendable {
   let ignoresCase: Bool
   var wantsLongest = false
   var hasBackReferences = false
-  /// The byte with which every match begins, where there is one: most places of a line are then passed over.
+  /// The byte that every match starts with, if there is one. It lets the search skip most offsets.
   private(set) var firstByte: UInt8?
 
-  /// Rounds are written out, so a few digits could ask for millions of steps.
+  /// The maximum program size. Counted repetitions are unrolled, so a short pattern could need millions of steps.
   private static var mostSteps: Int { 20_000 }
 
   init(groupCount: Int, ignoresCase: Bool) {

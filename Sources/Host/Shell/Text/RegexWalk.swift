@@ -1,14 +1,13 @@
-/// Walks all states of an expression along a line together: the time that it takes is the line's length times the number of
-/// steps, whatever the expression.
+/// Matches a regular expression by NFA simulation, in time proportional to line length times program size.
 ///
-/// Source: Thompson, "Regular Expression Search Algorithm", 1968; leftmost and longest by keeping with each state where the
-/// match began.
+/// Source: Thompson, "Regular Expression Search Algorithm", 1968. Each state stores where its match began, which gives
+/// the leftmost-longest match.
 struct RegexWalk {
   private let program: RegexProgram
   private let bytes: [UInt8]
-  /// For each step the earliest start of a match that has come so far; `Int.max` for none.
+  /// For each instruction, the earliest start of a match that has reached it; `Int.max` if none has.
   private var present: [Int]
-  /// The same for steps that will be reached when the present character is over.
+  /// Like `present`, for instructions that will be reached after the current multi-byte character.
   private var inside: [Int]
   private var open: [(step: Int, start: Int)] = []
 
@@ -23,7 +22,7 @@ struct RegexWalk {
   mutating func firstMatch(from start: Int) -> Range<Int>? {
     var best: Range<Int>?
     for at in start...bytes.count {
-      // A character is over where the next byte does not belong to it.
+      // A character ends where the next byte is not a UTF-8 continuation byte.
       if at == bytes.count || bytes[at] & 0xC0 != 0x80 {
         for step in inside.indices where inside[step] != .max {
           reach(step, inside[step], at)
@@ -41,7 +40,7 @@ struct RegexWalk {
     return best
   }
 
-  /// Marks a step as reached, and those that follow from it without a byte.
+  /// Adds a state and its epsilon closure to the active set.
   private mutating func reach(_ step: Int, _ start: Int, _ at: Int) {
     open.append((step, start))
     while let (step, start) = open.popLast() {
@@ -58,7 +57,7 @@ struct RegexWalk {
     }
   }
 
-  /// Takes a byte; whether a match can still come of it that begins no later than the best.
+  /// Consumes one byte. Returns whether a match that starts no later than `limit` is still possible.
   private mutating func move(over at: Int, notAfter limit: Int) -> Bool {
     var isAlive = false
     let before = present
