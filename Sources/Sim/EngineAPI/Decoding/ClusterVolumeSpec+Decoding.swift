@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 
 extension ClusterVolumeSpec {
-  /// A cluster volume's spec without name and driver, which stand beside it. Words that Docker does not know count as
-  /// their defaults.
+  /// Decodes a cluster volume's spec, except for the name and driver, which are sibling fields in the request. Unknown
+  /// enum values fall back to their defaults.
   ///
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`volumeSpecToGRPC`).
   init(_ fields: JSONFields) throws(DecodingFault) {

@@ -3,13 +3,13 @@ import EngineTypes
 import SimBase
 import Workloads
 
-// What clients of earlier versions of the API mean, and what those of later ones may not say any more.
+// API version compatibility: migrates the fields that older clients send, and rejects those that newer versions forbid.
 //
 // Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`, `handleVolumeDriverBC`,
 // `handleMACAddressBC`, `handleSysctlBC`, `epConfigForNetMode`).
 
 extension ContainerCreation {
-  /// A container could begin on one network only, and no network came before another.
+  /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before 1.48).
   mutating func takeNetworksOfEarlierVersions(_ version: APIVersion) throws(DecodingFault) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
@@ -21,12 +21,12 @@ extension ContainerCreation {
     }
   }
 
-  /// A hardware address that is the container's is one for its first network: older clients send it so, newer ones are told
-  /// to name the network.
+  /// Moves a container-wide MAC address to the container's main network. Older clients send the address this way; for
+  /// newer clients, returns a deprecation warning.
   mutating func giveAddress(_ address: String, for version: APIVersion) throws(DecodingFault) -> String? {
     let isOld = version < APIVersion("1.44")
     if address.isEmpty {
-      // An old engine would not have looked at those of networks.
+      // Older engines ignored per-network MAC addresses.
       if isOld { for place in spec.networks.indices { spec.networks[place].settings?.macAddress = nil } }
       return nil
     }
@@ -46,12 +46,13 @@ extension ContainerCreation {
       settings.macAddress = address
       spec.networks[place].settings = settings
     }
-    // Whoever joins another's network is refused, or has that one's address: nothing is said then.
+    // No warning for a container that joins another's network namespace: it is rejected or shares that address.
     if isOld || spec.host.value.networkMode.hasPrefix("container:") { return nil }
     return "The container-wide MacAddress field is now deprecated. It should be specified in EndpointsConfig instead."
   }
 
-  /// A kernel setting of `eth0` belongs to a network, as interfaces are there only later.
+  /// Moves `eth0` sysctls to the main network's driver options, because the interface does not exist yet when container
+  /// sysctls are applied. Returns a warning if any were moved.
   mutating func moveInterfaceSettings(for version: APIVersion) throws(DecodingFault) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
@@ -88,7 +89,7 @@ extension ContainerCreation {
 
   private static let noMatch = "HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks"
 
-  /// The place of the network that the mode names; nil where others are named beside it, but not this one.
+  /// Returns the index of the network that `NetworkMode` names; nil if the request lists only other networks.
   private mutating func mainNetwork(for version: APIVersion) -> Int? {
     let asked = spec.host.value.networkMode
     let mode = asked.isEmpty ? "default" : asked
@@ -100,7 +101,7 @@ extension ContainerCreation {
 }
 
 extension HostConfig {
-  /// What is said of a driver for volumes that volumes with settings of their own do not look at.
+  /// Returns the warning that the container-wide volume driver is ignored for volumes given with `--mount`, if it applies.
   func warningOfVolumeDriver(for version: APIVersion) -> String? {
     let isIgnored = (mounts ?? []).contains { $0.kind == .volume && $0.driver.isEmpty }
     guard !volumeDriver.isEmpty, version >= APIVersion("1.48"), isIgnored else { return nil }

@@ -3,21 +3,21 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// `POST /containers/create`: what a container is to be, decoded from the body.
+/// The decoded body of `POST /containers/create`.
 ///
-/// **Differs from Docker:** fields of Windows and of real-time scheduling are read over.
+/// **Differs from Docker:** Windows and real-time scheduling fields are ignored.
 ///
 /// Source: moby/moby `runconfig/config.go`, `api/types/container/config.go`, `hostconfig.go`,
 /// `api/types/network/endpoint.go`.
 struct ContainerCreation {
-  /// What the engine is asked for.
+  /// The requested container.
   var spec: EngineContainerSpec
-  /// What the engine will not do of it, in words.
+  /// Warnings for the client, such as settings that the engine will ignore.
   private(set) var warnings: [String] = []
-  /// Options for the storage below the container's own files.
+  /// Storage driver options for the container's writable layer (`StorageOpt`).
   let storage: Table<String, String>
 
-  /// Reads a request, as its version of the API means it.
+  /// Decodes a create request according to the client's API version.
   init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(DecodingFault) {
     let fields = try JSONFields(json, "container.CreateRequest")
     var config = try ContainerConfig(fields.embedded)
@@ -25,9 +25,9 @@ struct ContainerCreation {
     try hostFields.checkMachineLimits()
     var host = try HostConfig(hostFields, for: version)
     if version < APIVersion("1.25") { host.autoRemove = false }
-    // Without a word on swap, a container gets as much of it as of memory.
+    // If swap is not specified, a container gets as much swap as memory.
     if host.memory > 0, host.memorySwap == 0 { host.memorySwap = host.memory &* 2 }
-    // Before that, other containers could join a container's memory unless told otherwise.
+    // Before API 1.40, a container's IPC namespace was shareable by default.
     if version < APIVersion("1.40"), host.ipcMode.isEmpty { host.ipcMode = "shareable" }
     if version < APIVersion("1.44") { config.healthCheck?.startInterval = .zero }
     spec = EngineContainerSpec(name: name.isEmpty ? nil : name, config: config, host: host)
@@ -52,7 +52,7 @@ struct ContainerCreation {
 }
 
 extension JSONFields {
-  /// What is said of weights that are asked for among a container's resources.
+  /// Returns warnings for the block I/O weights that the container's resources request.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O weights.
   func warningsOfWeights() throws(DecodingFault) -> [String] {
@@ -69,14 +69,14 @@ extension JSONFields {
 }
 
 extension ContainerCreation {
-  /// The names of the fields that are a config's, without those of `HostConfig` and `NetworkingConfig`.
+  /// The field names of `container.Config`, excluding `HostConfig` and `NetworkingConfig`.
   private static let configNames: [String] = [
     "Hostname", "Domainname", "User", "AttachStdin", "AttachStdout", "AttachStderr", "ExposedPorts", "Tty",
     "OpenStdin", "StdinOnce", "Env", "Cmd", "Healthcheck", "ArgsEscaped", "Image", "Volumes", "WorkingDir",
     "Entrypoint", "NetworkDisabled", "MacAddress", "OnBuild", "Labels", "StopSignal", "StopTimeout", "Shell",
   ]
 
-  /// Refuses a body in which no config is.
+  /// Rejects a request body that contains no `container.Config` field.
   static func check(_ json: JSON) throws(DecodingFault) {
     let fields = try JSONFields(json, "container.CreateRequest")
     if !configNames.contains(where: { fields.isThere($0) }) {
@@ -95,7 +95,7 @@ extension ContainerConfig {
     attachStdin = try fields.flag("AttachStdin")
     attachStdout = try fields.flag("AttachStdout")
     attachStderr = try fields.flag("AttachStderr")
-    // What is no port is passed over here, where nothing is bound to it.
+    // Invalid port specifications are skipped here, because nothing is bound to them.
     exposedPorts = fields.entries("ExposedPorts").compactMap { ContainerPort($0.key) }
     exposedPorts.sort()
     tty = try fields.flag("Tty")
@@ -116,7 +116,7 @@ extension ContainerConfig {
 }
 
 extension HealthCheck {
-  /// A `Healthcheck` as sent.
+  /// Decodes a `Healthcheck` object.
   init(_ fields: JSONFields) throws(DecodingFault) {
     self.init(
       test: try fields.texts("Test"), interval: try fields.duration("Interval"),
@@ -126,11 +126,11 @@ extension HealthCheck {
 }
 
 extension EndpointSettings {
-  /// What was asked of a foothold on a network; nil for nothing.
+  /// Decodes the settings of a network endpoint; nil if none are set.
   ///
   /// - Parameters:
-  ///   - network: its name where a container is made; it is part of refusals then.
-  ///   - isDefaultBridge: whether it is the engine's own bridge, where addresses cannot be asked for at all.
+  ///   - network: the network's name when a container is being created; error messages then include it.
+  ///   - isDefaultBridge: whether the network is the default bridge, where static addresses are not allowed.
   init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(DecodingFault) {
     if json.isNull { return nil }
     let fields = try JSONFields(json, "network.EndpointSettings")
@@ -170,7 +170,7 @@ extension EndpointSettings {
 }
 
 extension ContainerPort {
-  /// A port as a key of a map: `80/tcp`.
+  /// Parses a port map key such as `80/tcp`.
   init(checking text: String) throws(DecodingFault) {
     guard let port = ContainerPort(text) else { throw .malformed("invalid port specification: \(text.goQuoted)") }
     self = port
@@ -178,22 +178,22 @@ extension ContainerPort {
 }
 
 extension JSONFields {
-  /// A command line: a list of words, or one text that is one word.
+  /// Decodes a command line: an array of strings, or a single string that is one argument.
   func words(_ key: String) throws(DecodingFault) -> [String]? {
     if !has(key) { return nil }
     if let text = any(key).string { return [text] }
     return try texts(key)
   }
 
-  /// The fields of an object that is a map, in the order of their names.
+  /// Returns the entries of a JSON object, sorted by key.
   func entries(_ key: String) -> [(key: String, value: JSON)] {
     (any(key).fields ?? []).map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
-  /// A list of texts; nil where absent.
+  /// Decodes an array of strings; nil if absent.
   func optionalTexts(_ key: String) throws(DecodingFault) -> [String]? { has(key) ? try texts(key) : nil }
 
-  /// A list of objects as they are read; nil where absent or null.
+  /// Decodes an array of objects with `read`; nil if absent or null.
   func optionalList<T>(
     _ key: String, _ type: String, _ read: (JSONFields) throws(DecodingFault) -> T
   ) throws(DecodingFault) -> [T]? {

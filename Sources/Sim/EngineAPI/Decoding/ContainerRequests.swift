@@ -2,15 +2,15 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// What `GET /containers/json` asks for.
+/// The query parameters of `GET /containers/json`.
 public struct ContainerList: Sendable, Equatable {
-  /// Stopped ones too.
+  /// Whether to include stopped containers.
   public var all: Bool
-  /// With sizes.
+  /// Whether to report each container's size.
   public var withSize: Bool
-  /// The newest so many, stopped ones included; 0 for no limit.
+  /// The number of newest containers to list, including stopped ones; 0 for no limit.
   public var limit: Int
-  /// Filters, their names and fixed words checked.
+  /// The filters. Their names and the `status` and `health` values have been validated.
   public var filters: FilterArguments
 
   private static let states = ["created", "running", "paused", "restarting", "removing", "exited", "dead"]
@@ -21,9 +21,9 @@ public struct ContainerList: Sendable, Equatable {
     withSize = query.flag("size")
     switch GoNumber.parseInt(query["limit"]) {
     case .success(let number): limit = Int(number)
-    case .failure(let fault):
+    case .failure(let failure):
       guard query["limit"].isEmpty else {
-        throw APIError(.system, fault.message(of: "Atoi", query["limit"]))
+        throw APIError(.system, failure.message(of: "Atoi", query["limit"]))
       }
       limit = 0
     }
@@ -47,21 +47,21 @@ public struct ContainerList: Sendable, Equatable {
   }
 }
 
-/// How output is to be shown.
+/// The query parameters of a logs request.
 public struct LogOptions: Sendable, Equatable {
-  /// Standard output.
+  /// Whether to include standard output.
   public var stdout: Bool
-  /// Standard error.
+  /// Whether to include standard error.
   public var stderr: Bool
-  /// What comes later too.
+  /// Whether to keep streaming new lines.
   public var follow: Bool
-  /// A timestamp before each line.
+  /// Whether to prefix each line with a timestamp.
   public var timestamps: Bool
-  /// Attributes before each line.
+  /// Whether to prefix each line with its log attributes.
   public var details: Bool
-  /// Only lines from then on; nil for all.
+  /// The earliest time of a line to include; nil for no limit.
   public var since: Instant?
-  /// Only lines until then; nil for all.
+  /// The latest time of a line to include; nil for no limit.
   public var until: Instant?
   /// `all`, empty or the number of last lines, as sent.
   public var tail: String
@@ -72,7 +72,7 @@ public struct LogOptions: Sendable, Equatable {
     until = try VirtualTime.instant(query["until"])
   }
 
-  /// All but the times, which may be wrong.
+  /// Parses every option except `since` and `until`, which can be invalid.
   init(streamsOf query: Query) {
     stdout = query.flag("stdout")
     stderr = query.flag("stderr")
@@ -82,13 +82,13 @@ public struct LogOptions: Sendable, Equatable {
     tail = query["tail"]
   }
 
-  /// How many last lines; nil for all, which is also what a container makes of nonsense.
+  /// The number of last lines to show; nil for all. Container logs treat an invalid `tail` as all.
   public var lineLimit: Int? {
     guard let number = Int(tail), number >= 0 else { return nil }
     return number
   }
 
-  /// What a service's logs make of a limit that is none.
+  /// Rejects an invalid `tail`, as service logs do.
   public func checkTail() throws(APIError) {
     if tail.isEmpty || tail == "all" { return }
     guard let number = Int(tail) else {
@@ -98,9 +98,9 @@ public struct LogOptions: Sendable, Equatable {
   }
 }
 
-/// Times in queries. They come as seconds since the world's zero: the door has turned the client's dates into those.
+/// Parses times in queries. They arrive as seconds of simulated time: the server has already converted the client's dates.
 enum VirtualTime {
-  /// The moment that a parameter names; nil where it names none.
+  /// Parses a time parameter; nil if it is empty or `0`.
   static func instant(_ text: String) throws(APIError) -> Instant? {
     if text.isEmpty || text == "0" { return nil }
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -113,13 +113,13 @@ enum VirtualTime {
   }
 }
 
-/// When a wait ends. Source: moby/moby `api/types/container/waitresponse.go`.
+/// The container state that `docker wait` waits for. Source: moby/moby `api/types/container/waitresponse.go`.
 public enum WaitCondition: String, Sendable {
-  /// At once if the container does not run.
+  /// Returns when the container is not running, which may be immediately.
   case notRunning = "not-running"
-  /// At its next end.
+  /// Returns when the container next exits.
   case nextExit = "next-exit"
-  /// When it is gone.
+  /// Returns when the container is removed.
   case removed
 
   init(_ query: Query) throws(APIError) {
@@ -131,19 +131,19 @@ public enum WaitCondition: String, Sendable {
   }
 }
 
-/// Which streams of a container a client joins.
+/// The query parameters of an attach request: which of a container's streams the client attaches to.
 public struct AttachOptions: Sendable, Equatable {
-  /// Sends input.
+  /// Whether to attach to standard input.
   public var stdin: Bool
-  /// Gets output.
+  /// Whether to attach to standard output.
   public var stdout: Bool
-  /// Gets errors.
+  /// Whether to attach to standard error.
   public var stderr: Bool
-  /// Gets what is yet to come.
+  /// Whether to stream new output.
   public var stream: Bool
-  /// Gets what there was.
+  /// Whether to replay earlier output.
   public var logs: Bool
-  /// Keys that end it; empty for the default.
+  /// The key sequence that detaches; empty for the default.
   public var detachKeys: String
   /// Whether the client asked for an upgraded connection.
   public var upgrades: Bool
@@ -159,27 +159,27 @@ public struct AttachOptions: Sendable, Equatable {
   }
 }
 
-/// A process to be run in a container.
+/// The configuration of a `docker exec` process.
 public struct ExecConfig: Sendable, Equatable {
   /// User and group; empty for the container's.
   public var user: String
-  /// With all rights.
+  /// Whether the process runs privileged.
   public var isPrivileged: Bool
-  /// With a terminal.
+  /// Whether to allocate a terminal.
   public var tty: Bool
-  /// Its size, height first; nil where absent.
+  /// The terminal's height and width; nil if absent.
   public var consoleSize: [Int]?
-  /// Takes input.
+  /// Whether to attach to standard input.
   public var attachesStdin: Bool
-  /// Gives output.
+  /// Whether to attach to standard output.
   public var attachesStdout: Bool
-  /// Gives errors.
+  /// Whether to attach to standard error.
   public var attachesStderr: Bool
-  /// Keys that end it; empty for the default.
+  /// The key sequence that detaches; empty for the default.
   public var detachKeys: String
-  /// `NAME=value`.
+  /// Environment variables, each as `NAME=value`.
   public var env: [String]
-  /// Where it starts; empty for the container's.
+  /// The working directory; empty for the container's.
   public var workingDir: String
   /// Program and arguments.
   public var command: [String]

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension ContainerSpec {
-  /// What a task's container is to be.
+  /// Decodes the container spec of a task.
   ///
   /// Source: moby/moby `daemon/cluster/convert/container.go`.
   init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
@@ -42,7 +42,7 @@ extension ContainerSpec {
     }
   }
 
-  /// What older versions of the API did not know is ignored in their requests.
+  /// Decodes sysctls, capabilities, ulimits and the OOM score, ignoring fields newer than the client's API version.
   private mutating func decodeLimits(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
     if version >= APIVersion("1.40") { sysctls = try fields.map("Sysctls") }
     if version >= APIVersion("1.41") {
@@ -120,13 +120,13 @@ extension Ulimit {
 }
 
 extension Mount {
-  /// Swarm's mounts know no image mounts.
+  /// The mount types by name. Swarm does not support image mounts.
   private static let kinds: [String: Kind] = [
     "": .bind, "bind": .bind, "volume": .volume, "tmpfs": .tmpfs, "npipe": .npipe, "cluster": .cluster,
   ]
   private static let propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"]
 
-  /// A mount. As in Docker a bind's missing source is not made by a service, and consistency is dropped.
+  /// Decodes a mount. As in Docker, a service does not create a missing bind source, and `Consistency` is dropped.
   fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     let word = try fields.text("Type")
@@ -168,7 +168,7 @@ extension Mount.VolumeOptions {
   }
 }
 
-/// A service's privileges, which the model keeps as the JSON that engines write.
+/// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
 private enum Privileges {
   static func text(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) -> String {
     let credential = try fields.object("CredentialSpec", "CredentialSpec").map { fields throws(DecodingFault) in

@@ -20,7 +20,7 @@ extension EngineMount {
       for name in MountDetails.bindSwitches where try options.flag(name) { details.switches.append(name) }
       if version < APIVersion("1.42") { details.switches.removeAll { $0 != "NonRecursive" } }
     }
-    // Options of another kind are there only where an earlier version of the API passes over them.
+    // Options for another mount type reach this point only with older API versions, which ignore them.
     if kind == .tmpfs, let options = try fields.object("TmpfsOptions") {
       memorySize = try options.int("SizeBytes")
       memoryMode = try options.int("Mode")
@@ -34,7 +34,7 @@ extension EngineMount {
       self.options = try options.object("DriverConfig")?.map("Options") ?? [:]
     }
     details.subpath = try fields.object(kind == .image ? "ImageOptions" : "VolumeOptions")?.text("Subpath") ?? ""
-    if let fault = detailFault { throw .malformed("invalid mount config for type \(word.goQuoted): \(fault)") }
+    if let reason = detailFault { throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)") }
   }
 
   /// Source: moby/moby `volume/mounts/linux_parser.go` (`validateMountConfigImpl`, `validateTmpfsOptions`).
@@ -48,8 +48,7 @@ extension EngineMount {
     return isInside ? nil : "subpath must be a relative path within the volume"
   }
 
-  /// Whether the fields are those that mounts of the kind have: options of its own kind alone, a target, and a source where
-  /// there is one.
+  /// Checks that the fields suit the mount type: only that type's options, a target, and a source if the type needs one.
   ///
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).
@@ -92,7 +91,7 @@ extension EngineMount {
 }
 
 extension JSONFields {
-  /// The further options of a file system in memory, which come as a list of names, each perhaps with a value.
+  /// The extra tmpfs options, which arrive as a list of names with optional values.
   var memoryOptions: [String] {
     (any("Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
   }

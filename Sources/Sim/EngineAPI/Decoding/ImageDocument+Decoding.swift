@@ -4,13 +4,13 @@ import SimBase
 import Workloads
 
 extension ImageDocument {
-  /// The persona that a document names; nil for an image that another engine has made.
+  /// swarmlab's extension field in an image config, which names the persona. Images from other engines have none.
   struct Mark {
     var persona: String
     var tag: String?
-    /// The digest by which a registry knows the image, if it is one of a registry's.
+    /// The image's registry digest, if it came from a registry.
     var digest: String?
-    /// The lowest layers, as a registry names them.
+    /// The base layers, with their registry digests and sizes.
     var layers: [(digest: String, size: UInt64, wire: UInt64)]
 
     init?(_ document: JSON) {
@@ -25,7 +25,7 @@ extension ImageDocument {
     }
   }
 
-  /// The steps of a document's history.
+  /// Decodes the history entries of an image config.
   static func history(_ document: JSON) -> [Image.HistoryEntry] {
     (document["history"].array ?? []).map { step in
       Image.HistoryEntry(
@@ -35,19 +35,19 @@ extension ImageDocument {
     }
   }
 
-  /// A date of a document.
+  /// Parses an RFC 3339 date in an image config.
   static func instant(_ json: JSON) -> Instant {
     json.string.flatMap { Timestamp(rfc3339: $0) }.map(Epoch.fixed.instant) ?? .zero
   }
 
-  /// The digests of a document's layers, without `sha256:`.
+  /// Returns the layer digests of an image config, without `sha256:`.
   static func layers(_ document: JSON) -> [String] {
     (document["rootfs"]["diff_ids"].array ?? []).compactMap { $0.string.map { String($0.dropFirst(7)) } }
   }
 }
 
 extension ImageConfig {
-  /// Settings as a document or a commit request has them.
+  /// Decodes the settings in an image config or a commit request.
   init(_ json: JSON) throws(DecodingFault) {
     let fields = try JSONFields(json, "container.Config")
     let config = try ContainerConfig(fields)
@@ -56,10 +56,10 @@ extension ImageConfig {
     shell = try fields.optionalTexts("Shell")
   }
 
-  /// Settings as a real engine shows them; nil where they cannot be read.
+  /// Decodes the settings from a real engine's image inspect output; nil if they are invalid.
   public init?(shown json: JSON) { try? self.init(json) }
 
-  /// What an image takes over of a container's settings.
+  /// Copies the container settings that an image inherits.
   init(_ config: ContainerConfig) {
     self.init()
     (user, exposedPorts, env) = (config.user, config.exposedPorts, config.env)

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 import Workloads
 
-/// `POST /images/create` for a registry's image.
+/// The parameters of `POST /images/create` when it pulls from a registry.
 public struct ImagePull: Sendable, Equatable {
   /// The name without tag: `nginx`, `registry:5000/team/app`.
   public var name: String
@@ -22,39 +22,39 @@ public struct ImagePull: Sendable, Equatable {
   }
 }
 
-/// `POST /build`.
+/// The parameters of `POST /build`.
 public struct ImageBuild: Sendable, Equatable {
-  /// Names for the result.
+  /// The tags for the built image.
   public var tags: [String]
-  /// The file of steps within the context.
+  /// The path of the Dockerfile within the build context.
   public var dockerfile: String
-  /// Says no more than the result.
+  /// Whether to suppress all output but the result.
   public var isQuiet: Bool
-  /// Takes nothing from earlier builds.
+  /// Whether to ignore the build cache.
   public var ignoresCache: Bool
-  /// Values of the file's arguments.
+  /// The values of `--build-arg`.
   public var arguments: Labels
-  /// Labels for the result.
+  /// The labels for the built image.
   public var labels: Labels
-  /// The step to stop at; empty for the last.
+  /// The target stage; empty for the last.
   public var target: String
   /// `1` for the classic builder, `2` for BuildKit.
   public var builder: String
-  /// The context: an archive, perhaps packed.
+  /// The build context: a tar archive, possibly compressed.
   public var context: [UInt8]
-  /// Where the context is, if not in the body.
+  /// The URL of the build context, if it is not in the body.
   public var remote: String
-  /// The network of commands.
+  /// The network mode for `RUN` steps.
   public var networkMode: String
-  /// Names of hosts for commands: `name:address`.
+  /// Extra `/etc/hosts` entries for `RUN` steps, each as `name:address`.
   public var extraHosts: [String]
-  /// The images whose steps may be taken for those of this build; nil for all.
+  /// The images to use as cache sources (`--cache-from`); nil for all.
   public var cacheSources: [String]?
-  /// Asks registries for images that are here already.
+  /// Whether to pull base images even if they are present.
   public var pulls: Bool
-  /// Takes away the containers of steps that succeed.
+  /// Whether to remove the intermediate containers of successful steps.
   public var removes: Bool
-  /// Takes away the containers of steps that fail, too.
+  /// Whether to remove the intermediate containers of failed steps too.
   public var alwaysRemoves: Bool
 
   init(_ query: Query, _ request: EngineRequest) throws(APIError) {
@@ -69,8 +69,8 @@ public struct ImageBuild: Sendable, Equatable {
     builder = query["version"].isEmpty ? "1" : query["version"]
     if !["1", "2"].contains(builder) { throw APIError(.invalidParameter, "invalid version \(builder.goQuoted)") }
     let size = query["shmsize"]
-    if !size.isEmpty, case .failure(let fault) = GoNumber.parseInt(size) {
-      throw APIError(.system, fault.message(of: "ParseInt", size))
+    if !size.isEmpty, case .failure(let failure) = GoNumber.parseInt(size) {
+      throw APIError(.system, failure.message(of: "ParseInt", size))
     }
     for tag in tags {
       do { _ = try ImageReference(tag) } catch { throw APIError(.system, error.sentence) }
@@ -90,8 +90,8 @@ public struct ImageBuild: Sendable, Equatable {
     context = request.body
   }
 
-  /// Texts by text as JSON in a parameter. A value that is `null` stands for the variable of the client's environment,
-  /// which nobody knows here.
+  /// Decodes a JSON string map from a query parameter. A `null` value refers to the client's environment, which is
+  /// unknown here, so it is skipped.
   private static func map(_ query: Query, _ name: String, _ noun: String) throws(APIError) -> Labels {
     let text = query[name]
     if text.isEmpty { return Labels() }
@@ -103,9 +103,9 @@ public struct ImageBuild: Sendable, Equatable {
   }
 }
 
-/// `POST /volumes/create`.
+/// The decoded body of `POST /volumes/create`.
 public struct VolumeCreation: Sendable, Equatable {
-  /// The name; empty for one that is made up.
+  /// The name; empty to generate one.
   public var name: String
   /// The driver; empty for `local`.
   public var driver: String
@@ -113,10 +113,10 @@ public struct VolumeCreation: Sendable, Equatable {
   public var options: Labels?
   /// Labels; nil where absent.
   public var labels: Labels?
-  /// What the swarm is to provide; nil for a volume of the engine.
+  /// The cluster volume spec; nil for a local volume.
   public var cluster: ClusterVolumeSpec?
 
-  /// The API's first version that knows cluster volumes.
+  /// The first API version that supports cluster volumes.
   static let clusterVersion = APIVersion("1.42")
 
   init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
@@ -136,7 +136,7 @@ public struct VolumeCreation: Sendable, Equatable {
   }
 }
 
-/// Kinds of objects whose space `GET /system/df` tells.
+/// The object types whose disk usage `GET /system/df` reports.
 public enum DiskUsageKind: String, Sendable, CaseIterable {
   /// Containers.
   case container
@@ -144,7 +144,7 @@ public enum DiskUsageKind: String, Sendable, CaseIterable {
   case image
   /// Volumes.
   case volume
-  /// Parts of builds.
+  /// The build cache.
   case buildCache = "build-cache"
 
   static func kinds(_ query: Query) throws(APIError) -> [DiskUsageKind] {
@@ -160,13 +160,13 @@ public enum DiskUsageKind: String, Sendable, CaseIterable {
   }
 }
 
-/// `GET /events`.
+/// The query parameters of `GET /events`.
 public struct EventsQuery: Sendable, Equatable {
-  /// From then on; nil for from now on.
+  /// The time of the earliest event to report; nil for now.
   public var since: Instant?
-  /// Until then; nil for ever.
+  /// The time at which the stream ends; nil for never.
   public var until: Instant?
-  /// Filters of any names: an unknown one matches nothing but is no error.
+  /// The filters. An unknown filter name matches nothing but is not an error.
   public var filters: FilterArguments
 
   init(_ query: Query) throws(APIError) {

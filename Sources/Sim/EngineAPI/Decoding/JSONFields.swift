@@ -2,25 +2,25 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// Why a body is not what an operation takes. Both are 400, but they come at different moments.
+/// An invalid request body. The case decides at which stage the request is rejected.
 enum DecodingFault: Error, Equatable {
-  /// The JSON has another type than the field: refused before anything else is looked at.
+  /// The JSON type does not match the field. Rejected before any other check.
   case malformed(String)
-  /// The value cannot be converted: refused only by a manager, after its own refusals.
+  /// The value is invalid. Rejected only by a manager, after its own checks.
   case conversion(String)
-  /// As `conversion`, but with an error of no kind.
+  /// Like `conversion`, but Docker gives the error no category, so the status is 500.
   case unspecific(String)
 }
 
 /// A JSON object as Docker decodes it into a struct: names in any case, unknown names ignored, `null` as if absent.
 struct JSONFields {
   private let json: JSON
-  /// The struct at the root and the fields on the way, for errors: `ServiceSpec.TaskTemplate`.
+  /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
   private let path: String
-  /// The Go package of the struct at the root, where those of its fields are too: `swarm`.
+  /// The Go package of the root struct, and by default of its fields' types: `swarm`.
   private let package: String
 
-  /// The fields of a document. `type` is the Go name of the struct.
+  /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
   init(_ json: JSON, _ type: String) throws(DecodingFault) {
     guard json.isNull || json.fields != nil else {
       throw .malformed(
@@ -30,7 +30,7 @@ struct JSONFields {
     self.init(json: json, path: String(parts.last ?? ""), package: String(parts.first ?? ""))
   }
 
-  /// An object without fields, for one that is absent.
+  /// Returns an empty object, to stand in for an absent one.
   static func none(_ type: String) -> JSONFields { JSONFields(json: .null, path: type, package: "swarm") }
 
   private init(json: JSON, path: String, package: String) {
@@ -39,19 +39,19 @@ struct JSONFields {
     self.package = package
   }
 
-  /// The same fields as those of a struct that is embedded in the one at the root: Go's errors do not name that one then.
+  /// These fields, treated as a struct embedded in the root struct. Go's error messages then omit the root's name.
   var embedded: JSONFields { JSONFields(json: json, path: "", package: package) }
 
-  /// Whether a field is there, if only as `null`.
+  /// Returns whether a field is present, even if it is `null`.
   func isThere(_ key: String) -> Bool {
     let folded = key.lowercased()
     return json.fields?.contains { $0.key.lowercased() == folded } ?? false
   }
 
-  /// Whether a field is there and not `null`.
+  /// Returns whether a field is present and not `null`.
   func has(_ key: String) -> Bool { !json.field(key).isNull }
 
-  /// A text; empty where absent. `type` is its type in Go, where that has a name of its own.
+  /// Decodes a string; empty if absent. `type` is the field's Go type, for error messages.
   func text(_ key: String, as type: String = "string") throws(DecodingFault) -> String {
     let value = json.field(key)
     if value.isNull { return "" }
@@ -59,10 +59,10 @@ struct JSONFields {
     return text
   }
 
-  /// A truth value; false where absent.
+  /// Decodes a Boolean; false if absent.
   func flag(_ key: String) throws(DecodingFault) -> Bool { try optionalFlag(key) ?? false }
 
-  /// A truth value that may be absent.
+  /// Decodes a Boolean; nil if absent.
   func optionalFlag(_ key: String) throws(DecodingFault) -> Bool? {
     let value = json.field(key)
     if value.isNull { return nil }
@@ -70,12 +70,12 @@ struct JSONFields {
     return flag
   }
 
-  /// A whole number; 0 where absent.
+  /// Decodes an integer; 0 if absent.
   func int(_ key: String, as type: String = "int64") throws(DecodingFault) -> Int64 {
     try optionalInt(key, as: type) ?? 0
   }
 
-  /// A whole number that may be absent.
+  /// Decodes an integer; nil if absent.
   func optionalInt(_ key: String, as type: String = "int64") throws(DecodingFault) -> Int64? {
     let value = json.field(key)
     if value.isNull { return nil }
@@ -83,7 +83,7 @@ struct JSONFields {
     return number
   }
 
-  /// A number from 0 up that may be absent.
+  /// Decodes an unsigned integer; nil if absent.
   func optionalUInt(_ key: String, as type: String = "uint64") throws(DecodingFault) -> UInt64? {
     let value = json.field(key)
     if value.isNull { return nil }
@@ -92,12 +92,12 @@ struct JSONFields {
     return whole
   }
 
-  /// A number from 0 up; 0 where absent.
+  /// Decodes an unsigned integer; 0 if absent.
   func uint(_ key: String, as type: String = "uint64") throws(DecodingFault) -> UInt64 {
     try optionalUInt(key, as: type) ?? 0
   }
 
-  /// A number of 32 bits from 0 up; 0 where absent.
+  /// Decodes a 32-bit unsigned integer; 0 if absent.
   func uint32(_ key: String) throws(DecodingFault) -> UInt32 {
     guard let number = UInt32(exactly: try uint(key, as: "uint32")) else {
       throw mismatch(key, json.field(key), "uint32")
@@ -105,7 +105,7 @@ struct JSONFields {
     return number
   }
 
-  /// A fraction; 0 where absent.
+  /// Decodes a floating-point number; 0 if absent.
   func fraction(_ key: String) throws(DecodingFault) -> Float {
     let value = json.field(key)
     if value.isNull { return 0 }
@@ -113,22 +113,22 @@ struct JSONFields {
     return Float(number)
   }
 
-  /// Nanoseconds; zero where absent.
+  /// Decodes a duration in nanoseconds; zero if absent.
   func duration(_ key: String) throws(DecodingFault) -> Duration { try optionalDuration(key) ?? .zero }
 
-  /// Nanoseconds that may be absent.
+  /// Decodes a duration in nanoseconds; nil if absent.
   func optionalDuration(_ key: String) throws(DecodingFault) -> Duration? {
     try optionalInt(key, as: "time.Duration").map(Duration.nanoseconds)
   }
 
-  /// A list of texts; empty where absent.
+  /// Decodes an array of strings; empty if absent.
   func texts(_ key: String) throws(DecodingFault) -> [String] {
     let value = json.field(key)
     if value.isNull { return [] }
     guard let elements = value.array else { throw mismatch(key, value, "[]string") }
     var texts: [String] = []
     for (index, element) in elements.enumerated() {
-      // Go leaves an element that is null as it was: empty.
+      // Go decodes a null element as an empty string.
       guard let text = element.isNull ? "" : element.string else {
         throw mismatch(key, at: index, element, "string")
       }
@@ -137,7 +137,7 @@ struct JSONFields {
     return texts
   }
 
-  /// Texts by text; empty where absent.
+  /// Decodes a map from strings to strings; empty if absent.
   func map(_ key: String) throws(DecodingFault) -> Labels {
     let value = json.field(key)
     if value.isNull { return Labels() }
@@ -152,7 +152,7 @@ struct JSONFields {
     return map
   }
 
-  /// Bytes in base64; nil where absent.
+  /// Decodes Base64 data; nil if absent.
   func bytes(_ key: String) throws(DecodingFault) -> [UInt8]? {
     let value = json.field(key)
     if value.isNull { return nil }
@@ -166,7 +166,7 @@ struct JSONFields {
     }
   }
 
-  /// An object; nil where absent.
+  /// Returns a nested object; nil if absent.
   func object(_ key: String, _ type: String = "struct") throws(DecodingFault) -> JSONFields? {
     let value = json.field(key)
     if value.isNull { return nil }
@@ -174,8 +174,8 @@ struct JSONFields {
     return JSONFields(json: value, path: "\(path).\(key)", package: package)
   }
 
-  /// A list of objects; empty where absent. An element that is `null` reads as an empty object. `type` opens with a star
-  /// where Go keeps pointers.
+  /// Returns an array of objects; empty if absent. A `null` element is read as an empty object. `type` starts with `*`
+  /// if the Go slice holds pointers.
   func objects(_ key: String, _ type: String = "struct") throws(DecodingFault) -> [JSONFields] {
     let value = json.field(key)
     if value.isNull { return [] }
@@ -192,13 +192,13 @@ struct JSONFields {
     return objects
   }
 
-  /// A struct's name with its package: that of the root, where it names none.
+  /// Qualifies a Go type name with the root struct's package, unless it already has a package.
   private func qualified(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
 
-  /// A field of any form; `null` where absent.
+  /// Returns a field's raw JSON value; `null` if absent.
   func any(_ key: String) -> JSON { json.field(key) }
 
-  /// An element of a list is named by its place, and not called a field.
+  /// Builds Go's type mismatch error. An array element is identified by its index and is not called a struct field.
   private func mismatch(
     _ key: String, at index: Int? = nil, _ value: JSON, _ type: String
   ) -> DecodingFault {
@@ -207,7 +207,7 @@ struct JSONFields {
       "invalid JSON: json: cannot unmarshal \(JSONFields.kind(of: value, for: type)) into \(place) of type \(type)")
   }
 
-  /// Go names the number itself only where a number was wanted, but not this one.
+  /// Returns Go's name for a JSON value's type. Go includes a number's value only if the target type is numeric.
   private static func kind(of value: JSON, for type: String = "") -> String {
     let isNumeric = ["int", "uint", "float", "time.Duration"].contains { type.hasPrefix($0) }
     return switch value {
@@ -223,6 +223,6 @@ struct JSONFields {
 }
 
 extension Labels {
-  /// The table, or nil where it is empty: on the control API's wire the two cannot be told apart.
+  /// The labels, or nil if there are none: the control API's wire format does not distinguish the two.
   var orNil: Labels? { isEmpty ? nil : self }
 }

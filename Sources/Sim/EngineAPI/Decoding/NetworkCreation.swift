@@ -3,26 +3,26 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// `POST /networks/create`: a network of the engine itself or of the swarm.
+/// The decoded body of `POST /networks/create`, for a local or a swarm network.
 ///
 /// Source: moby/moby `daemon/network.go` (`createNetwork`), `daemon/cluster/convert/network.go`.
 public struct NetworkCreation: Sendable, Equatable {
-  /// One subnet as asked for; empty texts leave the choice open.
+  /// A requested subnet. Empty strings let IPAM choose.
   public struct Subnet: Sendable, Equatable {
-    /// A CIDR.
+    /// The subnet in CIDR notation.
     public var subnet = ""
-    /// A CIDR within it.
+    /// The range within the subnet to allocate from, in CIDR notation.
     public var range = ""
-    /// An address within it.
+    /// The gateway address within the subnet.
     public var gateway = ""
-    /// Addresses within it, by name.
+    /// Reserved addresses within the subnet, by name.
     public var auxiliary = Labels()
 
-    /// Everything left open.
+    /// Creates a subnet request that lets IPAM choose everything.
     public init() {}
   }
 
-  /// The name.
+  /// The network's name.
   public var name = ""
   /// The driver; empty for `bridge`.
   public var driver = ""
@@ -36,24 +36,24 @@ public struct NetworkCreation: Sendable, Equatable {
   public var ipamDriver: String?
   /// The IPAM driver's options; nil where absent.
   public var ipamOptions: Labels?
-  /// Subnets.
+  /// The requested subnets.
   public var subnets: [Subnet] = []
-  /// No way out to the world.
+  /// Whether the network has no external connectivity.
   public var isInternal = false
   /// Whether plain containers may join a swarm network.
   public var isAttachable = false
-  /// Whether this is the routing mesh's.
+  /// Whether this is the ingress network of the routing mesh.
   public var isIngress = false
-  /// Only a configuration for others.
+  /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// The network to take the configuration from; empty for none.
   public var configFrom = ""
   /// Driver options.
   public var options = Labels()
-  /// Labels.
+  /// The network's labels.
   public var labels = Labels()
 
-  /// A request for nothing.
+  /// Creates a request with default values.
   public init() {}
 
   init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
@@ -82,7 +82,7 @@ public struct NetworkCreation: Sendable, Equatable {
     labels = try fields.map("Labels")
   }
 
-  /// Whether the swarm makes it rather than the engine. A template is always the engine's.
+  /// Whether the swarm creates the network, not the local engine. A config-only network is always local.
   public var isSwarmScoped: Bool { !isConfigOnly && (driver == "overlay" || scope == "swarm") }
 
   /// The request to the control API for a network of the swarm.

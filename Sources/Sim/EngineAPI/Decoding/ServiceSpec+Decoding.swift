@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 
 extension ServiceSpec {
-  /// A service spec from a request's body, with Docker's normalisation: what is absent stays absent where inspecting shows
-  /// it, and gets its default where not. Networks keep the names that the client gave.
+  /// Decodes a service spec with Docker's normalisation: an absent field stays absent if inspect output would reveal the
+  /// difference, and otherwise gets its default. Networks keep the names that the client gave.
   ///
   /// **Differs from Docker:** plugin services do not exist.
   ///
@@ -32,14 +32,14 @@ extension ServiceSpec {
 }
 
 extension Annotations {
-  /// Name and labels as fields of the object that has them.
+  /// Decodes the `Name` and `Labels` fields of the enclosing object.
   init(_ fields: JSONFields) throws(DecodingFault) {
     self.init(name: try fields.text("Name"), labels: try fields.map("Labels"))
   }
 }
 
 extension ServiceMode {
-  /// A mode; one replica where none is given.
+  /// Decodes a service mode; the default is one replica.
   fileprivate init(_ fields: JSONFields?, version: APIVersion) throws(DecodingFault) {
     self = .replicated(replicas: 1)
     guard let fields else { return }
@@ -61,7 +61,7 @@ extension ServiceMode {
 }
 
 extension UpdateConfig {
-  /// An update's or a rollback's settings.
+  /// Decodes the settings of an update or a rollback.
   fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     parallelism = try fields.uint("Parallelism")
@@ -84,7 +84,7 @@ extension UpdateConfig {
 }
 
 extension EndpointSpec {
-  /// How a service is to be reached.
+  /// Decodes a service's resolution mode and published ports.
   fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     switch try fields.text("Mode", as: "swarm.ResolutionMode") {
@@ -97,7 +97,7 @@ extension EndpointSpec {
 }
 
 extension PortConfig {
-  /// A port; unknown words for protocol and mode read as the defaults.
+  /// Decodes a published port. An unknown protocol or publish mode falls back to the default.
   fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     name = try fields.text("Name")
@@ -113,7 +113,7 @@ extension PortConfig {
 }
 
 extension NetworkAttachmentConfig {
-  /// A network to join.
+  /// Decodes a network attachment.
   init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     target = try fields.text("Target")

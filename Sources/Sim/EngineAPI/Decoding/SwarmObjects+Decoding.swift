@@ -4,7 +4,7 @@ import SwarmManager
 import SwarmModel
 
 extension NodeSpec {
-  /// A node spec. It never says whether the node is let in, so that every update leaves that pending.
+  /// Decodes a node spec. The API has no membership field, so every update resets the membership to pending.
   ///
   /// Source: moby/moby `daemon/cluster/convert/node.go`.
   init(_ json: JSON) throws(DecodingFault) {
@@ -26,7 +26,7 @@ extension NodeSpec {
 }
 
 extension Availability {
-  /// The availability of this name, in any case.
+  /// Parses an availability name, ignoring case.
   init?(word: String) {
     switch word.lowercased() {
     case "active": self = .active
@@ -38,7 +38,7 @@ extension Availability {
 }
 
 extension SecretDraft {
-  /// What a client gives of a secret; `type` is the Go name, as configs have the same fields but a driver.
+  /// Decodes a secret or config spec. `type` is the Go type name; configs have the same fields except `Driver`.
   init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(DecodingFault) {
     let fields = try JSONFields(json, type)
     self.init()
@@ -52,12 +52,12 @@ extension SecretDraft {
 }
 
 extension ClusterSettings {
-  /// A cluster's spec from a request. The log driver for tasks is dropped, as the control API's form has no place for it.
+  /// Decodes a cluster spec. The default task log driver is dropped, because the control API has no field for it.
   ///
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
   init(_ json: JSON) throws(DecodingFault) { try self.init(JSONFields(json, "swarm.Spec")) }
 
-  /// The same from fields within a larger request. The name is checked first: it can only be the default.
+  /// Decodes a cluster spec nested in a larger request. The name is checked first: it must be `default` or empty.
   init(_ fields: JSONFields) throws(DecodingFault) {
     self.init()
     let annotations = try Annotations(fields)

@@ -3,52 +3,52 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// `POST /swarm/init`, checked as far as that needs no interfaces.
+/// The decoded body of `POST /swarm/init`, validated as far as possible without the node's network interfaces.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`), `daemon/cluster/listen_addr.go`.
 public struct SwarmInit: Sendable, Equatable {
   /// Where managers listen, with a port: `0.0.0.0:2377`. The host may be an interface's name.
   public var listenAddress: String
-  /// What other nodes are told: an address or an interface, with or without a port; empty to find one.
+  /// The address advertised to other nodes: an IP address or an interface, with an optional port; empty to detect it.
   public var advertiseAddress: String
   /// Where task traffic goes; empty for the advertised address.
   public var dataPathAddress: String
-  /// VXLAN's port, the default of 4789 included.
+  /// The VXLAN port; 4789 if the request gives none.
   public var dataPathPort: UInt32
-  /// Makes a new cluster of one from an old one's state.
+  /// Whether to create a single-manager cluster from the existing state.
   public var forceNewCluster: Bool
-  /// What is to be put into the cluster's spec once it is there.
+  /// The settings to apply to the cluster's spec once it exists.
   public var settings: ClusterSettings
-  /// Whether managers are locked after a restart from the start on.
+  /// Whether autolock is enabled from the start, so that restarted managers need the unlock key.
   public var autoLockManagers: Bool
   /// Whether this node takes tasks.
   public var availability: Availability
-  /// Pools of subnets; nil or empty for the default.
+  /// The address pools to allocate subnets from; nil or empty for the default.
   public var defaultAddressPool: [String]?
-  /// The prefix length of subnets, the default of 24 included.
+  /// The prefix length of allocated subnets; 24 if the request gives none.
   public var subnetSize: UInt32
 }
 
-/// `POST /swarm/join`, checked as far as that needs no interfaces.
+/// The decoded body of `POST /swarm/join`, validated as far as possible without the node's network interfaces.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Join`).
 public struct SwarmJoin: Sendable, Equatable {
   /// Where this node would listen as a manager, with a port.
   public var listenAddress: String
-  /// What other nodes are told; empty lets the leader take the address it sees.
+  /// The address advertised to other nodes; if empty, the leader uses the connection's source address.
   public var advertiseAddress: String
   /// Where task traffic goes; empty for the advertised address.
   public var dataPathAddress: String
-  /// Managers to join at, each with a port; the first counts.
+  /// The managers to join through, each with a port. Only the first is used.
   public var remoteAddresses: [String]
-  /// The token, which also says in which role.
+  /// The join token, which also determines the node's role.
   public var token: String
   /// Whether this node takes tasks.
   public var availability: Availability
 }
 
 extension SwarmInit {
-  /// Reads a request. Faults of conversion are for a node that is in no swarm: one that is says so first.
+  /// Decodes an init request. Conversion errors apply only outside a swarm: a member first reports that it is one.
   init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
     let fields = try JSONFields(json, "swarm.InitRequest")
     let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
@@ -60,7 +60,7 @@ extension SwarmInit {
     defaultAddressPool = version < APIVersion("1.39") ? nil : try fields.optionalTexts("DefaultAddrPool")
     subnetSize = version < APIVersion("1.39") ? 0 : try fields.uint32("SubnetSize")
     dataPathPort = version < APIVersion("1.40") ? 0 : try fields.uint32("DataPathPort")
-    // What has the wrong type is refused before what makes no sense.
+    // Type errors are reported before invalid values.
     settings = try ClusterSettings(spec)
     listenAddress = try NodeAddress.listen(listen)
     availability = try NodeAddress.availability(word)
@@ -68,7 +68,7 @@ extension SwarmInit {
     if dataPathPort == 0 { dataPathPort = 4789 }
   }
 
-  /// What is wrong with the numbers, if anything; asked after the addresses have been resolved.
+  /// Validates the address pools, subnet size and data path port. Called after the addresses have been resolved.
   public func checkNumbers() throws(APIError) {
     for pool in defaultAddressPool ?? [] {
       guard let (_, subnet) = IPv4Subnet.parse(pool) else {
@@ -87,7 +87,7 @@ extension SwarmInit {
 }
 
 extension SwarmJoin {
-  /// Reads a request.
+  /// Decodes a join request.
   init(_ json: JSON) throws(DecodingFault) {
     let fields = try JSONFields(json, "swarm.JoinRequest")
     let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
@@ -106,9 +106,9 @@ extension SwarmJoin {
   }
 }
 
-/// Addresses in requests to form a swarm.
+/// Normalises the addresses in swarm init and join requests.
 enum NodeAddress {
-  /// The port of managers.
+  /// The default port on which managers listen.
   static let defaultPort = "2377"
 
   static func listen(_ text: String) throws(DecodingFault) -> String {
@@ -116,7 +116,7 @@ enum NodeAddress {
     return withPort(text)
   }
 
-  /// The address with the managers' port where it names none. What is no TCP address stays as it is.
+  /// Appends the default manager port to an address without a port. A non-TCP address is returned unchanged.
   static func withPort(_ text: String) -> String {
     var address = text
     if address.hasPrefix("tcp://") { address = String(address.dropFirst(6)) }
@@ -131,7 +131,7 @@ enum NodeAddress {
     }
   }
 
-  /// An absent availability is the default.
+  /// Parses a node availability; the default is `active`.
   static func availability(_ word: String) throws(DecodingFault) -> Availability {
     if word.isEmpty { return .active }
     guard let availability = Availability(word: word) else {

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension TaskSpec {
-  /// What tasks are to be. Source: moby/moby `daemon/cluster/convert/service.go`.
+  /// Decodes a task template. Source: moby/moby `daemon/cluster/convert/service.go`.
   init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
     self.init()
     resources = try fields.object("Resources", "ResourceRequirements").map { fields throws(DecodingFault) in
@@ -77,7 +77,7 @@ extension RestartPolicy {
     case let word: throw .conversion("invalid RestartCondition: \(word.goQuoted)")
     }
     delay = try fields.optionalDuration("Delay")
-    // Absent and 0 are one: a spec that is read and sent again replaces no task.
+    // Absent and 0 are equivalent, so that reading a spec and sending it back replaces no task.
     maxAttempts = try fields.optionalUInt("MaxAttempts") ?? 0
     window = try fields.optionalDuration("Window")
   }

@@ -8,7 +8,7 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   public let description: String
   private let parts: [Int]
 
-  /// Reads digits and dots. What does not fit a part counts as 0, as in Docker.
+  /// Parses a dotted version. A component that is not a number counts as 0, as in Docker.
   public init(_ text: String) {
     description = text
     parts = text.split(separator: ".", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
@@ -19,7 +19,7 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// The oldest version that is served.
   public static let oldest = APIVersion("1.24")
 
-  /// Part by part.
+  /// Compares two versions component by component.
   public static func < (a: APIVersion, b: APIVersion) -> Bool {
     for place in 0..<max(a.parts.count, b.parts.count) {
       let (left, right) = (a.part(place), b.part(place))
@@ -28,12 +28,12 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
     return false
   }
 
-  /// The same parts.
+  /// Returns whether all components are equal; a missing component counts as 0.
   public static func == (a: APIVersion, b: APIVersion) -> Bool { !(a < b) && !(b < a) }
 
   private func part(_ place: Int) -> Int { place < parts.count ? parts[place] : 0 }
 
-  /// Refuses versions that are not served.
+  /// Throws if this API version is not supported.
   func check() throws(APIError) {
     if self < .oldest {
       throw APIError(

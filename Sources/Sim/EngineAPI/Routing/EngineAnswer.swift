@@ -1,16 +1,16 @@
 import EngineTypes
 import SimBase
 
-/// An answer as the world gives it: status, header fields and a body whose dates are still instants.
+/// An Engine API response inside the simulation: status, headers and a body whose dates are still simulated instants.
 public struct EngineAnswer: Sendable, Equatable {
   /// The HTTP status.
   public var status: Int
-  /// Header fields in the order of their names, as Go's server sends them. `Date` and `Content-Length` are the door's.
+  /// The headers, sorted by name as Go's server sends them. The HTTP server adds `Date` and `Content-Length`.
   public var headers: [HTTPHeader]
-  /// The body.
+  /// The response body.
   public var body: DatedBytes
 
-  /// An answer. `headers` come on top of those that every answer has.
+  /// Creates a response. `headers` are added to those that every response has.
   public init(status: Int, headers: [HTTPHeader] = [], body: DatedBytes = DatedBytes()) {
     self.status = status
     self.headers = (EngineAnswer.common + headers).sorted { $0.name < $1.name }
@@ -22,7 +22,7 @@ public struct EngineAnswer: Sendable, Equatable {
     HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(EngineBuild.version) (linux)"),
   ]
 
-  /// A JSON document, with the newline that ends every body.
+  /// Returns a JSON response, whose body ends with a newline.
   public static func json(
     _ status: Int = 200, sortingKeys: Bool = false, _ write: (inout JSONWriter) -> Void
   ) -> EngineAnswer {
@@ -33,31 +33,31 @@ public struct EngineAnswer: Sendable, Equatable {
       status: status, headers: [HTTPHeader("Content-Type", "application/json")], body: writer.content)
   }
 
-  /// Nothing but a status: 200 for most changes, 204 where Docker says that there is no content.
+  /// Returns a response without a body: 200 for most changes, or 204 where Docker uses that.
   public static func empty(_ status: Int = 200) -> EngineAnswer { EngineAnswer(status: status) }
 
-  /// A refusal; one of status 304 says nothing more.
+  /// Returns an error response. A 304 response has no body.
   public static func refusal(_ error: APIError) -> EngineAnswer {
     if error.cause == .notModified { return empty(error.status) }
     return json(error.status) { $0.object { $0.field("message", error.message) } }
   }
 
-  /// No route: Docker's router answers before any header is set.
+  /// The response to an unknown route. Docker's router sends it before the common headers are set.
   public static let pageNotFound: EngineAnswer = {
     var answer = json(404) { $0.object { $0.field("message", "page not found") } }
     answer.headers.removeAll { field in common.contains { $0.name == field.name } }
     return answer
   }()
 
-  /// The answer to a version that is not served: experimental features are not looked at any more, and clients of versions
-  /// that old read plain text.
+  /// Returns the response to an unsupported API version. It has no `Docker-Experimental` header, and is plain text for
+  /// clients that are too old.
   static func badVersion(_ version: APIVersion, _ error: APIError) -> EngineAnswer {
     var answer = version < .oldest ? plainText(error.status, error.message) : refusal(error)
     answer.headers.removeAll { $0.name == "Docker-Experimental" }
     return answer
   }
 
-  /// A line of text.
+  /// Returns a plain-text response of one line.
   private static func plainText(_ status: Int, _ text: String) -> EngineAnswer {
     EngineAnswer(
       status: status,
@@ -66,10 +66,10 @@ public struct EngineAnswer: Sendable, Equatable {
       ], body: DatedBytes(text + "\n"))
   }
 
-  /// The value of the first header of this name, in any case.
+  /// Returns the value of the first header with this name, ignoring case.
   public func header(_ name: String) -> String? { headers.value(of: name) }
 
-  /// The answer as it goes out, with the dates of this epoch.
+  /// Returns the response as sent to the client, with instants converted to dates using `epoch`.
   public func rendered(with epoch: Epoch) -> EngineResponse {
     EngineResponse(status: status, headers: headers, body: body.rendered(with: epoch))
   }

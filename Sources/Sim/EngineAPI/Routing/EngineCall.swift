@@ -3,42 +3,42 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// What a request asks of a node, with its parameters decoded: routing's result, and the seam to the node.
+/// A routed Engine API request with its parameters decoded. This is the interface between the router and a node.
 ///
-/// A node answers a `control` call by carrying the request to the leader, itself or by forwarding, and rendering the reply;
-/// all others it carries out itself.
+/// For a `control` call, the node passes the request to the leader, forwarding it if necessary, and encodes the reply.
+/// It executes all other calls itself.
 public enum EngineCall: Sendable {
-  /// Nothing is left to do.
+  /// The router has already produced the response.
   case answered(EngineAnswer)
-  /// `/_ping`; its answer names the node's place in a swarm.
+  /// `/_ping`. The response reports the node's swarm status.
   case ping
   /// `/version`.
   case version
   /// `/info`.
   case info
-  /// A request to the control API, and the form of its answer. Only an active manager takes it.
+  /// A control API request, and how to encode its reply. Only an active manager accepts it.
   case control(ControlRequest, ReplyShape)
-  /// A refusal that only an active manager gives; others say that they are none.
+  /// An error that only an active manager returns; other nodes respond that they are not managers.
   case managerRefusal(APIError)
   /// The node's own membership in a swarm.
   case swarm(SwarmCall)
-  /// Networks, of the engine and of the swarm together.
+  /// An operation on local or swarm networks.
   case network(NetworkCall)
   /// A service's or task's logs.
   case swarmLogs(SwarmLogsCall)
-  /// Containers.
+  /// An operation on containers.
   case container(ContainerCall)
-  /// Processes in containers.
+  /// An operation on an exec process.
   case exec(ExecCall)
-  /// Images.
+  /// An operation on images.
   case image(ImageCall)
-  /// Volumes.
+  /// An operation on volumes.
   case volume(VolumeCall)
-  /// What concerns the whole engine.
+  /// An engine-wide operation.
   case system(SystemCall)
 }
 
-/// The form of a control API reply as an answer.
+/// How a control API reply is encoded as an HTTP response.
 public enum ReplyShape: Sendable, Equatable {
   /// 200 without a body.
   case empty
@@ -56,182 +56,182 @@ public enum ReplyShape: Sendable, Equatable {
   case object
 }
 
-/// What a node does about its own membership.
+/// An Engine API call that changes the node's own swarm membership.
 public enum SwarmCall: Sendable {
-  /// Starts a swarm; or the refusal that a node gives which is in none.
+  /// Initialises a swarm. A failure is the error to return if the node is not already in a swarm.
   case initialize(Result<SwarmInit, APIError>)
-  /// Joins one; or the refusal that a node gives which is in none.
+  /// Joins a swarm. A failure is the error to return if the node is not already in a swarm.
   case join(Result<SwarmJoin, APIError>)
-  /// Leaves it.
+  /// Leaves the swarm.
   case leave(force: Bool)
   /// Unlocks a manager.
   case unlock(key: String)
 }
 
-/// What concerns networks.
+/// An Engine API call on networks.
 public enum NetworkCall: Sendable {
-  /// Lists those that a filter admits.
+  /// Lists the networks that match a filter.
   case list(NetworkListFilter)
-  /// Shows one. `scope` is `swarm`, `local` or empty.
+  /// Inspects a network. `scope` is `swarm`, `local` or empty.
   case inspect(String, scope: String, isVerbose: Bool)
-  /// Makes one.
+  /// Creates a network.
   case create(NetworkCreation)
-  /// Removes one.
+  /// Removes a network.
   case remove(String)
-  /// Joins a container to one; the endpoint's settings as sent, `null` for none.
+  /// Connects a container to a network. `settings` are the endpoint settings as sent, or `null`.
   case connect(String, container: String, settings: JSON)
-  /// Takes a container off one.
+  /// Disconnects a container from a network.
   case disconnect(String, container: String, force: Bool)
-  /// Removes unused ones.
+  /// Removes unused networks.
   case prune(FilterArguments)
 }
 
-/// Logs collected from all over a swarm.
+/// A request for the logs of a service or task, which are collected from all nodes.
 public struct SwarmLogsCall: Sendable, Equatable {
-  /// Whose logs.
+  /// The service or task whose logs are requested.
   public enum Subject: Sendable, Equatable {
-    /// A service's, by ID, name or the beginning of an ID.
+    /// A service, by ID, name or ID prefix.
     case service(String)
-    /// A task's, likewise.
+    /// A task, by ID, name or ID prefix.
     case task(String)
   }
 
-  /// Whose logs.
+  /// The service or task whose logs are requested.
   public var subject: Subject
-  /// How they are to be shown.
+  /// Which lines to return, and their format.
   public var options: LogOptions
-  /// What is wrong with the times that were asked for.
+  /// The error from parsing `since` or `until`, if any.
   public var fault: APIError?
 }
 
-/// What concerns containers. The first text is the container's ID or name.
+/// An Engine API call on containers. The first string is the container's ID or name.
 public enum ContainerCall: Sendable {
-  /// Lists them.
+  /// Lists containers.
   case list(ContainerList)
-  /// Makes one; the body as sent.
+  /// Creates a container. `config` is the request body as sent.
   case create(name: String, platform: String, config: JSON)
-  /// Shows one, with sizes if asked for.
+  /// Inspects a container, optionally with its size.
   case inspect(String, withSize: Bool)
-  /// Its output.
+  /// Returns a container's logs.
   case logs(String, LogOptions)
-  /// Its processes, as `ps` with these arguments.
+  /// Lists a container's processes, as `ps` would with these arguments.
   case top(String, arguments: String)
-  /// What changed in its file system.
+  /// Lists the changes to a container's file system.
   case changes(String)
-  /// Its use of resources.
+  /// Reports a container's resource usage.
   case stats(String, isStream: Bool, isOneShot: Bool)
-  /// Starts it.
+  /// Starts a container.
   case start(String)
-  /// Stops it; nil takes the container's own signal and time.
+  /// Stops a container. Nil selects the container's own stop signal or timeout.
   case stop(String, signal: String?, seconds: Int?)
-  /// Stops and starts it.
+  /// Restarts a container.
   case restart(String, signal: String?, seconds: Int?)
-  /// Sends it a signal; empty for `SIGKILL`.
+  /// Sends a signal to a container; empty for `SIGKILL`.
   case kill(String, signal: String)
-  /// Freezes it.
+  /// Pauses a container.
   case pause(String)
-  /// Thaws it.
+  /// Unpauses a container.
   case unpause(String)
-  /// Gives it another name.
+  /// Renames a container.
   case rename(String, to: String)
-  /// Answers when it has ended.
+  /// Waits until a container meets the condition.
   case wait(String, WaitCondition)
-  /// Joins its streams.
+  /// Attaches to a container's streams.
   case attach(String, AttachOptions)
-  /// Joins its streams over a web socket.
+  /// Attaches to a container's streams over a WebSocket.
   case attachWebSocket(String, AttachOptions, handshake: [HTTPHeader]?)
-  /// Tells its terminal's size.
+  /// Resizes a container's terminal.
   case resize(String, height: UInt32, width: UInt32)
-  /// Changes its limits; the body as sent.
+  /// Updates a container's limits. `config` is the request body as sent.
   case update(String, config: JSON)
-  /// Removes it.
+  /// Removes a container.
   case remove(String, force: Bool, volumes: Bool, link: Bool)
-  /// Prepares a process in it.
+  /// Creates an exec process in a container.
   case exec(String, ExecConfig)
-  /// Tells about a path in it (HEAD).
+  /// Returns the metadata of a path in a container (HEAD).
   case statPath(String, path: String)
-  /// Gives a path in it as an archive.
+  /// Returns a path in a container as a tar archive.
   case getArchive(String, path: String)
-  /// Unpacks an archive at a path in it.
+  /// Extracts a tar archive at a path in a container.
   case putArchive(String, path: String, archive: [UInt8])
-  /// Gives its whole file system as an archive.
+  /// Returns a container's whole file system as a tar archive.
   case export(String)
-  /// Removes stopped ones.
+  /// Removes stopped containers.
   case prune(FilterArguments)
 }
 
-/// What concerns processes in containers. The text is the process's ID.
+/// An Engine API call on an exec process. The string is the exec ID.
 public enum ExecCall: Sendable {
-  /// Starts it and joins its streams.
+  /// Starts the process and attaches to its streams.
   case start(String, detach: Bool, tty: Bool, upgrades: Bool)
-  /// Shows it.
+  /// Inspects the process.
   case inspect(String)
-  /// Tells its terminal's size.
+  /// Resizes the process's terminal.
   case resize(String, height: UInt32, width: UInt32)
 }
 
-/// What concerns images. The first text is the image's name or ID.
+/// An Engine API call on images. The first string is the image's name or ID.
 public enum ImageCall: Sendable {
-  /// Lists them.
+  /// Lists images.
   case list(all: Bool, sharedSize: Bool, FilterArguments)
-  /// Shows one; the platform as sent.
+  /// Inspects an image. `platform` is passed as sent.
   case inspect(String, platform: String)
-  /// Its layers' history.
+  /// Returns an image's layer history.
   case history(String)
-  /// Fetches one from a registry.
+  /// Pulls an image from a registry.
   case pull(ImagePull)
-  /// Makes one from an archive: in the body, where the source is `-`, or at an address.
+  /// Imports an image from an archive: the request body if the source is `-`, otherwise a URL.
   case importArchive(ImageImport)
-  /// Sends one to its registry.
+  /// Pushes an image to its registry.
   case push(String, tag: String, registryAuth: String)
-  /// Gives one another name.
+  /// Adds a tag to an image.
   case tag(String, repository: String, tag: String)
-  /// Takes a name off one, or removes it.
+  /// Untags or removes an image.
   case remove(String, force: Bool, keepsParents: Bool)
-  /// Removes unused ones.
+  /// Removes unused images.
   case prune(FilterArguments)
-  /// Asks a registry about one.
+  /// Fetches an image's descriptor from its registry.
   case distribution(String, registryAuth: String)
-  /// Builds one from the body.
+  /// Builds an image from the build context in the body.
   case build(ImageBuild)
-  /// Builds one as BuildKit does, by the order in the body.
+  /// Builds an image as BuildKit does, from the solve request in the body.
   case solve([UInt8])
-  /// Makes one from a container.
+  /// Creates an image from a container.
   case commit(ImageCommit)
-  /// Gives some as an archive.
+  /// Returns images as a tar archive.
   case save([String])
-  /// Takes some from an archive.
+  /// Loads images from a tar archive.
   case load([UInt8])
-  /// Looks for some in Docker Hub.
+  /// Searches Docker Hub for images.
   case search(ImageSearch)
 }
 
-/// What concerns volumes. Older clients are told nothing of the swarm's: `knowsSwarm` is false for them.
+/// An Engine API call on volumes. `knowsSwarm` is false for older clients, which do not see cluster volumes.
 public enum VolumeCall: Sendable {
-  /// Lists them.
+  /// Lists volumes.
   case list(FilterArguments, knowsSwarm: Bool)
-  /// Shows one.
+  /// Inspects a volume.
   case inspect(String, knowsSwarm: Bool)
-  /// Makes one.
+  /// Creates a volume.
   case create(VolumeCreation)
-  /// Changes the availability of one of the swarm's; nil leaves it. The version is as sent.
+  /// Changes a cluster volume's availability; nil leaves it unchanged. `version` is passed as sent.
   case update(String, version: String, Availability?)
-  /// Removes one.
+  /// Removes a volume.
   case remove(String, force: Bool, knowsSwarm: Bool)
-  /// Removes unused ones.
+  /// Removes unused volumes.
   case prune(FilterArguments)
 }
 
-/// What concerns the whole engine.
+/// An engine-wide Engine API call.
 public enum SystemCall: Sendable {
-  /// What happens, as it happens.
+  /// Streams engine events.
   case events(EventsQuery)
-  /// Space in use, of these kinds of objects.
+  /// Reports the disk usage of these object types.
   case diskUsage([DiskUsageKind])
   /// Checks credentials at a registry.
   case login(user: String, password: String, server: String)
-  /// Removes unused parts of builds.
+  /// Prunes the build cache.
   case pruneBuilds(FilterArguments)
-  /// Shows the machine's containers what is at a path outside the lab.
+  /// Uploads files from a path outside the lab, so that this machine's containers can mount them.
   case showFiles(String, archive: [UInt8])
 }

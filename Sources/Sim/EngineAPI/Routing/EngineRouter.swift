@@ -1,22 +1,22 @@
 import EngineTypes
 import SimBase
 
-/// A request with its route: which version of the API the client speaks, and what it asks for.
+/// The result of routing a request: the client's API version and the decoded call.
 public struct RoutedRequest: Sendable {
   /// The version in the path, or the newest.
   public var version: APIVersion
-  /// What is asked for.
+  /// The decoded call.
   public var call: EngineCall
 }
 
-/// Finds out what a request asks for. Nothing here knows a node: what can be refused without one is refused, the rest is
-/// decoded.
+/// Routes and decodes Engine API requests. The router has no access to a node, so it rejects only the requests that are
+/// invalid on any node.
 ///
-/// A path that nobody knows and a wrong method on a known one are the same: `page not found`.
+/// An unknown path and a wrong method on a known path both give `page not found`.
 ///
 /// Source: moby/moby `daemon/server/server.go`, `daemon/server/router`.
 public enum EngineRouter {
-  /// The table, by the first segment of the path. Within one, the first row that matches counts.
+  /// The routes, grouped by first path segment. Within a group, the first match wins.
   private static let table: [String: [Route]] = {
     var table: [String: [Route]] = [:]
     for route in routes { table[route.firstSegment, default: []].append(route) }
@@ -26,7 +26,7 @@ public enum EngineRouter {
   /// Every route in the order in which they are tried.
   static let routes: [Route] = systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
 
-  /// What a request asks for.
+  /// Finds the route for a request and decodes its parameters.
   public static func route(_ request: EngineRequest) -> RoutedRequest {
     let target = RequestTarget(request.target)
     let version = target.version ?? .newest

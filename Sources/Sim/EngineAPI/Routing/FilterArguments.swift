@@ -14,7 +14,7 @@ public struct FilterArguments: Sendable, Equatable {
   /// No filters.
   public init() {}
 
-  /// Reads the value of a `filters` parameter; an empty one filters nothing.
+  /// Parses a `filters` parameter. An empty string means no filters.
   public init(_ text: String) throws(APIError) {
     if text.isEmpty { return }
     guard let document = try? JSON.parse(text) else { throw .invalidFilter }
@@ -37,19 +37,19 @@ public struct FilterArguments: Sendable, Equatable {
 
   /// Whether nothing is filtered.
   public var isEmpty: Bool { fields.isEmpty }
-  /// The names in use, in order.
+  /// The filter names in use, sorted.
   public var names: [String] { fields.keys }
-  /// The values of a name, in order; empty where it is not used.
+  /// The values of a filter, sorted; empty if the filter is not used.
   public subscript(name: String) -> [String] { fields[name]?.keys ?? [] }
-  /// Whether a name is used.
+  /// Returns whether a filter with this name is used.
   public func contains(_ name: String) -> Bool { fields.contains(name) }
 
-  /// Refuses names that a list does not know.
+  /// Throws if any filter name is not in `accepted`.
   func validate(_ accepted: String...) throws(APIError) {
     for name in names where !accepted.contains(name) { throw APIError(.invalidParameter, "invalid filter '\(name)'") }
   }
 
-  /// The values of a name as labels: `key` asks that it is there, `key=value` that it is so.
+  /// Parses a filter's values as labels: `key` requires the label to exist, `key=value` requires that value.
   public func labels(_ name: String) -> Labels {
     Labels(
       self[name].map { text in
@@ -58,7 +58,7 @@ public struct FilterArguments: Sendable, Equatable {
       })
   }
 
-  /// Truth of a name's only value: `dangling=true`. Nil where the name is not used.
+  /// Parses a Boolean filter such as `dangling=true`; nil if the filter is not used.
   func flag(_ name: String) throws(APIError) -> Bool? {
     guard contains(name) else { return nil }
     let values = self[name]
@@ -71,6 +71,6 @@ public struct FilterArguments: Sendable, Equatable {
 }
 
 extension APIError {
-  /// Filters that cannot be read at all.
+  /// The error for a `filters` parameter that cannot be parsed.
   static let invalidFilter = APIError(.invalidParameter, "invalid filter")
 }

@@ -3,16 +3,16 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// Which networks `GET /networks` lists, of the engine's own and of the swarm's.
+/// The filter of `GET /networks`, applied to both local and swarm networks.
 ///
-/// **Differs from Docker:** names and IDs match as parts of texts, not as regular expressions.
+/// **Differs from Docker:** names and IDs match as substrings, not as regular expressions.
 ///
 /// Source: moby/moby `daemon/network/filter.go`, `daemon/cluster/networks.go`.
 public struct NetworkListFilter: Sendable, Equatable {
   private let filters: FilterArguments
   private let isDangling: Bool?
 
-  /// Checks and keeps the filters of a request.
+  /// Validates and stores the filters of a request.
   init(_ filters: FilterArguments) throws(APIError) {
     try filters.validate("dangling", "driver", "id", "label", "name", "scope", "type")
     for word in filters["type"] where !["builtin", "custom"].contains(word) {
@@ -29,7 +29,7 @@ public struct NetworkListFilter: Sendable, Equatable {
     }
   }
 
-  /// What the swarm is asked for: by name it finds whole names only.
+  /// The control API request that lists swarm networks. Its name filter matches whole names only.
   public var control: ControlRequest {
     var filter = NetworkFilter()
     filter.names = filters["name"]
@@ -37,9 +37,9 @@ public struct NetworkListFilter: Sendable, Equatable {
     return .listNetworks(filter)
   }
 
-  /// Whether a network is listed.
+  /// Returns whether a network matches the filter.
   ///
-  /// A list is made without its networks' endpoints, so every network but the engine's own passes for unused.
+  /// Listed networks carry no endpoints, so every network except the built-in ones counts as dangling.
   public func admits(_ network: NetworkView) -> Bool {
     let isBuiltin = ["bridge", "host", "none", "default"].contains(network.name)
     if let isDangling, isDangling == isBuiltin { return false }
@@ -54,7 +54,7 @@ public struct NetworkListFilter: Sendable, Equatable {
     return values.isEmpty || values.contains(where: test)
   }
 
-  /// `key` asks that a label is there, `key=value` that it is so; all labels asked for must agree.
+  /// Returns whether `labels` match a label filter: `key` requires the label to exist, `key=value` requires that value.
   private static func hasLabel(_ text: String, _ labels: Labels) -> Bool {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard let value = labels[String(parts[0])] else { return false }

@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// A regular expression as filters use it: found anywhere in a text. What is no expression matches as it is written.
+/// A filter's regular expression, which matches anywhere in a string. An invalid expression is matched literally.
 ///
 /// Source: moby/moby `daemon/internal/filters/parse.go` (`Match`), which hands values to Go's `regexp`.
 struct Pattern: Sendable {
@@ -13,24 +13,24 @@ struct Pattern: Sendable {
 }
 
 extension FilterArguments {
-  /// Whether a name is not used, or one of its values is the text or an expression found in it.
+  /// Returns true if the filter is unused, or one of its values equals `text` or matches it as a regular expression.
   func matches(_ name: String, _ text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains { $0 == text || Pattern($0).isFound(in: text) }
   }
 
-  /// Whether a name is not used, or one of its values is the text.
+  /// Returns true if the filter is unused, or one of its values equals `text`.
   func isAmong(_ name: String, _ text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains(text)
   }
 
-  /// Whether all labels that are asked for under a name are there: `key`, or `key=value`.
+  /// Returns whether `labels` match every value of a label filter (`key` or `key=value`).
   func hasLabels(_ name: String = "label", _ labels: Table<String, String>) -> Bool {
     self[name].allSatisfy { FilterArguments.has($0, labels) }
   }
 
-  /// Whether none of the labels named by `label!` is there.
+  /// Returns whether `labels` match none of the values of the `label!` filter.
   func lacksLabels(_ labels: Table<String, String>) -> Bool {
     !self["label!"].contains { FilterArguments.has($0, labels) }
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// A request's query: `all=1&filters=%7B%7D`. Of a name that comes more than once the first value counts.
+/// A parsed URL query such as `all=1&filters=%7B%7D`. If a parameter is repeated, its first value is used.
 ///
 /// Source: Go `net/url` (`ParseQuery`); moby/moby `daemon/server/httputils/form.go`.
 public struct Query: Sendable, Equatable {
@@ -11,7 +11,7 @@ public struct Query: Sendable, Equatable {
   }
   private let pairs: [Pair]
 
-  /// Reads a query without its question mark.
+  /// Parses a query string, given without the question mark.
   public init(_ text: String) {
     pairs = text.split(separator: "&").map { part in
       let equals = part.firstIndex(of: "=")
@@ -22,27 +22,27 @@ public struct Query: Sendable, Equatable {
     }
   }
 
-  /// The first value of a name; empty where it does not occur.
+  /// The first value of a parameter; empty if it is absent.
   public subscript(name: String) -> String { pairs.first { $0.name == name }?.value ?? "" }
-  /// All values of a name, in order.
+  /// Returns all values of a parameter, in order.
   public func all(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
-  /// Whether a name occurs.
+  /// Returns whether a parameter is present.
   public func contains(_ name: String) -> Bool { pairs.contains { $0.name == name } }
 
-  /// Truth as most routes read it: everything but a few words of denial is true.
+  /// Parses a Boolean parameter as most routes do: anything but empty, `0`, `no`, `false` and `none` is true.
   public func flag(_ name: String) -> Bool {
     !["", "0", "no", "false", "none"].contains(self[name].trimmed().lowercased())
   }
 
-  /// As `flag`, but true or false where the name does not occur.
+  /// Parses a Boolean parameter, returning `absent` if it is not present.
   public func flag(_ name: String, absent: Bool) -> Bool { contains(name) ? flag(name) : absent }
 
-  /// Truth as Go's `ParseBool` reads it; false where absent or empty, nil for any other word.
+  /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.
   func strictFlag(_ name: String) -> Bool? {
     self[name].isEmpty ? false : Bool(go: self[name])
   }
 
-  /// Truth read strictly, with the error of Go's parser behind the route's.
+  /// Parses a Boolean parameter strictly. The error message includes that of Go's `ParseBool`.
   func parsedFlag(_ name: String) throws(APIError) -> Bool {
     if let flag = strictFlag(name) { return flag }
     let value = self[name]
@@ -51,10 +51,10 @@ public struct Query: Sendable, Equatable {
       "invalid value for \(name): \(value): strconv.ParseBool: parsing \(value.goQuoted): invalid syntax")
   }
 
-  /// The version of the object that an update is based on. `kind` is the word of the error: `service`.
+  /// Parses the object version that an update is based on. `kind` names the object in the error: `service`.
   func version(of kind: String) throws(APIError) -> UInt64 { try Query.version(self["version"], of: kind) }
 
-  /// The number that a version's text is.
+  /// Parses an object version number. `kind` names the object in the error.
   static func version(_ text: String, of kind: String) throws(APIError) -> UInt64 {
     switch GoNumber.parseUInt(text) {
     case .success(let number): return number
@@ -63,7 +63,7 @@ public struct Query: Sendable, Equatable {
     }
   }
 
-  /// The text with its percent signs resolved; a broken one stays as it is.
+  /// Percent-decodes a string. An invalid escape is left unchanged.
   static func decoded(_ text: some StringProtocol, plusIsBlank: Bool) -> String {
     var bytes: [UInt8] = []
     var rest = Array(text.utf8)[...]
@@ -83,7 +83,7 @@ public struct Query: Sendable, Equatable {
 
 /// Numbers as Go's `strconv` reads them.
 enum GoNumber {
-  /// Why a text is no number.
+  /// The reason why a string is not a valid number.
   enum Fault: Error {
     case syntax
     case range
@@ -108,7 +108,7 @@ enum GoNumber {
 }
 
 extension Bool {
-  /// Truth as Go's `strconv.ParseBool` reads it; nil for anything else.
+  /// Parses a Boolean as Go's `strconv.ParseBool` does; nil if invalid.
   init?(go text: String) {
     switch text {
     case "1", "t", "T", "true", "TRUE", "True": self = true

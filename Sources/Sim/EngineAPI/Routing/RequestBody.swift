@@ -3,7 +3,7 @@ import SimBase
 
 /// A request's body as JSON. Source: moby/moby `daemon/server/httputils/httputils.go` (`ReadJSON`).
 enum RequestBody {
-  /// The document; `null`, which reads as if all fields were absent, where there is no body and none is needed.
+  /// Parses the body. Returns `null`, in which every field is absent, if the body is empty and optional.
   static func json(of request: EngineRequest, isNeeded: Bool = false) throws(APIError) -> JSON {
     let contentType = request.header("Content-Type") ?? ""
     if !(contentType.isEmpty && request.body.isEmpty) { try checkContentType(contentType) }
@@ -17,10 +17,10 @@ enum RequestBody {
     }
   }
 
-  /// The first document of a body of any type: how credentials are read.
+  /// Parses the first JSON document of a body, whatever its content type. Used for credentials.
   static func anyJSON(of request: EngineRequest) throws(APIError) -> JSON {
     do { return try JSON.parse(request.body) } catch {
-      // What follows the first document is not looked at.
+      // Anything after the first document is ignored.
       if error == .trailing, let first = JSON.parseStream(request.body).first { return first }
       let isEmpty = request.body.allSatisfy { [0x20, 0x09, 0x0A, 0x0D].contains($0) }
       throw APIError(.system, isEmpty ? "EOF" : error.message)

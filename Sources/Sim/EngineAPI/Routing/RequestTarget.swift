@@ -10,11 +10,11 @@ package struct RequestTarget: Sendable {
   let rawPath: String
   /// The query as sent, with its question mark.
   private let rawQuery: String
-  /// The query.
+  /// The parsed query.
   package let query: Query
 
   package init(_ asked: String) {
-    // A proxy's client sends the whole address.
+    // A client that uses a proxy sends an absolute URL.
     let isAbsolute = asked.hasPrefix("http://")
     let target = isAbsolute ? String(asked.dropFirst(7).drop { $0 != "/" }) : asked
     let mark = target.firstIndex(of: "?")
@@ -25,7 +25,7 @@ package struct RequestTarget: Sendable {
     (version, path) = RequestTarget.split(decoded)
   }
 
-  /// Takes `/v1.51` off, where what follows the `v` is digits and dots.
+  /// Splits a version prefix such as `/v1.51` from the path.
   private static func split(_ path: String) -> (APIVersion?, String) {
     guard path.hasPrefix("/v") else { return (nil, path) }
     let rest = path.dropFirst(2)
@@ -35,7 +35,7 @@ package struct RequestTarget: Sendable {
     return (APIVersion(String(number)), String(tail))
   }
 
-  /// The target that the client should have asked for, with neither empty segments nor dots; nil if it asked for a clean one.
+  /// The target to redirect to, without empty or dot segments; nil if the path is already clean.
   ///
   /// Source: gorilla/mux `mux.go` (`cleanPath`); Go `path.Clean`.
   var cleanTarget: String? {

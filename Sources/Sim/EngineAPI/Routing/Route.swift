@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// One row of the routing table: method, path pattern, and what is made of the request.
+/// An entry of the routing table: method, path pattern, and the function that decodes the request.
 struct Route: Sendable {
   private enum Piece: Sendable {
     case literal(String)
     /// `{}`: one segment.
     case segment
-    /// `{*}`: any part of a path that is not empty, slashes included: names of images hold them.
+    /// `{*}`: any non-empty part of the path, including slashes, which image names contain.
     case rest
   }
 
@@ -32,12 +32,12 @@ struct Route: Sendable {
     }
   }
 
-  /// The segment that all its paths begin with.
+  /// The literal first segment of the path pattern.
   var firstSegment: String {
     if case .literal(let text) = pieces.first { text } else { "" }
   }
 
-  /// The parts of a path that stand for names; nil where the path is another.
+  /// Matches a path and returns the values of the pattern's placeholders; nil if the path does not match.
   func match(_ segments: [Substring]) -> [String]? {
     var names: [String] = []
     var place = 0
@@ -51,7 +51,7 @@ struct Route: Sendable {
         names.append(String(segments[place]))
         place += 1
       case .rest:
-        // What follows has a fixed number of segments, so the rest is what is left before them.
+        // The remaining pattern has a fixed number of segments, so `{*}` takes everything before them.
         let end = segments.count - (pieces.count - index - 1)
         guard place < end else { return nil }
         let name = segments[place..<end].joined(separator: "/")
@@ -64,31 +64,31 @@ struct Route: Sendable {
   }
 }
 
-/// Why a route makes no call of a request.
+/// A route's rejection of a request.
 enum RouteFault: Error {
-  /// Refused by any node.
+  /// Every node returns this error.
   case refused(APIError)
-  /// Refused by a manager; another node says that it is none.
+  /// A manager returns this error; other nodes respond that they are not managers.
   case refusedByManager(APIError)
 }
 
-/// A request as a route sees it.
+/// A matched request, with helpers that decode its parameters and body.
 struct RouteInput {
-  /// What stands for the names in the pattern.
+  /// The values of the placeholders in the path pattern.
   let names: [String]
   let query: Query
   let request: EngineRequest
   let version: APIVersion
 
-  /// The first name.
+  /// The value of the first placeholder.
   var name: String { names[0] }
 
-  /// The body as JSON.
+  /// Parses the body as JSON.
   func json(isNeeded: Bool = false) throws(RouteFault) -> JSON {
     do { return try RequestBody.json(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
   }
 
-  /// The body decoded. A value that cannot be converted is refused by managers alone.
+  /// Decodes the body. Only managers report a conversion error.
   func body<Value>(_ decode: (JSON) throws(DecodingFault) -> Value) throws(RouteFault) -> Value {
     let json = try json()
     do { return try decode(json) } catch {
@@ -100,7 +100,7 @@ struct RouteInput {
     }
   }
 
-  /// The body decoded, where a value that cannot be converted is refused later than other things.
+  /// Decodes the body, returning a conversion error as a result so that other errors can be reported first.
   func laterBody<Value>(
     _ decode: (JSON) throws(DecodingFault) -> Value
   ) throws(RouteFault) -> Result<Value, APIError> {
@@ -110,17 +110,17 @@ struct RouteInput {
     }
   }
 
-  /// Passes on what any node refuses.
+  /// Runs `body` and rethrows its error as one that every node returns.
   func checked<Value>(_ body: () throws(APIError) -> Value) throws(RouteFault) -> Value {
     do { return try body() } catch { throw .refused(error) }
   }
 
-  /// Passes on what managers refuse.
+  /// Runs `body` and rethrows its error as one that only managers return.
   func checkedByManager<Value>(_ body: () throws(APIError) -> Value) throws(RouteFault) -> Value {
     do { return try body() } catch { throw .refusedByManager(error) }
   }
 
-  /// The filters of a list.
+  /// Parses the `filters` parameter.
   func filters() throws(RouteFault) -> FilterArguments {
     try checked { () throws(APIError) in try FilterArguments(query["filters"]) }
   }
@@ -130,7 +130,7 @@ struct RouteInput {
     try checked { () throws(APIError) in try query.version(of: kind) }
   }
 
-  /// A number from 0 up that must be there: a terminal's height.
+  /// Parses a required terminal height or width parameter.
   func size(_ name: String) throws(RouteFault) -> UInt32 {
     let text = query[name]
     switch GoNumber.parseUInt(text) {

@@ -117,23 +117,23 @@ extension EngineRouter {
 }
 
 extension RouteInput {
-  /// The signal of a stop; nil for the container's own.
+  /// The requested stop signal; nil for the container's own.
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 
-  /// How long a stop may take; nil for the container's own time.
+  /// Parses the stop timeout in seconds; nil for the container's own timeout.
   fileprivate func seconds() throws(RouteFault) -> Int? {
     let text = query["t"]
     if text.isEmpty { return nil }
     switch GoNumber.parseInt(text) {
     case .success(let number): return Int(number)
-    case .failure(let fault): throw .refused(APIError(.system, fault.message(of: "Atoi", text)))
+    case .failure(let failure): throw .refused(APIError(.system, failure.message(of: "Atoi", text)))
     }
   }
 
-  /// A path in a container.
+  /// Returns the required `path` parameter.
   fileprivate func path() throws(RouteFault) -> String {
     let path = query["path"]
-    // The blank is missing in the original.
+    // Docker's own message lacks the space.
     if path.isEmpty { throw .refused(APIError(.invalidParameter, "bad parameter: pathcannot be empty")) }
     return path
   }

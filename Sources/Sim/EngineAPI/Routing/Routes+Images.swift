@@ -109,18 +109,18 @@ extension EngineRouter {
 }
 
 extension RouteInput {
-  /// Changes of an image's settings, a line each.
+  /// The Dockerfile instructions in the `changes` parameters, one per line.
   fileprivate var changes: [String] {
     query.all("changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
-  /// What BuildKit's routes answer inside of a lab: its protocol is spoken at the lab's sockets alone.
+  /// Returns the error for a BuildKit route called from inside a lab. Only the lab's host sockets speak that protocol.
   fileprivate func buildKitRefusal(_ plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")
   }
 
-  /// Whether the client's version of the API knows the swarm's volumes.
+  /// Whether the client's API version supports cluster volumes.
   fileprivate var knowsClusterVolumes: Bool { version >= VolumeCreation.clusterVersion }
 
   /// The client's credentials, as sent.

@@ -5,7 +5,7 @@ import Workloads
 // Source: moby/moby `api/server/router/plugin/plugin_routes.go`.
 
 extension EngineRouter {
-  /// Routes of managed plugins. Engines of the world have none, and no registry of theirs has any.
+  /// Routes of managed plugins. Simulated engines and registries have no plugins.
   static let pluginRoutes: [Route] = [
     Route("GET", "/plugins") { input throws(RouteFault) in
       let filters = try input.filters()
@@ -33,8 +33,8 @@ extension EngineRouter {
     },
     Route("POST", "/plugins/{*}/enable") { input throws(RouteFault) in
       let timeout = input.query["timeout"]
-      if case .failure(let fault) = GoNumber.parseInt(timeout) {
-        throw .refused(APIError(.system, fault.message(of: "Atoi", timeout)))
+      if case .failure(let failure) = GoNumber.parseInt(timeout) {
+        throw .refused(APIError(.system, failure.message(of: "Atoi", timeout)))
       }
       throw .refused(input.noSuchPlugin)
     },
@@ -55,7 +55,7 @@ extension EngineRouter {
 extension RouteInput {
   fileprivate var noSuchPlugin: APIError { APIError(.notFound, "plugin \(name.goQuoted) not found") }
 
-  /// Refuses a plugin's name in a registry that is none.
+  /// Throws if the `remote` parameter is not a valid image reference.
   fileprivate func checkRemote() throws(RouteFault) {
     do throws(ImageReference.Refusal) { _ = try ImageReference(query["remote"]) } catch {
       throw .refused(APIError(.system, error.sentence))

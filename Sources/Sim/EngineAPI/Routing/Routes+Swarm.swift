@@ -6,7 +6,7 @@ import SwarmModel
 // Source: moby/moby `daemon/server/router/swarm/cluster_routes.go`, `daemon/cluster/filters.go`.
 
 extension EngineRouter {
-  /// Routes of a swarm and its objects but networks.
+  /// Routes of the swarm and its objects, except networks.
   static let swarmRoutes: [Route] =
     membershipRoutes + nodeRoutes + serviceRoutes + taskRoutes + secretRoutes + configRoutes
 
@@ -156,7 +156,7 @@ extension EngineRouter {
 }
 
 extension RouteInput {
-  /// A service spec with the client's credentials in it.
+  /// Decodes a service spec and adds the client's registry credentials to it.
   fileprivate func serviceSubmission() throws(RouteFault) -> Result<ServiceSubmission, APIError> {
     try laterBody { json throws(DecodingFault) in
       var spec = try ServiceSpec(json, version: version)
@@ -176,10 +176,10 @@ extension RouteInput {
     do throws(APIError) {
       return .swarmLogs(SwarmLogsCall(subject: subject, options: try LogOptions(query)))
     } catch {
-      // What times there are is read only once the subject has been found.
+      // An invalid time is reported only after the service or task has been found.
       let name = (try? VirtualTime.instant(query["since"])) == nil ? "since" : "until"
-      let fault = APIError(error.cause, "could not parse \(name) timestamp: \(error.message)")
-      return .swarmLogs(SwarmLogsCall(subject: subject, options: options, fault: fault))
+      let parseError = APIError(error.cause, "could not parse \(name) timestamp: \(error.message)")
+      return .swarmLogs(SwarmLogsCall(subject: subject, options: options, fault: parseError))
     }
   }
 
@@ -190,7 +190,7 @@ extension RouteInput {
 }
 
 extension Query {
-  /// The version of a secret or config: its error does not say what the number was.
+  /// Parses the version of a secret or config. The error message omits the invalid value.
   fileprivate func plainVersion(of kind: String) throws(APIError) -> UInt64 {
     if case .success(let number) = GoNumber.parseUInt(self["version"]) { return number }
     throw APIError(.invalidParameter, "invalid \(kind) version")

@@ -26,13 +26,13 @@ extension EngineRouter {
               user: try fields.text("username"), password: try fields.text("password"),
               server: try fields.text("serveraddress")))
         } catch {
-          // This route says no more than Go's decoder, and gives its error no kind.
+          // This route returns only the message of Go's decoder, as an uncategorised error.
           let text = APIError(error).message
           throw APIError(.system, text.hasPrefix("invalid JSON: ") ? String(text.dropFirst(14)) : text)
         }
       }
     },
-    // Not Docker's: so the lab's server shows containers on the laptop's Docker the laptop's own files.
+    // Not a Docker route: the lab server uploads the laptop's files here, for containers on the laptop's engine.
     Route("PUT", "/lab/files") { input throws(RouteFault) in
       .system(.showFiles(input.query["path"], archive: input.request.body))
     },

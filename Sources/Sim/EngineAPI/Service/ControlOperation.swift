@@ -4,7 +4,7 @@ import SimBase
 import SwarmManager
 import SwarmNode
 
-/// A request to the swarm's control API, which the node carries to the leader.
+/// A control API request in progress, which the node passes to the leader.
 struct ControlOperation: EngineOperation {
   private let request: ControlRequest
   private let shape: ReplyShape
@@ -35,7 +35,7 @@ struct ControlOperation: EngineOperation {
 }
 
 extension SwarmNode.Completion {
-  /// What the control API said, or why it was not asked.
+  /// The control API's reply, or the error that prevented the request from being sent.
   var controlResult: Result<ControlReply, APIError> {
     switch self {
     case .control(let result): result

@@ -4,9 +4,9 @@ import SwarmManager
 import SwarmModel
 
 extension EngineAnswer {
-  /// A reply or refusal of the control API as the answer to the request that asked for it.
+  /// Converts a control API reply or error to an HTTP response.
   ///
-  /// Traps where reply and shape do not belong together: the router has chosen both.
+  /// Traps if the reply does not fit the encoding, because the router chose both the request and the encoding.
   public init(_ result: Result<ControlReply, APIError>, as shape: ReplyShape) {
     switch result {
     case .failure(let error): self = .refusal(error)
@@ -47,7 +47,7 @@ extension JSONWriter {
     if warnings.isEmpty { null("Warnings") } else { field("Warnings", warnings) }
   }
 
-  /// The objects of a reply; an empty list is a list.
+  /// Writes the objects of a control API reply. An empty list is written as `[]`, not `null`.
   fileprivate mutating func reply(_ reply: ControlReply) {
     switch reply {
     case .node(let report): node(report)

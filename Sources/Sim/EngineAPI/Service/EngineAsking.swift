@@ -4,7 +4,7 @@ import SimBase
 import SwarmNode
 
 extension APIError {
-  /// A refusal of the engine as its client sees it.
+  /// Converts an engine error to the API error that clients see.
   init(_ error: EngineError) {
     let cause: Cause =
       switch error.kind {
@@ -19,13 +19,13 @@ extension APIError {
   }
 }
 
-/// Asks an engine, and gives its refusal the form that clients see.
+/// Runs `body` and converts any `EngineError` that it throws to an `APIError`.
 func asked<Result>(_ body: () throws(EngineError) -> Result) throws(APIError) -> Result {
   do { return try body() } catch { throw APIError(error) }
 }
 
 extension SwarmNode {
-  /// Changes the engine for a request.
+  /// Runs a mutating engine call for a request, and converts its error to an `APIError`.
   mutating func ask<Result>(
     at now: Instant,
     _ change: (inout Engine, inout Outbox<EngineNotice>) throws(EngineError) -> Result
@@ -33,7 +33,7 @@ extension SwarmNode {
     do { return try changeEngine(at: now, change) } catch { throw APIError(error) }
   }
 
-  /// Changes the engine where it does not refuse.
+  /// Runs a mutating engine call that cannot fail.
   mutating func tellEngine(
     at now: Instant, _ change: (inout Engine, inout Outbox<EngineNotice>) -> Void
   ) {
@@ -42,7 +42,7 @@ extension SwarmNode {
 }
 
 extension Resolution {
-  /// An answer, or the refusal that came instead of it.
+  /// Returns the result of `body`, or an error response if it throws.
   static func of(_ body: () throws(APIError) -> Resolution) -> Resolution {
     do { return try body() } catch { return .refusal(error) }
   }

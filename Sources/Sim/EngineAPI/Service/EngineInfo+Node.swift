@@ -8,7 +8,7 @@ import SwarmModel
 import SwarmNode
 
 extension EngineInfo {
-  /// What a node tells of its engine and, with the swarm's summary where it is a manager, of its place in the swarm.
+  /// Builds a node's `docker info` data. `summary` is the cluster summary, which only a manager has.
   init(_ node: SwarmNode, summary: Result<SwarmSummary, APIError>?, at now: Instant) {
     self.init()
     let digits = Array(hexText(SHA256.digest("engine \(node.host.number) \(node.hostname)".utf8).prefix(16)))
@@ -38,7 +38,7 @@ extension EngineInfo {
 }
 
 extension EngineSwarmInfo {
-  /// A node's place in a swarm, as far as it knows by itself. A locked node tells little but that.
+  /// Builds the swarm section of `docker info` from the node's local state. A locked node reports little else.
   init(_ node: SwarmNode) {
     self.init()
     switch node.localState {
@@ -47,7 +47,7 @@ extension EngineSwarmInfo {
     case .active: state = .active
     case .locked: state = .locked
     case .error(let text):
-      // Its part in the swarm does not run, so that it knows nothing of it.
+      // The node's swarm component is not running, so nothing else is known.
       (state, error, nodeAddress) = (.error, text, node.advertisedIP)
       return
     }

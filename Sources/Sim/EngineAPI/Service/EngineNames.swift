@@ -1,7 +1,7 @@
 import Engine
 
-// The engine and the swarm both have containers' specs, networks' specs and mounts. In this room, where the two meet, the
-// engine's go by these names.
+// The engine and swarm modules both define container specs, network specs and mounts. This module imports both, and uses
+// these aliases for the engine's types.
 
 typealias EngineContainerSpec = ContainerSpec
 typealias EngineNetworkSpec = NetworkSpec

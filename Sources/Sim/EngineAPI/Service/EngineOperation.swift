@@ -4,52 +4,52 @@ import SimBase
 import SwarmNode
 import SwarmStore
 
-/// A request in flight that waits for something: a value, stepped like any machine.
+/// An Engine API request in progress, which waits for events. It is a value-type state machine.
 ///
-/// One file per operation. It begins, hears what happens at its node, and writes its answer; the service drops it when it
-/// says `finish` or its client hangs up.
+/// Each operation has its own file. It begins, handles the events of its node, and writes its response. The service
+/// drops it when it finishes or its client disconnects.
 protocol EngineOperation: Sendable {
-  /// Does what can be done at once.
+  /// Starts the operation and does the work that needs no waiting.
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode)
-  /// Hears something that it may have been waiting for.
+  /// Handles an event that the operation may be waiting for.
   mutating func hear(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode)
-  /// Gives back what it holds at the node (followed logs, an exec's input), because its client has gone.
+  /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
-  /// When it is to hear `.due`; nil for never.
+  /// The time at which the operation next receives `.due`; nil for never.
   var nextDeadline: Instant? { get }
 }
 
 extension EngineOperation {
-  /// Most operations hold nothing.
+  /// Does nothing by default, because most operations hold no resources.
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {}
-  /// Most operations wait for events alone.
+  /// Nil by default, because most operations wait only for events.
   var nextDeadline: Instant? { nil }
 }
 
-/// What an operation may hear.
+/// An event delivered to an `EngineOperation`.
 enum OperationNews: Sendable {
-  /// What it asked the swarm or the node's membership for.
+  /// The result of the operation's control API, membership or logs request.
   case completion(SwarmNode.Completion)
-  /// Something has happened in the engine.
+  /// An event from the node's engine.
   case notice(EngineNotice)
-  /// The swarm has changed, as a manager sees it.
+  /// A change in the manager's cluster store.
   case store(StoreEvent)
-  /// Bytes have come from the client.
+  /// Bytes received from the client.
   case input([UInt8])
-  /// The client will send nothing more.
+  /// The client has closed its side of the connection.
   case inputEnded
-  /// Its deadline has come.
+  /// The operation's deadline has arrived.
   case due
 }
 
-/// An operation's turn: who it is, when it is, and where its answer goes.
+/// The context of one step of an operation: the request ID, the current time, and the outbox for the response.
 struct OperationTurn {
-  /// The request.
+  /// The request being answered.
   let id: RequestID
-  /// The present instant.
+  /// The current simulated time.
   let now: Instant
-  /// What goes out.
+  /// The response data produced in this step.
   var out: Outbox<EngineOutput>
   /// Whether the operation is over.
   private(set) var isFinished = false
@@ -60,29 +60,29 @@ struct OperationTurn {
     out = Outbox()
   }
 
-  /// Gives the whole answer, and ends the operation.
+  /// Sends a complete response and finishes the operation.
   mutating func answer(_ answer: EngineAnswer) {
     out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers), answer.body))
     isFinished = true
   }
 
-  /// Begins an answer that streams.
+  /// Sends the headers of a streaming response.
   mutating func stream(status: Int = 200, headers: [HTTPHeader]) {
     let head = EngineAnswer(status: status, headers: headers)
     out.post(.head(id, EngineResponse(status: head.status, headers: head.headers)))
   }
 
-  /// Begins a stream with exactly these headers: a hijacked connection has no others.
+  /// Starts a hijacked stream with exactly these headers; the common headers are not added.
   mutating func hijack(status: Int, headers: [HTTPHeader]) {
     out.post(.head(id, EngineResponse(status: status, headers: headers)))
   }
 
-  /// Sends more of a stream.
+  /// Sends more of a streaming response's body.
   mutating func send(_ bytes: DatedBytes) {
     if !bytes.isEmpty { out.post(.bytes(id, bytes)) }
   }
 
-  /// Ends a stream, and the operation.
+  /// Ends a streaming response and finishes the operation.
   mutating func finish() {
     out.post(.end(id))
     isFinished = true

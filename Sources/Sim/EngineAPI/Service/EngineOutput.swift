@@ -3,26 +3,26 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// What an engine answers to a request, on its way out of the world.
+/// A part of an engine's response to a request, as it leaves the simulation.
 public enum EngineOutput: Sendable {
-  /// A whole answer.
+  /// A complete response.
   case answer(RequestID, EngineResponse, DatedBytes)
-  /// The head of an answer that streams.
+  /// The status and headers of a streaming response.
   case head(RequestID, EngineResponse)
-  /// More of an answer that streams.
+  /// More of the body of a streaming response.
   case bytes(RequestID, DatedBytes)
-  /// The end of an answer that streams.
+  /// The end of a streaming response.
   case end(RequestID)
-  /// The connection is gone: the node has died, or was not there at all.
+  /// The connection was lost: the node has crashed or does not exist.
   case closed(RequestID)
-  /// Something that a command on a machine itself has written.
+  /// Output of a command that runs directly on a machine.
   case wrote(RequestID, OutputStream, [UInt8])
-  /// A file that such a command wants to save, as `wget` does.
+  /// A file that a command on a machine wants to save, as `wget` does.
   case saved(RequestID, path: String, [UInt8])
-  /// The end of such a command.
+  /// The exit code of a command on a machine.
   case exited(RequestID, Int32)
 
-  /// Whose it is.
+  /// The request that this output belongs to.
   public var request: RequestID {
     switch self {
     case .answer(let id, _, _), .head(let id, _), .bytes(let id, _), .end(let id), .closed(let id),
@@ -31,7 +31,7 @@ public enum EngineOutput: Sendable {
     }
   }
 
-  /// Whether nothing more comes.
+  /// Whether this is the last output for its request.
   public var isLast: Bool {
     switch self {
     case .answer, .end, .closed, .exited: true
@@ -39,7 +39,7 @@ public enum EngineOutput: Sendable {
     }
   }
 
-  /// Mixes it into a history's hash, dates as instants.
+  /// Adds this output to the trace hash. Dates are hashed as simulated instants.
   public func mix(into hasher: inout TraceHasher) {
     hasher.mix(request.number)
     switch self {

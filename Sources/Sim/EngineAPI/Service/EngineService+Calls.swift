@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// What a call comes to: an answer at once, or an operation that waits.
+/// The outcome of dispatching an API call: an immediate response, or an operation that responds later.
 enum Resolution {
   case answer(EngineAnswer)
   case operation(any EngineOperation)
@@ -11,7 +11,7 @@ enum Resolution {
 }
 
 extension EngineService {
-  /// Finds what carries a call out.
+  /// Dispatches a routed call to its handler.
   static func resolve(
     _ routed: RoutedRequest, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant
   ) -> Resolution {

@@ -4,12 +4,12 @@ import SimBase
 import SwarmManager
 import SwarmNode
 
-/// The API of one node's engine: finds out what requests ask for, answers at once what can be, and keeps the others until
-/// they are answered.
+/// The Engine API server of one node: routes requests, answers them immediately where possible, and tracks the rest as
+/// operations until they finish.
 ///
-/// A crash of the node drops it with all requests in flight.
+/// A node crash discards the service and all requests in flight.
 public struct EngineService: Sendable {
-  /// A request that came while the engine was still starting, and what its client has sent since.
+  /// A request that arrived while the engine was starting, and the input that its client has sent since.
   private struct Held: Sendable {
     var request: EngineRequest
     var bytes: [UInt8] = []
@@ -17,22 +17,22 @@ public struct EngineService: Sendable {
   }
 
   private var operations = Table<RequestID, any EngineOperation>()
-  /// Their sockets are open, but nobody serves them yet.
+  /// The requests that are connected but wait for the engine to start.
   private var held = Table<RequestID, Held>()
 
-  /// A service without requests.
+  /// Creates a service with no requests.
   public init() {}
 
-  /// When an operation is due next.
+  /// The earliest deadline of any operation.
   public var nextDeadline: Instant? {
     if operations.isEmpty { return nil }
     return operations.reduce(nil) { earliest($0, $1.value.nextDeadline) }
   }
 
-  /// Whether requests wait for an engine that has started by now.
+  /// Returns whether requests are queued and the engine has now started.
   public func isDueToServe(_ node: SwarmNode) -> Bool { !held.isEmpty && !node.isStarting }
 
-  /// Takes a request.
+  /// Starts handling a request.
   public mutating func begin(
     _ id: RequestID, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
@@ -52,7 +52,7 @@ public struct EngineService: Sendable {
     flush(&turn, into: &out)
   }
 
-  /// Bytes have come from a client.
+  /// Delivers bytes from a client to its operation.
   public mutating func received(
     _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
   ) {
@@ -60,7 +60,7 @@ public struct EngineService: Sendable {
     tell(id, .input(bytes), on: &node, at: now, into: &out)
   }
 
-  /// A client will send nothing more.
+  /// Notifies an operation that its client has closed its input.
   public mutating func inputEnded(
     _ id: RequestID, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
@@ -69,7 +69,7 @@ public struct EngineService: Sendable {
     tell(id, .inputEnded, on: &node, at: now, into: &out)
   }
 
-  /// A client has gone; what was begun for it goes on, but nobody waits for it.
+  /// Handles a client disconnect. Work already started continues, but its result is discarded.
   public mutating func hangUp(
     _ id: RequestID, on node: inout SwarmNode, at now: Instant
   ) {
@@ -79,7 +79,7 @@ public struct EngineService: Sendable {
     node.cancel(id, at: now)
   }
 
-  /// Lets operations whose deadline has come go on.
+  /// Resumes the operations whose deadline has arrived.
   public mutating func wake(
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
@@ -93,7 +93,7 @@ public struct EngineService: Sendable {
     }
   }
 
-  /// Tells operations what has happened at the node since they were last told.
+  /// Delivers the node's pending completions, engine events and store changes to the operations.
   public mutating func resume(
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
@@ -105,7 +105,7 @@ public struct EngineService: Sendable {
     let notices = node.drainNotices()
     let changes = node.drainStoreEvents()
     for change in changes {
-      // Events that nobody follows yet are kept for those who will ask what has been.
+      // Events are recorded even without subscribers, for later `docker events --since` requests.
       guard let event = EngineEvent(change, at: now) else { continue }
       node.tellEngine(at: now) { engine, out in engine.post(event, into: &out) }
     }
@@ -118,7 +118,7 @@ public struct EngineService: Sendable {
     }
   }
 
-  /// The engine has started: it turns to those who have waited, first come, first served.
+  /// Serves the requests that were queued while the engine started, in order of arrival.
   private mutating func serveHeld(
     on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
   ) {

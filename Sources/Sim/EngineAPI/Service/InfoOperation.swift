@@ -2,12 +2,12 @@ import SimBase
 import SwarmManager
 import SwarmNode
 
-/// `docker info`: the node's own facts and, on a manager, a summary that the leader gives.
+/// Handles `docker info`: reports the node's own state and, on a manager, the leader's cluster summary.
 ///
-/// A manager without a leader answers all the same, with the reason as its error. Source: moby/moby `daemon/info.go`,
+/// Without a leader, a manager still responds and reports the reason as its error. Source: moby/moby `daemon/info.go`,
 /// `daemon/cluster/swarm.go` (`Info`).
 struct InfoOperation: EngineOperation {
-  /// The version of the API that the client speaks.
+  /// The client's API version.
   let version: APIVersion
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {

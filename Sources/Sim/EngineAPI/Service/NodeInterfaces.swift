@@ -4,7 +4,7 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// The addresses of a node's machine: a virtual one has one interface beside the loopback one, a `dockerd` has the user's.
+/// A node's network interfaces: `eth0` and loopback on a simulated machine, or the host's own for a hosted `dockerd`.
 ///
 /// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`, `resolveDataPathAddr`).
 struct NodeInterfaces {
@@ -16,7 +16,7 @@ struct NodeInterfaces {
     defaultAdvertised = node.hosted?.defaultAdvertiseAddress ?? "eth0"
   }
 
-  /// The address that an interface's name or an address stands for, as a `NetAddress` has it; nil for anything else.
+  /// Resolves an interface name or IP address to the form that `NetAddress` uses; nil for anything else.
   private func ip(of text: String) -> String? {
     if let ip = interfaces[text] { return ip }
     if IPv4Address(text) != nil { return text }
@@ -38,7 +38,7 @@ struct NodeInterfaces {
     return NetAddress(ip: ip, port: address.port)
   }
 
-  /// Whether a socket of this machine can have the address.
+  /// Returns whether this machine can bind a socket to the address.
   func canBind(_ address: NetAddress) -> Bool { address.isLocal || interfaces.values.contains(address.ip) }
 
   func advertise(_ text: String, port: UInt16) throws(APIError) -> NetAddress {

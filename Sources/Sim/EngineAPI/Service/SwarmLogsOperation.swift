@@ -5,10 +5,10 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `GET /services/{id}/logs` and `/tasks/{id}/logs`: lines from every node that has tasks of the service, as they arrive.
+/// Handles `GET /services/{id}/logs` and `/tasks/{id}/logs`: streams lines from every node with matching tasks.
 ///
-/// The subject is looked up first, by the leader; then the subscription runs until all nodes are done, or for ever with
-/// `follow`. One line is one frame: the CLI's printer relies on it.
+/// The leader first looks up the service or task. The subscription then runs until all nodes have finished, or
+/// indefinitely with `follow`. Each line is one frame, which the Docker CLI relies on.
 ///
 /// Source: moby/moby `daemon/cluster/services.go` (`ServiceLogs`), `daemon/server/router/swarm/helpers.go`.
 struct SwarmLogsOperation: EngineOperation {
@@ -44,7 +44,7 @@ struct SwarmLogsOperation: EngineOperation {
       return
     }
     if case .success = completion.controlResult {
-      if let fault = call.fault { return turn.answer(.refusal(fault)) }
+      if let error = call.fault { return turn.answer(.refusal(error)) }
       do { try call.options.checkTail() } catch { return turn.answer(.refusal(error)) }
     }
     switch completion.controlResult {
@@ -105,21 +105,21 @@ struct SwarmLogsOperation: EngineOperation {
   }
 }
 
-/// Attributes of a log line in the order of their keys, as `--details` shows them.
+/// Formats a log line's attributes, sorted by key, as `--details` shows them.
 ///
 /// Source: moby/moby `api/server/httputils/write_log_stream.go` (`stringAttrs`).
 func logDetails(_ attributes: Labels) -> String {
   attributes.map { "\(queryEscaped($0.key))=\(queryEscaped($0.value))" }.joined(separator: ",")
 }
 
-/// Frames of a multiplexed stream: a byte for the stream, three zeros, the length, the content.
+/// Encodes the frames of a multiplexed stream: a stream byte, three zero bytes, the length, then the content.
 ///
 /// Source: moby/moby `pkg/stdcopy/stdcopy.go`.
 enum StreamFrame {
   /// The width of a date in a log line: RFC 3339 with nine decimals.
   private static let dateWidth = 30
 
-  /// A frame around content that has so many dates in plain form.
+  /// Wraps content in a frame. `dates` is the number of timestamps in it, which count towards the length.
   static func frame(_ content: DatedBytes, stream: UInt8, dates: Int) -> DatedBytes {
     let length = UInt32(content.bytes.count + dates * dateWidth)
     var frame = DatedBytes([stream, 0, 0, 0])
@@ -128,6 +128,6 @@ enum StreamFrame {
     return frame
   }
 
-  /// An error that the other side prints as such.
+  /// Encodes a frame on the system error stream, which the client reports as an error.
   static func systemError(_ text: String) -> DatedBytes { frame(DatedBytes(text), stream: 3, dates: 0) }
 }

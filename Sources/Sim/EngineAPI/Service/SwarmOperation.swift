@@ -6,9 +6,9 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `swarm init`, `join`, `leave` and `unlock`: what changes the node's own place in a swarm.
+/// Handles `swarm init`, `join`, `leave` and `unlock`, which change the node's own swarm membership.
 ///
-/// `init` ends with a write of the spec that was asked for, as the daemon does it, once the cluster object is there.
+/// As in Docker, `init` ends by writing the requested cluster spec once the cluster object exists.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go`.
 struct SwarmOperation: EngineOperation {
@@ -67,12 +67,12 @@ struct SwarmOperation: EngineOperation {
 }
 
 extension EngineAnswer {
-  /// A node's ID as a JSON text.
+  /// Returns a response whose body is a node's ID as a JSON string.
   static func nodeID(_ id: NodeID) -> EngineAnswer { .json { $0.string(id.description) } }
 }
 
 extension InitRequest {
-  /// What the daemon makes of a request on this node: addresses are resolved against the machine's own.
+  /// Creates the node's init request from the API parameters, resolving addresses against the machine's interfaces.
   ///
   /// Source: moby/moby `daemon/cluster/listen_addr.go`.
   init(_ parameters: SwarmInit, _ node: SwarmNode) throws(APIError) {
@@ -93,10 +93,10 @@ extension InitRequest {
 }
 
 extension JoinRequest {
-  /// What the daemon makes of a request on this node.
+  /// Creates the node's join request from the API parameters, resolving addresses against the machine's interfaces.
   init(_ parameters: SwarmJoin, _ node: SwarmNode) throws(APIError) {
     let listen = try NodeInterfaces(node).listen(parameters.listenAddress)
-    // One that cannot be resolved is left to the leader, which sees where the joiner calls from.
+    // If the address cannot be resolved, the leader uses the source address of the join request.
     let given = parameters.advertiseAddress
     let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).advertise(given, port: listen.port)
     try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension JSONWriter {
-  /// The cluster as `GET /swarm` gives it. Source: moby/moby `daemon/cluster/convert/swarm.go`.
+  /// Writes the cluster as `GET /swarm` returns it. Source: moby/moby `daemon/cluster/convert/swarm.go`.
   mutating func swarm(_ cluster: Cluster) {
     object { writer in
       writer.clusterInfo(cluster)
@@ -14,7 +14,7 @@ extension JSONWriter {
     }
   }
 
-  /// The fields of a cluster that `docker info` shows too: all but the tokens.
+  /// Writes the cluster fields that `docker info` also shows: all except the join tokens.
   mutating func clusterInfo(_ cluster: Cluster) {
     head(cluster.id, cluster.meta)
     object("Spec") { $0.clusterSpec(cluster.spec) }

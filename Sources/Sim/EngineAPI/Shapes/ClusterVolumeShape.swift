@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension JSONWriter {
-  /// The fields of a volume that is the swarm's. Its date is in the form that Go prints, not the API's.
+  /// Writes the fields of a cluster volume. `CreatedAt` uses Go's default time format, not the API's usual one.
   ///
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`VolumeFromGRPC`), `api/types/volume/cluster_volume.go`.
   mutating func volume(_ volume: ClusterVolume) {

@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 
 extension JSONWriter {
-  /// A container as `GET /containers/{id}/json` gives it.
+  /// Writes a container as `GET /containers/{id}/json` returns it.
   mutating func container(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     let directory = "/var/lib/docker/containers/\(container.id)"
@@ -70,12 +70,12 @@ extension JSONWriter {
     }
   }
 
-  /// A date, or Go's zero date.
+  /// Writes a date field, using Go's zero time for nil.
   mutating func orZero(_ key: StaticString, _ instant: Instant?) {
     if let instant { field(key, instant) } else { field(key, "0001-01-01T00:00:00Z") }
   }
 
-  /// Where a container's or an image's files are; made up of the ID, as nobody looks there.
+  /// Writes the storage paths of a container or image. They are derived from the ID and do not exist.
   mutating func graphDriver(_ id: String, isContainer: Bool) {
     let root = "/var/lib/docker/overlay2/\(SHA256.hex("layer \(id)"))"
     object("Data") { writer in
@@ -115,7 +115,7 @@ extension JSONWriter {
     if let seconds = config.stopTimeoutSeconds { field("StopTimeout", seconds) }
   }
 
-  /// Ports as the keys of an object, unless there are none.
+  /// Writes `ExposedPorts` as an object keyed by port, unless there are none.
   mutating func exposedPorts(_ ports: [ContainerPort]) {
     if ports.isEmpty { return }
     object("ExposedPorts") { writer in
@@ -123,7 +123,7 @@ extension JSONWriter {
     }
   }
 
-  /// Paths of volumes as the keys of an object, or `null`.
+  /// Writes `Volumes` as an object keyed by path, or `null` if there are none.
   mutating func volumePaths(_ paths: [String]) {
     if paths.isEmpty { return null("Volumes") }
     object("Volumes") { writer in
@@ -131,7 +131,7 @@ extension JSONWriter {
     }
   }
 
-  /// A health check; what is zero is left out.
+  /// Writes a health check, omitting zero values.
   mutating func healthCheck(_ check: HealthCheck) {
     unlessEmpty("Test", check.test)
     unlessZero("Interval", check.interval)
@@ -155,7 +155,7 @@ extension JSONWriter {
     field("LinkLocalIPv6PrefixLen", 0)
     null("SecondaryIPAddresses")
     null("SecondaryIPv6Addresses")
-    // Since long these tell of the default bridge alone.
+    // These legacy fields describe only the default bridge.
     field("EndpointID", bridge?.endpoint.id(in: id)?.description ?? "")
     field("Gateway", address == nil ? "" : bridge?.record?.gateway?.description ?? "")
     field("GlobalIPv6Address", "")
@@ -187,7 +187,7 @@ extension JSONWriter {
     }
   }
 
-  /// An address and a port of the machine.
+  /// Writes the host address and port of a port binding.
   mutating func binding(_ address: String, _ port: String) {
     field("HostIp", address)
     field("HostPort", port)

@@ -5,17 +5,16 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// A container as its engine shows it: with what the engine knows of its networks and its image.
+/// A container as the API presents it, together with the engine's data on its networks and image.
 ///
 /// Source: moby/moby `api/types/container/container.go`, `daemon/inspect.go`, `daemon/container/view.go`.
 struct ContainerView {
-  /// The container.
   let container: Container
-  /// Its engine.
+  /// The engine that runs the container.
   let engine: Engine
-  /// The present instant, for ages.
+  /// The current time, for durations such as the uptime.
   let now: Instant
-  /// Whether its short ID is shown among its aliases.
+  /// Whether the container's short ID is listed among its network aliases.
   var hasShortAlias = false
 
   /// Docker's `Status`: `Up 9 seconds (healthy)`.
@@ -43,7 +42,7 @@ struct ContainerView {
     }
   }
 
-  /// The image's name as it was asked for, unless that name means another image by now.
+  /// The image name that the container was created with, or the image's ID if that name now refers to another image.
   var imageName: String {
     let name = container.config.value.image
     if name.hasPrefix("sha256:") || (try? engine.image(name))?.id == container.image { return name }
@@ -56,16 +55,16 @@ struct ContainerView {
     return ([container.path] + arguments).joined(separator: " ")
   }
 
-  /// A foothold with its network; of one that is yet to be found only the name is known.
+  /// A container's endpoint and its network. For a network that has not been resolved yet, only the name is known.
   struct Foothold {
     let name: String
     let record: NetworkRecord?
     let endpoint: EngineEndpoint
-    /// The network's ID; empty until it is set up for the first time, but for a task's.
+    /// The network's ID; empty until the endpoint is first set up, unless the container belongs to a task.
     let networkID: String
   }
 
-  /// Its footholds, in the order of the networks' names.
+  /// The container's endpoints, sorted by network name.
   var footholds: [Foothold] {
     let all = container.endpoints.map { endpoint in
       let record = endpoint.wanted == nil ? engine.network(endpoint.network) : nil
@@ -77,7 +76,7 @@ struct ContainerView {
     return all.sorted { $0.name < $1.name }
   }
 
-  /// Names by which the resolver knows it on a network; none on the default ones.
+  /// Returns the container's DNS names on a network; nil on the predefined networks.
   func names(on foothold: Foothold) -> [String]? {
     let endpoint = foothold.endpoint
     if foothold.record?.isPredefined ?? true || !endpoint.isNamed { return nil }
@@ -90,21 +89,21 @@ struct ContainerView {
     return names
   }
 
-  /// What is mounted, but for what `--tmpfs` asked for, which Docker does not list.
+  /// The container's mounts, except those from `--tmpfs`, which Docker does not list.
   var mounts: [EngineMount] {
     let host = container.host.value
     return container.mounts.filter { $0.kind != .tmpfs || !host.tmpfs.contains($0.target) }
       .sorted { $0.target < $1.target }
   }
 
-  /// The ID of its network namespace while it has one.
+  /// The ID of the container's network namespace, while it has one.
   var sandbox: ContainerID? {
     container.state.status == .running || container.state.status == .paused ? container.id.derived(1) : nil
   }
 }
 
 extension JSONWriter {
-  /// A container as `GET /containers/json` lists it; with the bytes of its own files and of all, if asked for.
+  /// Writes a container as `GET /containers/json` lists it, with its writable and total sizes if given.
   mutating func containerSummary(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     object { writer in
@@ -155,7 +154,7 @@ extension JSONWriter {
     field("Type", port.transport.name)
   }
 
-  /// A container's footholds, by the names of their networks.
+  /// Writes a container's endpoints, keyed by network name.
   mutating func endpoints(_ view: ContainerView, inList: Bool) {
     for foothold in view.footholds {
       field(named: foothold.name) { writer in writer.object { $0.endpoint(foothold, view, inList: inList) } }
@@ -176,7 +175,7 @@ extension JSONWriter {
       null("IPAMConfig")
     }
     orNull("Links", settings?.links)
-    // Older versions list the short ID among the aliases of a network of the user's own.
+    // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
     if !inList && (settings?.speaksOfAliases ?? false || !aliases.isEmpty) {
@@ -204,12 +203,12 @@ extension JSONWriter {
     orNull("DNSNames", inList ? nil : view.names(on: foothold))
   }
 
-  /// Texts, or `null` where there are none.
+  /// Writes a string array field, or `null` if the array is nil or empty.
   mutating func orNull(_ key: StaticString, _ texts: [String]?) {
     if let texts, !texts.isEmpty { field(key, texts) } else { null(key) }
   }
 
-  /// A mount as containers show it.
+  /// Writes an entry of a container's `Mounts`.
   mutating func mountPoint(_ mount: EngineMount) {
     field("Type", mount.kind.text)
     if mount.kind == .volume {

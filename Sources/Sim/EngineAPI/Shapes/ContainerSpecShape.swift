@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension JSONWriter {
-  /// The fields of a task's container. Source: moby/moby `api/types/swarm/container.go`.
+  /// Writes the fields of a task's container spec. Source: moby/moby `api/types/swarm/container.go`.
   mutating func containerSpec(_ spec: ContainerSpec) {
     unlessEmpty("Image", spec.image)
     unlessEmpty("Labels", spec.labels)
@@ -42,7 +42,7 @@ extension JSONWriter {
     unlessZero("OomScoreAdj", spec.oomScoreAdj)
   }
 
-  /// Secrets and configs; a secret without a file is not shown.
+  /// Writes the secret and config references. A secret without a file target is omitted.
   private mutating func references(_ spec: ContainerSpec) {
     unlessEmpty("Secrets", spec.secrets.filter { $0.file != nil }) { writer, secret in
       writer.ifPresent("File", secret.file) { $0.fileTarget($1) }

@@ -1,25 +1,25 @@
 import EngineTypes
 
-/// What every engine of the world says of its own build: the Docker whose behaviour it has.
+/// The build information that every simulated engine reports: that of the Docker release whose behaviour it copies.
 public enum EngineBuild {
   /// The engine's version.
   public static let version = "28.5.2"
-  /// Its commit.
+  /// The engine's Git commit.
   public static let commit = "89c5e8f"
-  /// The compiler it is built with.
+  /// The Go version that the engine is built with.
   public static let goVersion = "go1.24.9"
-  /// When it was built: the time of its commit.
+  /// The engine's build time, which is the time of its commit.
   public static let buildTime = "2025-11-05T14:19:32.000000000+00:00"
-  /// The kernel below it.
+  /// The kernel version of the simulated machines.
   public static let kernelVersion = "6.12.0"
-  /// containerd's version and commit; a distribution's build of it names none.
+  /// containerd's version and commit. Distribution packages report no commit.
   public static let containerd = (version: "1.7.28", commit: "")
   /// runc's version and commit.
   public static let runc = (version: "1.3.0", commit: "v1.3.0-0-g4ca628d")
-  /// docker-init's version and commit; a distribution's build of it names none.
+  /// docker-init's version and commit. Distribution packages report no commit.
   public static let dockerInit = (version: "0.19.0", commit: "")
 
-  /// What the runtime can do, as `runc features` says it: a document in a text, which clients hand on unread.
+  /// The output of `runc features`: a JSON document in a string, which clients pass on without parsing.
   ///
   /// Source: opencontainers/runtime-spec `features.md`.
   public static let runtimeFeatures: String = {

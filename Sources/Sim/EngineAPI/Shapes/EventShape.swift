@@ -3,24 +3,24 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Something that happened, as `GET /events` tells it: one JSON document a line.
+/// An event as `GET /events` streams it: one JSON document per line.
 ///
 /// Source: moby/moby `api/types/events/events.go`.
 public struct EventView: Sendable, Equatable {
-  /// What it happened to: `container`, `service`.
+  /// The type of the affected object: `container`, `service`.
   public var type: String
   /// What happened: `create`, `exec_start: sh`.
   public var action: String
-  /// The thing's ID.
+  /// The ID of the affected object.
   public var id: String
-  /// What else there is to say.
+  /// The attributes of the affected object, such as its name.
   public var attributes: Labels
   /// `local` or `swarm`.
   public var scope: String
-  /// When.
+  /// The time of the event.
   public var instant: Instant
 
-  /// An event.
+  /// Creates an event.
   public init(
     type: String, action: String, id: String, attributes: Labels, scope: String = "local", at instant: Instant
   ) {
@@ -32,7 +32,7 @@ public struct EventView: Sendable, Equatable {
     self.instant = instant
   }
 
-  /// The line, with its newline.
+  /// The event encoded as one line of JSON, including the newline.
   public var line: DatedBytes {
     var writer = JSONWriter()
     writer.object { writer in
@@ -57,7 +57,7 @@ public struct EventView: Sendable, Equatable {
 }
 
 extension EventView {
-  /// What a manager's engine makes of a change in the store; nil where that is no event: tasks, volumes and the cluster tell none.
+  /// Converts a cluster store change to an event; nil for tasks, volumes and the cluster, which emit no events.
   ///
   /// Source: moby/moby `daemon/events.go` (`generateClusterEvent`).
   public init?(_ event: StoreEvent, at now: Instant) {
@@ -87,8 +87,18 @@ extension EventView {
   private init<Tag>(
     _ type: String, _ id: ID<Tag>, _ meta: Meta, _ name: String, _ isNew: Bool, _ isGone: Bool, _ now: Instant
   ) {
-    let action = isNew ? "create" : isGone ? "remove" : "update"
-    let instant = isNew ? meta.createdAt : isGone ? now : meta.updatedAt
+    let action: String
+    let instant: Instant
+    if isNew {
+      action = "create"
+      instant = meta.createdAt
+    } else if isGone {
+      action = "remove"
+      instant = now
+    } else {
+      action = "update"
+      instant = meta.updatedAt
+    }
     self.init(
       type: type, action: action, id: id.description, attributes: ["name": name], scope: "swarm", at: instant)
   }
@@ -122,7 +132,7 @@ extension EventView {
 }
 
 extension EventsQuery {
-  /// Whether a client that asked for this is told of the event. Filters of other names ask nothing.
+  /// Returns whether an event matches the client's filters. Unknown filter names are ignored.
   ///
   /// Source: moby/moby `daemon/events/filter.go`.
   public func admits(_ event: EventView) -> Bool {
@@ -140,7 +150,7 @@ extension EventsQuery {
       }
   }
 
-  /// Actions that carry a text are known by their first word.
+  /// Matches an `event` filter value. Actions that carry extra text are matched by prefix.
   private func isAction(_ word: String, of event: EventView) -> Bool {
     if ["health_status", "exec_create", "exec_start"].contains(word) { return event.action.hasPrefix(word) }
     return word == event.action

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 extension JSONWriter {
-  /// What a container gets from its machine. Source: moby/moby `api/types/container/hostconfig.go`; the nulls are measured.
+  /// Writes `HostConfig`. Source: moby/moby `api/types/container/hostconfig.go`; the nulls match measured Docker output.
   mutating func hostConfig(_ host: HostConfig, links: [String]) {
     orNull("Binds", host.binds)
     field("ContainerIDFile", host.notes.idFile)
@@ -29,7 +29,7 @@ extension JSONWriter {
     unlessEmpty("Annotations", host.notes.annotations)
     orNull("CapAdd", host.capAdd)
     orNull("CapDrop", host.capDrop)
-    // A machine with the first version of control groups.
+    // Simulated machines use cgroup v1.
     field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
     asGiven("Dns", host.dns)
     asGiven("DnsOptions", host.dnsOptions)
@@ -112,7 +112,7 @@ extension JSONWriter {
     for key in HostConfigShape.windowsLimits { field(key, 0) }
   }
 
-  /// A list as it was given: null is one thing, an empty one another.
+  /// Writes a string array field as it was given, keeping `null` and an empty array distinct.
   private mutating func asGiven(_ key: StaticString, _ texts: [String]?) {
     if let texts { field(key, texts) } else { null(key) }
   }
@@ -135,7 +135,7 @@ extension JSONWriter {
     }
   }
 
-  /// The further options of a file system in memory.
+  /// Writes the extra options of a tmpfs mount.
   mutating func memoryOptions(_ details: MountDetails) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
@@ -143,7 +143,7 @@ extension JSONWriter {
     }
   }
 
-  /// A mount as it was asked for.
+  /// Writes a mount as the client requested it.
   private mutating func mountOption(_ mount: EngineMount) {
     field("Type", mount.kind.text)
     unlessEmpty("Source", mount.source)

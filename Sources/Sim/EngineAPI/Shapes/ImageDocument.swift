@@ -3,19 +3,19 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// An image's config as the JSON document whose SHA-256 is its ID.
+/// Encodes and decodes an image's config: the JSON document whose SHA-256 is the image ID.
 ///
-/// A field of our own, which other engines carry along unread, names the persona whose behaviour the image has: so an
-/// image that is saved here and loaded in another lab does what it did.
+/// An extra field, which real engines preserve but ignore, names the persona that gives the image its behaviour. An
+/// image saved in one lab therefore behaves the same when loaded in another.
 ///
-/// **Differs from Docker:** dates are told as if the world had begun with 2026, since a checksum covers them.
+/// **Differs from Docker:** dates are written as if the simulation began in 2026, because the digest covers them.
 ///
 /// Source: OCI image specification `config.md`; moby/moby `image/image.go`.
 enum ImageDocument {
-  /// The name of our own field.
+  /// The name of swarmlab's extra field.
   static let mark: StaticString = "swarmlab"
 
-  /// The document of an image. All its layers must have contents.
+  /// Encodes an image's config document. All of the image's layers must have their content.
   static func bytes(of image: Image) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
@@ -40,7 +40,7 @@ enum ImageDocument {
         writer.field("persona", image.persona)
         if let tag = image.personaTag { writer.field("tag", tag) }
         if !image.isOwn && !image.digest.isEmpty { writer.field("digest", image.digest) }
-        // Layers that a registry has go by its names for them, and are as large as they are there.
+        // Layers from a registry keep the registry's digests and sizes.
         writer.list("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
           writer.field("digest", layer.digest)
           writer.field("size", layer.size)
@@ -53,10 +53,10 @@ enum ImageDocument {
 }
 
 extension Image {
-  /// The same with the document that gives it its ID.
+  /// Returns this image with its config document and the ID derived from it.
   func sealed() -> Image {
     var image = self
-    // A child of a persona's image is no longer what the registry has.
+    // An image derived from a persona's image no longer has the registry's digest.
     image.seal(with: [])
     image.seal(with: ImageDocument.bytes(of: image))
     return image
@@ -64,7 +64,7 @@ extension Image {
 }
 
 extension JSONWriter {
-  /// Settings as documents have them: a container's, of which most mean nothing for an image.
+  /// Writes the `config` object of an image config. It has a container's fields, most of which are unused.
   fileprivate mutating func documentConfig(_ config: ImageConfig) {
     for key in ["Hostname", "Domainname"] as [StaticString] { field(key, "") }
     field("User", config.user)

@@ -3,19 +3,18 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// An image with its names and what counts on it.
+/// An image as the API presents it, with its names and the number of containers that use it.
 ///
 /// Source: moby/moby `api/types/image/summary.go`, `image_inspect.go`.
 struct ImageView {
-  /// The image.
   let image: Image
-  /// Its names with tags.
+  /// The image's tagged names.
   let tags: [String]
-  /// Its names with digests.
+  /// The image's names with digests.
   let digests: [String]
-  /// How many containers are made of it.
+  /// The number of containers that use the image.
   let containers: Int
-  /// When it was last given a name; nil if it only came by digest.
+  /// When the image was last tagged; nil if it was only pulled by digest.
   let taggedAt: Instant?
 
   init(_ image: Image, _ engine: Engine) {
@@ -30,29 +29,29 @@ struct ImageView {
     (self.tags, self.digests) = (tags, digests)
   }
 
-  /// The same with fewer names.
+  /// Returns this view with only the tags and digests that `isKept` accepts.
   func keeping(_ isKept: (String) -> Bool) -> ImageView {
     ImageView(self, tags: tags.filter(isKept), digests: digests.filter(isKept))
   }
 
-  /// Its labels by key.
+  /// The image's labels, by key.
   var labels: Table<String, String> { Table(image.config.labels.map { ($0.key, $0.value) }) }
 }
 
 extension Image {
-  /// When another engine has made it, as its document says: that date does not move with the lab's clock.
+  /// The creation date of an image made by a real engine, from its config. This date is independent of the lab's clock.
   fileprivate var foreignDate: String? {
     guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes), ImageDocument.Mark(json) == nil
     else { return nil }
     return json["created"].string
   }
 
-  /// The ID of the image that it was made on top of, as clients see it.
+  /// The parent image's ID as clients see it; empty if there is none.
   fileprivate var parentText: String { parent.map { "sha256:\($0)" } ?? "" }
 }
 
 extension JSONWriter {
-  /// An image as `GET /images/json` lists it; -1 for what was not asked.
+  /// Writes an image as `GET /images/json` lists it. `sharedSize` is -1 if it was not requested.
   mutating func imageSummary(_ view: ImageView, sharedSize: Int64, _ version: APIVersion) {
     object { writer in
       writer.field("Containers", view.containers)
@@ -68,12 +67,12 @@ extension JSONWriter {
       writer.field("RepoTags", view.tags)
       writer.field("SharedSize", sharedSize)
       writer.field("Size", view.image.size)
-      // Said twice until version 1.44.
+      // Before API 1.44, the size is repeated as `VirtualSize`.
       if version < APIVersion("1.44") { writer.field("VirtualSize", view.image.size) }
     }
   }
 
-  /// An image as `GET /images/{name}/json` gives it.
+  /// Writes an image as `GET /images/{name}/json` returns it.
   mutating func image(_ view: ImageView, _ version: APIVersion) {
     let image = view.image
     object { writer in
@@ -96,7 +95,7 @@ extension JSONWriter {
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })
       }
       writer.object("Metadata") { $0.orZero("LastTagTime", view.taggedAt) }
-      // Older versions are told fields of containers, too, which mean nothing for an image; that goes through a map.
+      // Older API versions also get unused container fields. Docker builds this object from a map, so keys are sorted.
       writer.field("Config") { writer in
         writer.sortedObject { writer in
           writer.imageConfig(view)
@@ -106,7 +105,7 @@ extension JSONWriter {
     }
   }
 
-  /// The configuration of a container that an image was once made from: there is none.
+  /// Writes the legacy `ContainerConfig` object, which is always empty.
   private mutating func blankContainerConfig() {
     for key in ["Hostname", "Domainname", "User"] as [StaticString] { field(key, "") }
     for key in ["AttachStdin", "AttachStdout", "AttachStderr", "Tty", "OpenStdin", "StdinOnce"] as [StaticString] {
@@ -127,7 +126,7 @@ extension JSONWriter {
     for key in ["Domainname", "Hostname", "Image"] as [StaticString] { field(key, "") }
   }
 
-  /// What an image says of containers made of it, in the order of the names.
+  /// Writes the image's default container settings, sorted by key.
   private mutating func imageConfig(_ view: ImageView) {
     let config = view.image.config
     orNull("Cmd", config.command)
@@ -144,7 +143,7 @@ extension JSONWriter {
     field("WorkingDir", config.workingDirectory)
   }
 
-  /// What an image's removal did.
+  /// Writes the untagged names and deleted IDs that an image removal produced.
   mutating func removals(_ removals: [Engine.ImageRemoval]) {
     array(removals) { writer, removal in
       writer.object { writer in

@@ -2,25 +2,25 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// A network as `/networks` shows it, one of the swarm or one of an engine.
+/// A swarm or local network as the `/networks` routes present it.
 ///
-/// Lists show the same fields, without peers, and containers as an empty object for an engine's own networks and as
-/// `null` for swarm networks that are not in use on this node.
+/// Lists show the same fields without peers. `Containers` is then an empty object for a local network, and `null` for a
+/// swarm network that is not in use on this node.
 ///
 /// Source: moby/moby `api/types/network/network.go`, `daemon/cluster/convert/network.go`.
 public struct NetworkView: Sendable, Equatable {
-  /// One subnet.
+  /// One subnet of the network's IPAM configuration.
   public struct Subnet: Sendable, Equatable {
-    /// `10.0.1.0/24`.
+    /// The subnet in CIDR notation: `10.0.1.0/24`.
     public var subnet = ""
-    /// The part that addresses come from.
+    /// The range that addresses are allocated from.
     public var range = ""
     /// The gateway's address.
     public var gateway = ""
-    /// Addresses not to be given out, by name.
+    /// Reserved addresses, by name.
     public var auxiliary = Labels()
 
-    /// Nothing known.
+    /// Creates an empty subnet entry.
     public init() {}
   }
 
@@ -28,18 +28,18 @@ public struct NetworkView: Sendable, Equatable {
   public struct Endpoint: Sendable, Equatable {
     /// The container's ID, `ingress-sbox` or `lb-NAME`.
     public var key: String
-    /// Its name.
+    /// The endpoint's name.
     public var name: String
-    /// 64 hexadecimal digits.
+    /// The endpoint's ID: 64 hexadecimal digits.
     public var id: String
-    /// `02:42:0a:00:01:04`.
+    /// The MAC address: `02:42:0a:00:01:04`.
     public var macAddress: String
-    /// A CIDR.
+    /// The IPv4 address in CIDR notation.
     public var ipv4: String
-    /// A CIDR; empty for none.
+    /// The IPv6 address in CIDR notation; empty for none.
     public var ipv6: String
 
-    /// An endpoint.
+    /// Creates an endpoint.
     public init(key: String, name: String, id: String, macAddress: String, ipv4: String, ipv6: String = "") {
       self.key = key
       self.name = name
@@ -52,23 +52,23 @@ public struct NetworkView: Sendable, Equatable {
 
   /// Another node that has the network.
   public struct Peer: Sendable, Equatable {
-    /// Twelve hexadecimal digits.
+    /// The node's gossip name: twelve hexadecimal digits.
     public var name: String
-    /// Its address.
+    /// The node's IP address.
     public var address: String
 
-    /// A peer.
+    /// Creates a peer.
     public init(name: String, address: String) {
       self.name = name
       self.address = address
     }
   }
 
-  /// The name.
+  /// The network's name.
   public var name = ""
-  /// 25 characters for a swarm network, 64 hexadecimal digits for an engine's own.
+  /// The network's ID: 25 characters for a swarm network, 64 hexadecimal digits for a local one.
   public var id = ""
-  /// When it was made.
+  /// When the network was created.
   public var created = Instant.zero
   /// `swarm` or `local`.
   public var scope = "local"
@@ -84,15 +84,15 @@ public struct NetworkView: Sendable, Equatable {
   public var ipamOptions: Labels?
   /// Subnets; nil shows as `null`.
   public var subnets: [Subnet]?
-  /// No way out to the world.
+  /// Whether the network has no external connectivity.
   public var isInternal = false
   /// Whether plain containers may join a swarm network.
   public var isAttachable = false
-  /// Whether this is the routing mesh's.
+  /// Whether this is the ingress network of the routing mesh.
   public var isIngress = false
-  /// The network whose configuration is used; mostly empty.
+  /// The config-only network that this one takes its configuration from; usually empty.
   public var configFrom = ""
-  /// Whether it is nothing but a configuration.
+  /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// Endpoints on this node, in order of their keys; nil shows as `null`.
   public var containers: [Endpoint]?
@@ -105,10 +105,10 @@ public struct NetworkView: Sendable, Equatable {
   /// The services on the network, by name; left out where there are none.
   var services: [NetworkService] = []
 
-  /// A local network without a name.
+  /// Creates the view of an unnamed local network.
   public init() {}
 
-  /// A swarm network as the control plane knows it: nothing of what is on any node.
+  /// Creates the view of a swarm network from the cluster store, without any node's endpoints.
   public init(_ network: Network) {
     name = network.spec.annotations.name
     id = network.id.description
@@ -136,7 +136,7 @@ public struct NetworkView: Sendable, Equatable {
 }
 
 extension JSONWriter {
-  /// A network as `GET /networks/{id}` gives it.
+  /// Writes a network as `GET /networks/{id}` returns it.
   mutating func network(_ network: NetworkView) {
     object { writer in
       writer.field("Name", network.name)
@@ -214,7 +214,7 @@ extension JSONWriter {
     if let map { field(key, map) } else { null(key) }
   }
 
-  /// The fields of a swarm network as tasks carry it.
+  /// Writes the fields of a swarm network as it is embedded in tasks.
   mutating func swarmNetwork(_ network: Network) {
     head(network.id, network.meta)
     object("Spec") { writer in

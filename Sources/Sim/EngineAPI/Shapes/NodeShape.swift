@@ -4,7 +4,7 @@ import SwarmManager
 import SwarmModel
 
 extension JSONWriter {
-  /// A node as `GET /nodes/{id}` gives it. Source: moby/moby `daemon/cluster/convert/node.go`.
+  /// Writes a node as `GET /nodes/{id}` returns it. Source: moby/moby `daemon/cluster/convert/node.go`.
   mutating func node(_ report: NodeReport) {
     let node = report.node.value
     object { writer in
@@ -46,14 +46,14 @@ extension JSONWriter {
     object("TLSInfo") { $0.trust(description.trust) }
   }
 
-  /// Which certificate authority issued.
+  /// Writes `TLSInfo`: the trust root and the issuer of the certificate.
   mutating func trust(_ trust: TrustInfo) {
     unlessEmpty("TrustRoot", trust.trustRoot)
     unlessEmpty("CertIssuerSubject", Base64.text(trust.issuerSubject))
     unlessEmpty("CertIssuerPublicKey", Base64.text(trust.issuerPublicKey))
   }
 
-  /// Amounts of processors, memory and other things.
+  /// Writes CPU, memory, PID and generic resources.
   mutating func resources(_ resources: Resources) {
     unlessZero("NanoCPUs", resources.nanoCPUs)
     unlessZero("MemoryBytes", resources.memoryBytes)
@@ -61,7 +61,7 @@ extension JSONWriter {
     genericResources(resources.generic)
   }
 
-  /// Generic resources, unless there are none.
+  /// Writes generic resources, unless there are none.
   mutating func genericResources(_ resources: [GenericResource]) {
     unlessEmpty("GenericResources", resources) { writer, resource in
       switch resource {

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension JSONWriter {
-  /// A secret; its data never comes back. Source: moby/moby `daemon/cluster/convert/secret.go`.
+  /// Writes a secret, always without its data. Source: moby/moby `daemon/cluster/convert/secret.go`.
   mutating func secret(_ secret: Secret) {
     object { writer in
       writer.head(secret.id, secret.meta)
@@ -15,7 +15,7 @@ extension JSONWriter {
     }
   }
 
-  /// A config with its data. Source: moby/moby `daemon/cluster/convert/config.go`.
+  /// Writes a config, including its data. Source: moby/moby `daemon/cluster/convert/config.go`.
   mutating func config(_ config: Config) {
     object { writer in
       writer.head(config.id, config.meta)

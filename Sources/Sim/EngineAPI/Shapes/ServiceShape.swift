@@ -4,7 +4,7 @@ import SwarmManager
 import SwarmModel
 
 extension JSONWriter {
-  /// A service as `GET /services/{id}` gives it. Source: moby/moby `daemon/cluster/convert/service.go`.
+  /// Writes a service as `GET /services/{id}` returns it. Source: moby/moby `daemon/cluster/convert/service.go`.
   mutating func service(_ report: ServiceReport) {
     let service = report.service.value
     object { writer in
@@ -32,7 +32,7 @@ extension JSONWriter {
     unlessEmpty("Message", status.message)
   }
 
-  /// The fields of a service's spec.
+  /// Writes the fields of a service spec.
   mutating func serviceSpec(_ spec: ServiceSpec) {
     annotations(spec.annotations)
     object("TaskTemplate") { $0.taskSpec(spec.task, withRuntime: true) }
@@ -70,7 +70,7 @@ extension JSONWriter {
     unlessEmpty("Ports", spec.ports) { $0.port($1) }
   }
 
-  /// How a service is reached. One that needs no addresses shows an empty spec, whatever its own says.
+  /// Writes a service's endpoint. A service that needs no addresses shows an empty endpoint spec, whatever it requested.
   private mutating func endpoint(_ endpoint: Endpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.endpointSpec(spec) }
@@ -82,7 +82,7 @@ extension JSONWriter {
     }
   }
 
-  /// The fields of a port.
+  /// Writes the fields of a published port.
   mutating func port(_ port: PortConfig) {
     unlessEmpty("Name", port.name)
     field("Protocol", port.protocol.word)

@@ -7,7 +7,7 @@ import SwarmStore
 
 /// The specs of a swarm's objects in the Engine API's form, for comparing two swarms.
 package enum StoreSpecs {
-  /// One object for each node, service, network, volume, config and secret, and for the swarm itself.
+  /// Returns one JSON object for each node, service, network, volume, config and secret, and for the swarm itself.
   ///
   /// Each has `kind`, `id`, `name` and `fields`. The data of a config or a secret is left out, and `digest` has its SHA-256.
   package static func objects(in store: Store) -> [JSON] {
@@ -53,7 +53,7 @@ package enum StoreSpecs {
     return objects
   }
 
-  /// Some top-level fields of the document that is written.
+  /// Returns the selected top-level fields of the document that `write` produces.
   private static func fields(_ keys: [String] = ["Spec"], of write: (inout JSONWriter) -> Void) -> JSON {
     let whole = document(write)
     return .object(keys.map { JSON.Field($0, whole[$0]) })

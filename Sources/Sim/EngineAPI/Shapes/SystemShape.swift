@@ -5,10 +5,10 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// What `GET /info` tells of an engine and of its place in a swarm.
+/// The data of `GET /info`: an engine's state and its swarm membership.
 ///
-/// **Differs from Docker:** what only the machine decides (limits that work, the storage driver, security options) is that
-/// of one Linux with control groups of version 1, whatever machine the lab runs on.
+/// **Differs from Docker:** machine-dependent values (supported limits, storage driver, security options) are those of
+/// a Linux host with cgroup v1, whatever machine the lab runs on.
 ///
 /// Source: moby/moby `api/types/system/info.go`, `daemon/info.go`, `api/server/router/system/system_routes.go`.
 public struct EngineInfo: Sendable, Equatable {
@@ -16,15 +16,15 @@ public struct EngineInfo: Sendable, Equatable {
   public var id = ""
   /// The hostname.
   public var name = ""
-  /// Containers that run.
+  /// The number of running containers.
   public var containersRunning = 0
-  /// Containers that are frozen.
+  /// The number of paused containers.
   public var containersPaused = 0
-  /// Containers that have ended or never ran.
+  /// The number of containers that have exited or never started.
   public var containersStopped = 0
-  /// Images.
+  /// The number of images.
   public var images = 0
-  /// Processors.
+  /// The number of CPUs.
   public var cpus = 1
   /// Bytes of memory.
   public var memory: Int64 = 0
@@ -32,57 +32,57 @@ public struct EngineInfo: Sendable, Equatable {
   public var architecture = "x86_64"
   /// The engine's labels.
   public var labels: [String] = []
-  /// Where images come from: the lab's own registry, which stands in for Docker Hub, so nodes know it as its mirror.
+  /// The address of the lab's registry, which replaces Docker Hub and so is reported as a registry mirror.
   public var registry = ""
-  /// What tasks may reserve beside processors and memory.
+  /// The resources other than CPU and memory that tasks can reserve.
   public var genericResources: [GenericResource] = []
-  /// Its drivers of volumes.
+  /// The available volume drivers.
   public var volumeDrivers = ["local"]
-  /// What it knows as a process of the user's machine; nil on a machine of a lab.
+  /// The daemon's flags. `hosted` is set if it runs as a process on the user's machine, and nil in a lab.
   public var daemon: DaemonFlags = DaemonFlags()
   public var hosted: HostedDaemon? { daemon.hosted }
-  /// Clients that follow events.
+  /// The number of clients subscribed to events.
   public var eventListeners = 0
   /// The engine's clock.
   public var now = Instant.zero
-  /// Its place in a swarm.
+  /// The engine's swarm membership.
   public var swarm = EngineSwarmInfo()
 
-  /// An engine about which nothing is known yet.
+  /// Creates an `EngineInfo` with default values.
   public init() {}
 }
 
 /// The `Swarm` part of `GET /info`. Source: moby/moby `daemon/cluster/swarm.go` (`Info`).
 public struct EngineSwarmInfo: Sendable, Equatable {
-  /// What Go writes for a cluster of which nothing is known.
+  /// The JSON of Go's zero value for a cluster.
   static let noCluster =
     #"{"ID":"","Version":{},"CreatedAt":"0001-01-01T00:00:00Z","UpdatedAt":"0001-01-01T00:00:00Z","#
     + #""Spec":{"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"Dispatcher":{},"#
     + #""CAConfig":{},"TaskDefaults":{},"EncryptionConfig":{"AutoLockManagers":false}},"TLSInfo":{},"#
     + #""RootRotationInProgress":false,"DefaultAddrPool":null,"SubnetSize":0,"DataPathPort":0}"#
 
-  /// How far a node has come into a swarm.
+  /// A node's swarm state (`LocalNodeState`).
   public enum State: String, Sendable {
-    /// Not at all.
+    /// The node is not in a swarm.
     case inactive
-    /// Started, not ready.
+    /// The node's swarm component has started but is not ready.
     case pending
-    /// A member.
+    /// The node is a member of a swarm.
     case active
-    /// Not at all, after it tried.
+    /// The node's swarm component has failed.
     case error
-    /// A manager that waits for its key.
+    /// The node is a manager that waits for its unlock key.
     case locked
   }
 
   /// A manager that the node knows.
   public struct Peer: Sendable, Equatable {
-    /// Its ID; nil while it is not known.
+    /// The manager's node ID; nil while it is unknown.
     public var node: NodeID?
-    /// Its address with port.
+    /// The manager's address and port.
     public var address: String
 
-    /// A manager.
+    /// Creates a manager entry.
     public init(node: NodeID?, address: String) {
       self.node = node
       self.address = address
@@ -91,28 +91,28 @@ public struct EngineSwarmInfo: Sendable, Equatable {
 
   /// The node's ID; nil while it has none.
   public var nodeID: NodeID?
-  /// What others are told to reach it.
+  /// The address that the node advertises.
   public var nodeAddress = ""
-  /// How far it has come.
+  /// The node's swarm state.
   public var state = State.inactive
-  /// Whether its control API serves.
+  /// Whether the node serves the control API.
   public var isManager = false
-  /// What went wrong.
+  /// The swarm error message; empty if there is none.
   public var error = ""
-  /// Managers it knows.
+  /// The managers that the node knows.
   public var remoteManagers: [Peer] = []
-  /// What its control API tells; nil on workers, and where there is no leader.
+  /// The cluster summary from the control API; nil on workers, and when there is no leader.
   public var summary: SwarmSummary?
 
-  /// In no swarm.
+  /// Creates the info of a node that is not in a swarm.
   public init() {}
 
-  /// The word of the `Swarm` header of a ping: `active/manager`.
+  /// The value of the `Swarm` header in a ping response, such as `active/manager`.
   public var pingWord: String {
     state == .active ? "active/\(isManager ? "manager" : "worker")" : state.rawValue
   }
 
-  /// Warnings; two managers are worse than one.
+  /// The warnings to report: a two-manager swarm is less fault-tolerant than one with a single manager.
   public var warnings: [String] {
     guard summary?.managers == 2, state == .active || state == .pending else { return [] }
     return [
@@ -126,7 +126,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
 }
 
 extension EngineAnswer {
-  /// The answer to a ping; one to HEAD is the same without its body. `swarm` is `EngineSwarmInfo.pingWord`.
+  /// Returns the `/_ping` response, without a body for HEAD. `swarm` is `EngineSwarmInfo.pingHeaderValue`.
   public static func ping(swarm: String, isHead: Bool) -> EngineAnswer {
     EngineAnswer(
       status: 200,
@@ -138,7 +138,7 @@ extension EngineAnswer {
       body: isHead ? DatedBytes() : DatedBytes("OK"))
   }
 
-  /// `GET /version`; `architecture` is Go's word for it: `amd64`.
+  /// Returns the `GET /version` response. `architecture` is Go's name for it: `amd64`.
   public static func version(architecture: String = "amd64") -> EngineAnswer {
     .json { writer in
       writer.object { writer in
@@ -168,7 +168,7 @@ extension EngineAnswer {
     }
   }
 
-  /// `GET /info`. Answers to versions before 1.50 go through a map, for fields that are no more, and so are sorted.
+  /// Returns the `GET /info` response. Before API 1.50, Docker adds legacy fields through a map, so keys are sorted.
   public static func info(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
     .json(sortingKeys: version < APIVersion("1.50")) { $0.info(info, version) }
   }
@@ -360,7 +360,7 @@ extension JSONWriter {
       }
     }
     guard let summary = info.summary else {
-      // A manager that could not be asked shows Go's zero value of a cluster.
+      // A manager that cannot reach the control API shows Go's zero value of a cluster.
       if info.isManager { field("Cluster") { $0.raw(EngineSwarmInfo.noCluster) } }
       return
     }

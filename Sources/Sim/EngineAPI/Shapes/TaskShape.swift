@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension JSONWriter {
-  /// A task as `GET /tasks/{id}` gives it. Source: moby/moby `daemon/cluster/convert/task.go`.
+  /// Writes a task as `GET /tasks/{id}` returns it. Source: moby/moby `daemon/cluster/convert/task.go`.
   mutating func task(_ task: SwarmTask) {
     object { writer in
       writer.head(task.id, task.meta)
@@ -37,7 +37,7 @@ extension JSONWriter {
     object("PortStatus") { $0.unlessEmpty("Ports", status.hostPorts) { $0.port($1) } }
   }
 
-  /// The fields of a task's spec; services name the runtime in it, tasks of containers do not.
+  /// Writes the fields of a task spec. `Runtime` appears in a service's template, but not in a container task.
   mutating func taskSpec(_ spec: TaskSpec, withRuntime: Bool) {
     switch spec.runtime {
     case .container(let container): object("ContainerSpec") { $0.containerSpec(container) }
@@ -63,7 +63,7 @@ extension JSONWriter {
     }
   }
 
-  /// The networks that are asked for.
+  /// Writes the requested network attachments.
   mutating func networks(_ networks: [NetworkAttachmentConfig]) {
     unlessEmpty("Networks", networks) { writer, network in
       writer.unlessEmpty("Target", network.target)

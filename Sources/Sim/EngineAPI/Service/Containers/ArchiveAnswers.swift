@@ -5,12 +5,12 @@ import Shell
 import SimBase
 import SwarmNode
 
-// Files in and out of containers, as `docker cp` and `docker export` carry them.
+// Copies files into and out of containers, for `docker cp` and `docker export`.
 //
 // Source: moby/moby `daemon/archive_unix.go`, `daemon/server/router/container/copy.go`.
 
 extension EngineAnswer {
-  /// Tells about a path in a container, in a header.
+  /// Returns the metadata of a path in a container, in a response header.
   static func pathStat(
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
@@ -19,7 +19,7 @@ extension EngineAnswer {
     return EngineAnswer(status: 200, headers: [place.header])
   }
 
-  /// A path in a container as an archive: a directory with all that is in it.
+  /// Returns a path in a container as a tar archive, recursively for a directory.
   static func archive(
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
@@ -113,7 +113,7 @@ extension EngineAnswer {
     of path: String, in files: FileTree, _ container: String
   ) throws(APIError) -> ArchivePlace {
     let absolute = FileTree.normal("/" + path)
-    // A slash or a point at the end means the directory that a link leads to; the point is the directory's name then.
+    // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
     let isInside = path == "." || path.hasSuffix("/.")
     let follows = isInside || path.hasSuffix("/")
     guard let entry = follows ? files.entry(absolute) : files.linkEntry(absolute) else {
@@ -121,21 +121,21 @@ extension EngineAnswer {
     }
     let name = isInside && absolute != "/" ? "." : absolute.split(separator: "/").last.map(String.init) ?? "/"
     guard case .link(let target) = entry.content else { return ArchivePlace(path: absolute, name: name, entry: entry) }
-    // A link's target is told as the path that it comes to in the end.
+    // A symlink's target is reported fully resolved.
     let folder = "/" + absolute.split(separator: "/").dropLast().joined(separator: "/")
     let end = files.realPath(absolute) ?? FileTree.absolute(target, from: folder)
     return ArchivePlace(path: absolute, name: name, entry: entry, target: end)
   }
 }
 
-/// A path in a container that a client asks about.
+/// A resolved path in a container, as named in an archive request.
 private struct ArchivePlace {
   let path: String
   let name: String
   let entry: FileEntry
   var target = ""
 
-  /// What it is, in base64: the client looks before it unpacks. Its mode is Go's, which has its own bits for kinds.
+  /// The Base64-encoded stat header, which the client reads before extracting. `mode` uses Go's file type bits.
   var header: HTTPHeader {
     var writer = JSONWriter()
     var mode = Int64(entry.mode)
@@ -153,7 +153,7 @@ private struct ArchivePlace {
 }
 
 extension TarArchive {
-  /// Adds a path of a tree under another name, and all that is below it.
+  /// Adds a path from a file tree, recursively, under the given name.
   fileprivate mutating func add(_ path: String, in files: FileTree, as name: String) {
     guard let entry = files.linkEntry(path) else { return }
     add(name, entry)

@@ -6,9 +6,9 @@ import Workloads
 
 /// `docker attach`: a container's streams on a connection that both sides write to, until the container ends.
 ///
-/// A container that has not started yet may be attached to: `docker run` does so. Even a refusal is plain text on the
-/// hijacked connection. A web socket is the same for those who cannot hijack, browsers say, without a word on which stream it
-/// was; there a refusal is an answer as any other.
+/// A container can be attached to before it starts, as `docker run` does. Even errors are sent as plain text on the
+/// hijacked connection. Clients that cannot hijack, such as browsers, use a WebSocket instead: output is then not
+/// labelled by stream, and errors are ordinary HTTP responses.
 ///
 /// Source: moby/moby `daemon/attach.go`, `daemon/server/router/container/container_routes.go` (`postContainersAttach`,
 /// `wsContainersAttach`).
@@ -29,7 +29,7 @@ struct AttachOperation: EngineOperation {
     handshake = nil
   }
 
-  /// - Parameter handshake: how the answer to the client's handshake goes; nil where its request was none.
+  /// - Parameter handshake: the headers of the handshake response; nil if the request was not a WebSocket handshake.
   init(_ name: String, _ options: AttachOptions, overWebSocket handshake: [HTTPHeader]?, for version: APIVersion) {
     self.name = name
     self.version = version
@@ -110,7 +110,7 @@ struct AttachOperation: EngineOperation {
   ) {
     if !options.stdin { return }
     node.tellEngine(at: now) { engine, out in
-      // Whoever reads there may have ended already.
+      // The process that reads the input may already have exited.
       try? engine.closeInput(of: .id(container), at: now, into: &out)
     }
   }

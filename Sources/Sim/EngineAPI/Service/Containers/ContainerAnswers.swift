@@ -5,7 +5,7 @@ import SimBase
 import SwarmNode
 import Workloads
 
-// What is asked of containers and answered at once. Source: moby/moby `daemon/create.go`, `list.go`, `inspect.go`,
+// Container requests that are answered immediately. Source: moby/moby `daemon/create.go`, `list.go`, `inspect.go`,
 // `top_unix.go`, `changes.go`, `update.go`, `prune.go`.
 
 extension EngineAnswer {
@@ -45,7 +45,7 @@ extension EngineAnswer {
     return .json { $0.container(view, sizes: withSize ? engine.sizes(of: container) : nil) }
   }
 
-  /// A container's processes, in the columns of `ps` that its arguments ask for.
+  /// Lists a container's processes, with the `ps` columns that `arguments` select.
   static func processes(
     _ name: String, _ arguments: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
@@ -87,7 +87,7 @@ extension EngineAnswer {
     }
   }
 
-  /// Changes a container's limits and its restart policy; what is not given stays.
+  /// Updates a container's limits and restart policy. Omitted settings are left unchanged.
   static func updated(
     _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
@@ -128,7 +128,7 @@ extension EngineAnswer {
     var reclaimed: UInt64 = 0
     for container in admitted {
       let size = node.engine.ownSize(of: container)
-      // One that is just starting is not removed without force.
+      // A container that is starting cannot be removed without force.
       let isGone: Void? = try? node.ask(at: now) { engine, out throws(EngineError) in
         try engine.remove(.id(container.id), at: now, into: &out)
       }
@@ -146,9 +146,9 @@ extension EngineAnswer {
 }
 
 extension APIError {
-  /// A body that could not be decoded.
-  init(_ fault: DecodingFault) {
-    switch fault {
+  /// Converts a body decoding error to an API error.
+  init(_ failure: DecodingFault) {
+    switch failure {
     case .malformed(let text), .conversion(let text): self.init(.invalidParameter, text)
     case .unspecific(let text): self.init(.system, text)
     }
@@ -156,7 +156,7 @@ extension APIError {
 }
 
 extension Engine {
-  /// The bytes of a container's own files, and of all that it sees.
+  /// Returns the size in bytes of a container's writable layer, and the total including its image.
   func sizes(of container: Container) -> (own: UInt64, all: UInt64) {
     let own = ownSize(of: container)
     let image = (try? image("sha256:\(container.image)"))?.size ?? 0
@@ -165,26 +165,26 @@ extension Engine {
 }
 
 extension HostConfig {
-  /// Takes the limits that are not zero.
+  /// Copies the non-zero resource limits of `other`.
   fileprivate mutating func takeLimits(of other: HostConfig) {
-    func take<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unless blank: Value) {
+    func merge<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unless blank: Value) {
       if other[keyPath: path] != blank { self[keyPath: path] = other[keyPath: path] }
     }
-    take(\.cpuShares, unless: 0)
-    take(\.memory, unless: 0)
-    take(\.nanoCPUs, unless: 0)
-    take(\.memoryReservation, unless: 0)
-    take(\.memorySwap, unless: 0)
-    take(\.cpuPeriod, unless: 0)
-    take(\.cpuQuota, unless: 0)
-    take(\.cpusetCpus, unless: "")
-    take(\.cpusetMems, unless: "")
-    take(\.pidsLimit, unless: nil)
+    merge(\.cpuShares, unless: 0)
+    merge(\.memory, unless: 0)
+    merge(\.nanoCPUs, unless: 0)
+    merge(\.memoryReservation, unless: 0)
+    merge(\.memorySwap, unless: 0)
+    merge(\.cpuPeriod, unless: 0)
+    merge(\.cpuQuota, unless: 0)
+    merge(\.cpusetCpus, unless: "")
+    merge(\.cpusetMems, unless: "")
+    merge(\.pidsLimit, unless: nil)
   }
 }
 
 extension FilterArguments {
-  /// The moment that `until` names: an age like `24h`, or a time. Nil where it is not used.
+  /// Parses the `until` filter, which is an age such as `24h` or a time; nil if the filter is not used.
   func until(at now: Instant) throws(APIError) -> Instant? {
     let values = self["until"]
     guard let text = values.first else { return nil }
@@ -196,7 +196,7 @@ extension FilterArguments {
   }
 }
 
-/// A column of `ps`, by its title.
+/// A `ps` column. The raw value is its heading.
 enum ProcessColumn: String {
   case user = "USER"
   case uid = "UID"
@@ -215,10 +215,10 @@ enum ProcessColumn: String {
   case cmd = "CMD"
   case command = "COMMAND"
 
-  /// The columns of `-ef`, which is the default, of `aux`, or of an explicit `-o`.
+  /// Returns the columns that `ps` arguments select: `-ef` (the default), `aux`, or an explicit `-o` list.
   static func columns(_ arguments: String) throws(APIError) -> [ProcessColumn] {
     let words = arguments.split(separator: " ").map(String.init)
-    // Letters without a dash are options too: one of them is `o`, which wants a list of columns.
+    // BSD-style options have no dash. One of them is `o`, which takes a list of columns.
     if let first = words.first, !first.hasPrefix("-"), let place = first.firstIndex(of: "o") {
       let list = first[first.index(after: place)...].prefix(1)
       if words.count == 1 && byName[String(list)] == nil {
@@ -252,12 +252,12 @@ enum ProcessColumn: String {
 }
 
 extension JSONWriter {
-  /// What `ps` says of a process in a column. What only a kernel knows is made up.
+  /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
   fileprivate mutating func cell(_ column: ProcessColumn, of row: ProcessRow, under first: Int) {
     switch column {
     case .user, .uid: string(row.machineUser)
     case .pid: string(String(row.pid))
-    // The first process hangs below containerd's shim.
+    // The parent of the container's first process is the containerd shim.
     case .parent: string(String(row.pid == first ? first - 35 : first))
     case .load: string("0")
     case .cpu, .memory: string("0.0")

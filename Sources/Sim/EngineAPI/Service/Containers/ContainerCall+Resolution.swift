@@ -5,7 +5,7 @@ import SwarmNode
 import Workloads
 
 extension ContainerCall {
-  /// Carries the call out, or finds the operation that does.
+  /// Executes the container call and returns its response, or returns the operation that will complete it.
   func resolve(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> Resolution {
@@ -76,7 +76,7 @@ extension ContainerCall {
 }
 
 extension ExecCall {
-  /// Carries the call out, or finds the operation that does.
+  /// Executes the exec call and returns its response, or returns the operation that will complete it.
   func resolve(for version: APIVersion, on node: SwarmNode) throws(APIError) -> Resolution {
     switch self {
     case .start(let id, let detach, let tty, let upgrades):
@@ -92,7 +92,7 @@ extension ExecCall {
 }
 
 extension ExecSpec {
-  /// A process as a client asks for it.
+  /// Creates the engine's exec spec from a client's request.
   fileprivate init(_ config: ExecConfig) {
     self.init(config.command)
     user = config.user
@@ -108,7 +108,7 @@ extension ExecSpec {
 }
 
 extension JSONWriter {
-  /// A process as `GET /exec/{id}/json` gives it.
+  /// Writes an exec process as `GET /exec/{id}/json` returns it.
   fileprivate mutating func exec(_ exec: Exec) {
     object { writer in
       writer.field("ID", exec.id.description)

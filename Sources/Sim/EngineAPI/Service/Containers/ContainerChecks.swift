@@ -4,10 +4,10 @@ import SimBase
 import SwarmNode
 import Workloads
 
-// What a real engine refuses of a container's settings beside what the lab's own engine looks at.
+// Checks of container settings that a real engine makes, in addition to those of the simulated engine.
 
 extension JSONFields {
-  /// Refuses limits that no Linux has, and lists of processors that are none.
+  /// Rejects resource limits that Linux does not support, and invalid cpuset lists.
   ///
   /// Source: moby/moby `runconfig/hostconfig_unix.go`, `daemon/daemon_unix.go` (`verifyPlatformContainerResources`),
   /// `pkg/sysinfo/sysinfo_linux.go` (`parseUintList`).
@@ -27,14 +27,14 @@ extension JSONFields {
       if last > 8_192 {
         throw .malformed("Invalid value \(text) for cpuset \(name): value of out range, maximum is 8192")
       }
-      // The machines have one memory node.
+      // Simulated machines have one NUMA memory node.
       if key == "CpusetMems", last > 0 {
         throw .malformed("Requested memory nodes are not available - requested \(text), available: 0")
       }
     }
   }
 
-  /// The greatest number of a list such as `0-2,7`, 0 for an empty one; nil if it is no list.
+  /// Returns the highest number in a cpuset list such as `0-2,7`; 0 if the list is empty, nil if it is invalid.
   private static func lastNumber(in text: String) -> Int? {
     if text.isEmpty { return 0 }
     var last = 0
@@ -48,8 +48,8 @@ extension JSONFields {
 }
 
 extension ContainerCreation {
-  /// Refuses what names containers, drivers or ways to confine that are not there. It is looked at once the image has been
-  /// found: nobody hears of it before.
+  /// Rejects settings that name a missing container, an unknown driver or an invalid security option. Nothing is checked
+  /// if the image is missing, because that error is reported first.
   ///
   /// Source: moby/moby `daemon/create.go` (`generateSecurityOpt`), `daemon/daemon_unix.go` (`parseSecurityOpt`),
   /// `daemon/logger/factory.go` (`ValidateLogOpts`), `daemon/graphdriver/overlay2/overlay.go` (`CreateReadWrite`).
@@ -70,7 +70,7 @@ extension ContainerCreation {
         .invalidParameter, "logger: max-buffer-size option is only supported with 'mode=non-blocking'")
     }
     for option in host.securityOptions ?? [] {
-      if let fault = ContainerCreation.fault(ofSecurityOption: option) { throw APIError(.system, fault) }
+      if let message = ContainerCreation.fault(ofSecurityOption: option) { throw APIError(.system, message) }
     }
     if let (name, _) = storage.first {
       throw APIError(
@@ -87,7 +87,8 @@ extension ContainerCreation {
 
   private static func fault(ofSecurityOption option: String) -> String? {
     if ["no-new-privileges", "writable-cgroups", "disable"].contains(option) { return nil }
-    guard let mark: Character = option.contains("=") ? "=" : option.contains(":") ? ":" : nil else {
+    let separators: [Character] = ["=", ":"]
+    guard let mark = separators.first(where: { option.contains($0) }) else {
       return "invalid --security-opt 1: \(option.goQuoted)"
     }
     let name = option.prefix { $0 != mark }
@@ -102,7 +103,7 @@ extension ContainerCreation {
 }
 
 extension HostConfig {
-  /// Why limits that a client asks for do not go with those that a container has.
+  /// Returns an error message if the requested limits conflict with the container's current ones.
   ///
   /// Source: moby/moby `container/container_unix.go` (`UpdateContainer`).
   func conflict(updatedWith asked: HostConfig) -> String? {

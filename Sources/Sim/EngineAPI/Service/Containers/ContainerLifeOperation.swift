@@ -4,13 +4,13 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `start`, `stop`, `restart`, `kill` and `rm`: asks the engine, and answers 204 when it is done.
+/// Handles `start`, `stop`, `restart`, `kill` and `rm`: calls the engine, and responds with 204 when it has finished.
 ///
-/// A client that hangs up takes nothing back. A kill waits only for SIGKILL, as other signals may do anything.
+/// A client disconnect does not cancel the change. A kill waits only for SIGKILL, as other signals can have any effect.
 ///
 /// Source: moby/moby `daemon/start.go`, `stop.go`, `restart.go`, `kill.go`, `delete.go`.
 struct ContainerLifeOperation: EngineOperation {
-  /// What is to be done.
+  /// The requested lifecycle change.
   enum Change: Sendable {
     case start
     case stop(signal: String?, seconds: Int?)
@@ -24,7 +24,7 @@ struct ContainerLifeOperation: EngineOperation {
   private var container: ContainerID?
   private var attaching: NetworkAttaching?
   private var settled: [EngineNetworkID] = []
-  /// Whether this is a restart whose stop and start come one after the other, with new places on networks in between.
+  /// Whether this restart is a separate stop and start, with new swarm network attachments in between.
   private var isRestartingByParts = false
 
   init(_ change: Change, _ name: String) {
@@ -35,7 +35,7 @@ struct ContainerLifeOperation: EngineOperation {
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     let (key, now) = (ContainerKey.typed(name), turn.now)
     do throws(APIError) {
-      // Whether there is such a signal is looked at before whether there is such a container.
+      // The signal is validated before the container is looked up.
       if case .kill(let signal) = change, !signal.isEmpty, Signal(signal) == nil {
         throw APIError(.invalidParameter, "cannot kill container: \(name): invalid signal: \(signal)")
       }
@@ -88,7 +88,7 @@ struct ContainerLifeOperation: EngineOperation {
     case (.start, .started(container)), (.stop, .stopped(container)), (.restart, .restarted(container)),
       (.kill, .died(container, _)):
       turn.answer(.empty(204))
-    // One that is gone is not running either.
+    // A removed container also counts as stopped.
     case (.remove, .removed(container)), (.stop, .removed(container)), (.kill, .removed(container)):
       turn.answer(.empty(204))
     case (.start, .startFailed(container, let error)), (.restart, .startFailed(container, let error)):
@@ -101,14 +101,14 @@ struct ContainerLifeOperation: EngineOperation {
 }
 
 extension ContainerLifeOperation {
-  /// Whether the container runs and holds places on the swarm's networks, which it loses when it stops.
+  /// Returns whether the container is running and has swarm network attachments, which it loses when it stops.
   private func needsPlaces(_ node: SwarmNode) throws(APIError) -> Bool {
     guard let known = container.flatMap({ node.engine.container($0) }), known.task == nil else { return false }
     return known.state.isRunning && !known.host.value.autoRemove
       && known.endpoints.contains { node.engine.network($0.network)?.hasSwarmAddresses == true }
   }
 
-  /// Starts the container, once it has its places on the networks of the swarm that it is to join.
+  /// Starts the container, after first attaching it to any swarm networks that it needs.
   private mutating func startOrAttach(
     _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(APIError) {
@@ -155,6 +155,6 @@ extension ContainerLifeOperation {
 }
 
 extension Int? {
-  /// How long to wait for a stop before SIGKILL: negative for ever, nil for the container's own time.
+  /// The stop timeout before SIGKILL: negative for no limit, nil for the container's own timeout.
   fileprivate var patience: Duration? { map { .seconds(Int64($0)) } }
 }

@@ -4,7 +4,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Which containers a list shows, newest first.
+/// Selects the containers that `docker ps` lists, newest first.
 ///
 /// Source: moby/moby `daemon/list.go`.
 struct ContainerListing {
@@ -25,8 +25,8 @@ struct ContainerListing {
     for text in filters["exited"] {
       switch GoNumber.parseInt(text) {
       case .success(let code): codes.append(Int32(truncatingIfNeeded: code))
-      case .failure(let fault):
-        throw APIError(.invalidParameter, "invalid filter 'exited=\(text)': \(fault.message(of: "Atoi", text))")
+      case .failure(let failure):
+        throw APIError(.invalidParameter, "invalid filter 'exited=\(text)': \(failure.message(of: "Atoi", text))")
       }
     }
     exitCodes = codes
@@ -39,18 +39,18 @@ struct ContainerListing {
     }
   }
 
-  /// Refuses what is no port, or no range of them.
+  /// Rejects filter values that are not a port or a port range.
   private static func checkPorts(_ texts: [String], _ name: String) throws(APIError) {
     for text in texts {
       for end in text.prefix(while: { $0 != "/" }).split(separator: "-", omittingEmptySubsequences: false) {
-        let fault: GoNumber.Fault
+        let failure: GoNumber.Fault
         switch GoNumber.parseUInt(String(end)) {
         case .success(let number) where number <= 65535: continue
-        case .success: fault = .range
-        case .failure(let found): fault = found
+        case .success: failure = .range
+        case .failure(let found): failure = found
         }
         throw APIError(
-          .system, "error while looking up for \(name) \(text): \(fault.message(of: "ParseUint", String(end)))")
+          .system, "error while looking up for \(name) \(text): \(failure.message(of: "ParseUint", String(end)))")
       }
     }
   }
@@ -60,7 +60,7 @@ struct ContainerListing {
     return try asked { () throws(EngineError) in try engine.container(.typed(name)).id }
   }
 
-  /// The containers.
+  /// The matching containers.
   var containers: [Container] {
     var found: [Container] = []
     var isPastBefore = before == nil
@@ -117,7 +117,7 @@ struct ContainerListing {
     return ["true", "1"].contains(word) == (container.task != nil)
   }
 
-  /// A filter names a port, `80`, `80/udp`, or a range of them, `8000-8080`.
+  /// Matches ports against a filter whose values are ports (`80`, `80/udp`) or ranges (`8000-8080`).
   private func matchesPorts(_ name: String, _ ports: [ContainerPort]) -> Bool {
     let wanted = filters[name]
     return wanted.isEmpty

@@ -1,13 +1,13 @@
 import EngineTypes
 
-/// The keys by which a person leaves a container without ending it: `ctrl-p,ctrl-q` unless others are given.
+/// Detects the key sequence that detaches from a container without stopping it; `ctrl-p,ctrl-q` by default.
 ///
 /// Source: moby/term `ascii.go`, `proxy.go`.
 struct DetachKeys: Sendable {
   private let keys: [UInt8]
   private var typed = 0
 
-  /// Reads `ctrl-a,x`; empty for the usual ones.
+  /// Parses a key sequence such as `ctrl-a,x`; an empty string selects the default.
   init(_ text: String) throws(APIError) {
     if text.isEmpty {
       keys = [16, 17]
@@ -35,7 +35,7 @@ struct DetachKeys: Sendable {
     }
   }
 
-  /// Takes what was typed: what of it is to be passed on, and whether the keys were among it.
+  /// Scans typed input. Returns the bytes to forward, and whether the detach sequence was completed.
   mutating func take(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
     var passed: [UInt8] = []
     for byte in bytes {
@@ -44,7 +44,7 @@ struct DetachKeys: Sendable {
         if typed == keys.count { return (passed, true) }
         continue
       }
-      // What looked like the keys was meant.
+      // A partial match was ordinary input after all, so it is forwarded.
       passed += keys.prefix(typed)
       typed = 0
       passed.append(byte)

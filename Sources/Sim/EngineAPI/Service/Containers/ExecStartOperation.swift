@@ -6,7 +6,7 @@ import Workloads
 
 /// Starts a process in a container: detached, or with its streams on a hijacked connection until it ends.
 ///
-/// What goes wrong once the connection is hijacked is told on standard output.
+/// Errors that occur after the connection is hijacked are written to standard output.
 ///
 /// Source: moby/moby `daemon/server/router/container/exec.go`, `daemon/exec.go`.
 struct ExecStartOperation: EngineOperation {
@@ -17,7 +17,7 @@ struct ExecStartOperation: EngineOperation {
   private let framing: OutputFraming
   private var exec: ExecID?
   private var takesInput = false
-  /// The keys by which a person at a terminal leaves.
+  /// The detach sequence, if the process has a terminal.
   private var detachKeys: DetachKeys?
 
   init(_ text: String, detach: Bool, tty: Bool, upgrades: Bool, for version: APIVersion) {
@@ -37,7 +37,7 @@ struct ExecStartOperation: EngineOperation {
       }
       exec = known.id
       takesInput = known.spec.attachStdin && !detach
-      // They were checked when the process was prepared.
+      // The detach keys were validated when the exec was created.
       if known.spec.tty { detachKeys = try? DetachKeys(known.spec.detachKeys) }
       if !detach { hijack(&turn) }
     } catch {
@@ -64,7 +64,7 @@ struct ExecStartOperation: EngineOperation {
     case .input(let bytes):
       let typed = detachKeys?.take(bytes) ?? (passed: bytes, isDetached: false)
       node.tellEngine(at: now) { engine, out in
-        // Whoever reads there may have ended already.
+        // The process that reads the input may already have exited.
         if takesInput { try? engine.sendInput(toExec: text, typed.passed, at: now, into: &out) }
       }
       if typed.isDetached { turn.finish() }
@@ -74,7 +74,7 @@ struct ExecStartOperation: EngineOperation {
       }
     case .notice(.execStarted(exec)): if isDetached { turn.answer(.empty()) }
     case .notice(.execOutput(exec, _, let bytes)) where isDetached:
-      // Of a detached one nothing is heard but why it could not start.
+      // The only output of a detached exec is the reason why it could not start.
       turn.answer(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
     case .notice(.execOutput(exec, let stream, let bytes)): turn.send(framing.frame(bytes, stream))
     case .notice(.execEnded(exec, _)): if isDetached { turn.answer(.empty()) } else { turn.finish() }
@@ -82,7 +82,7 @@ struct ExecStartOperation: EngineOperation {
     }
   }
 
-  /// Unlike attach, the common headers follow the connection's own.
+  /// Hijacks the connection. Unlike in attach, the common headers follow the connection's own.
   private func hijack(_ turn: inout OperationTurn) {
     let head = framing.hijackHead(upgrades: upgrades, for: version)
     turn.hijack(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)

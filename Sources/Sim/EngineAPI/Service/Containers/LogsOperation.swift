@@ -5,22 +5,22 @@ import SwarmModel
 import SwarmNode
 import Workloads
 
-/// `docker logs`: what a container has printed, and with `follow` what it prints until it ends.
+/// Handles `docker logs`: sends a container's past output and, with `follow`, new output until the container exits.
 ///
-/// Every line is a frame of its own. Following ends with the container's process, even if its policy starts it again. A long
-/// log goes out in pieces, with a turn for everybody else between them.
+/// Each line is one frame. Following ends when the container's process exits, even if its restart policy restarts it.
+/// A long log is sent in batches, so that other work can run in between.
 ///
 /// Source: moby/moby `daemon/logs.go`, `daemon/server/httputils/write_log_stream.go`.
 struct LogsOperation: EngineOperation {
   private let name: String
   private let options: LogOptions
   private let version: APIVersion
-  /// Whose log it is, while there is more to come.
+  /// The container whose log is being sent, while more lines may follow.
   private var container: ContainerID?
   private var isFollowing = false
   private var framing = OutputFraming(isRaw: false)
   private var selection = LogSelection()
-  /// The numbers of the lines that are there and have not gone out.
+  /// The indices of the log lines that have not been sent yet.
   private var waiting = 0..<0
   private var attributes = Labels()
 
@@ -30,10 +30,13 @@ struct LogsOperation: EngineOperation {
     self.options = options
   }
 
-  /// How many lines go out at a time.
+  /// The number of lines sent in one batch.
   private static var piece: Int { 10_000 }
 
-  var nextDeadline: Instant? { container == nil ? nil : !waiting.isEmpty ? .zero : options.until }
+  var nextDeadline: Instant? {
+    if container == nil { return nil }
+    return waiting.isEmpty ? options.until : Instant.zero
+  }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     selection.output = options.stdout
@@ -111,7 +114,7 @@ struct LogsOperation: EngineOperation {
       content.append(line.instant, as: .plain)
       content.append(UInt8(ascii: " "))
     }
-    // Without attributes the blank after them is there all the same.
+    // The space after the attributes is written even if there are none.
     if options.details { content.append("\(logDetails(attributes)) ".utf8) }
     content.append(line.text.utf8)
     if line.isWhole { content.append(UInt8(ascii: "\n")) }

@@ -3,9 +3,9 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker stats`: what a container uses, once a second; or once, with the second before to compare with.
+/// Handles `docker stats`: reports resource usage every second, or once with the previous second's sample to compare.
 ///
-/// A single look that asks for no comparison is answered at once. A container that does not run uses nothing.
+/// A one-shot request is answered immediately. A container that is not running reports no usage.
 ///
 /// Source: moby/moby `daemon/stats.go`, `daemon/stats/collector.go`.
 struct StatsOperation: EngineOperation {
@@ -54,7 +54,7 @@ struct StatsOperation: EngineOperation {
     }
   }
 
-  /// Looks once; the first look of a single answer is only for comparison.
+  /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
   private mutating func look(_ turn: inout OperationTurn, _ node: SwarmNode) {
     guard let container, let known = node.engine.container(container) else { return turn.finish() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
@@ -71,20 +71,20 @@ struct StatsOperation: EngineOperation {
   }
 }
 
-/// A moment of `docker stats`.
+/// The data of one `docker stats` sample.
 struct StatsView {
-  /// Whose it is; nil leaves the name out, as a single look does.
+  /// The container; nil omits its name and ID, as in a one-shot response.
   let name: Container?
-  /// When.
+  /// The time of the sample.
   let at: Instant
-  /// What is used; nil if the container does not run.
+  /// The current usage; nil if the container is not running.
   let now: ContainerStats?
-  /// What was used the last time.
+  /// The previous sample.
   let before: (at: Instant, stats: ContainerStats)?
 }
 
 extension JSONWriter {
-  /// Source: moby/moby `api/types/container/stats.go`; the fields of memory are those of the first control groups.
+  /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
   mutating func stats(_ view: StatsView) {
     object { writer in
       if let container = view.name {

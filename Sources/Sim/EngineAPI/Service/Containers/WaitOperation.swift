@@ -3,9 +3,9 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker wait`: the head of the answer at once, the exit code when the condition comes true.
+/// Handles `docker wait`: sends the response headers immediately, and the exit code when the condition is met.
 ///
-/// `docker run` sends it before the start and counts on the head. Source: moby/moby
+/// `docker run` sends this request before starting the container and relies on the headers. Source: moby/moby
 /// `daemon/server/router/container/container_routes.go` (`postContainersWait`).
 struct WaitOperation: EngineOperation {
   private let name: String
@@ -54,7 +54,7 @@ struct WaitOperation: EngineOperation {
 }
 
 extension JSONWriter {
-  /// What has been written, with the newline that ends documents.
+  /// The JSON written so far, followed by a newline.
   var line: DatedBytes {
     var line = content
     line.append(UInt8(ascii: "\n"))

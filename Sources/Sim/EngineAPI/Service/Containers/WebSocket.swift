@@ -1,23 +1,23 @@
 import EngineTypes
 import SimSockets
 
-/// The server's side of a web socket: what the client wrote comes out of its frames, and what goes to it is put into them.
+/// The server side of a WebSocket: decodes the client's frames and encodes frames for the client.
 ///
-/// It is open from the handshake until the client's close frame; what the client sends after that is not read.
+/// The socket is open from the handshake until the client's close frame; later data is ignored.
 ///
 /// Source: RFC 6455; golang.org/x/net `websocket/hybi.go` (one frame for each write, pings answered).
 struct WebSocket: Sendable {
-  /// What a client's frames come to.
+  /// The meaning of a frame from the client.
   enum Event: Equatable {
-    /// It wrote these bytes.
+    /// The client sent data.
     case bytes([UInt8])
-    /// It wants this back as a pong.
+    /// The client sent a ping, whose payload must be returned in a pong.
     case ping([UInt8])
-    /// It will write no more.
+    /// The client closed the socket.
     case closed
   }
 
-  /// The answer's headers to a handshake, or nil where the request is none.
+  /// Returns the headers of the handshake response; nil if the request is not a WebSocket handshake.
   static func headers(for request: EngineRequest) -> [HTTPHeader]? {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
@@ -29,22 +29,22 @@ struct WebSocket: Sendable {
     ]
   }
 
-  /// Whether what goes to the client is told to be bytes, and not text.
+  /// Whether outgoing frames are binary frames, not text frames.
   private let isBinary: Bool
   private var reader = WebSocketReader()
 
   init(isBinary: Bool) { self.isBinary = isBinary }
 
-  /// Some bytes in a frame.
+  /// Encodes bytes as a data frame.
   func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(isBinary ? 0x82 : 0x81, bytes) }
 
-  /// The frame that answers a ping.
+  /// Encodes the pong frame that answers a ping.
   static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(0x8A, bytes) }
 
-  /// The frame that ends the socket: all went well.
+  /// The close frame, with status 1000 (normal closure).
   static let close = WebSocketReader.bytes(0x88, [0x03, 0xE8])
 
-  /// Takes in what the client sent, and gives out what that comes to.
+  /// Decodes bytes received from the client into events.
   mutating func take(_ bytes: [UInt8]) -> [Event] {
     guard let frames = reader.take(bytes) else { return [.closed] }
     return frames.compactMap { frame in

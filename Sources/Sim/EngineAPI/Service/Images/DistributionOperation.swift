@@ -4,9 +4,9 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `GET /distribution/{name}/json`: what a registry has under a name. Clients pin a service's image to the digest in it.
+/// Handles `GET /distribution/{name}/json`: looks up an image in its registry. Clients use the digest to pin a service.
 ///
-/// The registry takes as long as it does for the manifest of a pull.
+/// The lookup takes as long as fetching the manifest in a pull.
 ///
 /// Source: moby/moby `daemon/server/router/distribution/distribution_routes.go`.
 struct DistributionOperation: EngineOperation {
@@ -44,7 +44,7 @@ struct DistributionOperation: EngineOperation {
     }
   }
 
-  /// The registry's own words; a pull has others.
+  /// Converts an engine error to the registry's own error message. A pull words these errors differently.
   private static func refusal(_ error: EngineError) -> APIError {
     switch error {
     case .pullDenied:
@@ -56,7 +56,7 @@ struct DistributionOperation: EngineOperation {
     }
   }
 
-  /// How many bytes the manifest of an image has.
+  /// Returns the size of an image's manifest in bytes.
   static func manifestSize(of image: Image) -> Int { 317 + 210 * image.layers.count }
 }
 

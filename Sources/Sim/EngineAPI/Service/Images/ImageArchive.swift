@@ -5,10 +5,10 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// `docker save`: images as one archive, in the layout of the OCI and in Docker's own, which share their files.
+/// Writes the archive of `docker save`, in both the OCI layout and Docker's own, which share their blobs.
 ///
-/// **Differs from Docker:** the layers of an image that was pulled hold the few files that its containers find, and
-/// go by the digests of those.
+/// **Differs from Docker:** the layers of a pulled image contain only the few files that its containers see, and have
+/// the digests of that content.
 ///
 /// Source: moby/moby `image/tarexport/save.go`; OCI image specification `image-layout.md`.
 struct ImageArchive {
@@ -17,14 +17,14 @@ struct ImageArchive {
     var document: [UInt8]
     var names: [ImageReference]
 
-    /// Where the document is. Clients read an image's ID off this name, and that of a pulled one is not its document's digest.
+    /// The path of the image config. Clients derive the image ID from it, and a pulled image's ID is not its config's digest.
     var documentPath: String { image.isOwn ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
   private var entries: [Entry] = []
   private var blobs = Table<String, [UInt8]>()
 
-  /// Packs images by the names that a user gave; the images themselves come back, each once.
+  /// Collects the images that `names` refer to, each only once.
   init(_ names: [String], of engine: Engine) throws(APIError) {
     for name in names {
       let image = try ImageArchive.image(name, engine)
@@ -39,24 +39,24 @@ struct ImageArchive {
     }
   }
 
-  /// The digest of the manifest of an image that was made here; empty for one that has it from its registry.
+  /// Returns the manifest digest of a locally built image; empty for an image whose digest comes from its registry.
   static func digest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
     let entry = Entry(image: engine.base(image), document: document, names: [])
     return "sha256:" + hexText(SHA256.digest(ociManifest(config: image.id.description, entry)))
   }
 
-  /// What is packed.
+  /// The IDs of the images in the archive.
   var images: [ImageID] { entries.map(\.image.id) }
 
-  /// Refuses an image that is not here: the words depend on whether a tag was named.
+  /// Looks up an image. The error message depends on whether the name has a tag.
   private static func image(_ name: String, _ engine: Engine) throws(APIError) -> Image {
     if let image = try? engine.image(name) { return image }
     let hasTag = (try? ImageReference(name))?.tag != nil
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
 
-  /// The names under which an image is packed: a bare repository stands for all of its tags, an ID for none.
+  /// Returns the names under which an image is saved: a bare repository stands for all of its tags, an ID for none.
   private static func references(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }
@@ -65,7 +65,7 @@ struct ImageArchive {
     return [reference.withDefaultTag]
   }
 
-  /// The archive.
+  /// Returns the tar archive's bytes.
   mutating func packed() -> [UInt8] {
     let index = indexDocument()
     let manifest = manifestDocument()
@@ -159,7 +159,7 @@ struct ImageArchive {
     return writer.bytes
   }
 
-  /// Which layer is the topmost of each name, for engines of long ago.
+  /// Returns the legacy `repositories` file, which maps each name to its top layer.
   private func repositoriesDocument() -> [UInt8]? {
     var tops = Table<String, Table<String, String>>()
     for entry in entries {

@@ -5,7 +5,7 @@ import SwarmNode
 import Workloads
 
 extension ImageCall {
-  /// Carries the call out, or finds the operation that does.
+  /// Executes the image call and returns its response, or returns the operation that will complete it.
   func resolve(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> Resolution {
@@ -13,7 +13,7 @@ extension ImageCall {
     case .list(let all, let sharedSize, let filters):
       return .answer(try .images(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
     case .inspect(let name, let platform):
-      if let fault = ImagePlatform.fault(inJSON: platform) { throw fault }
+      if let error = ImagePlatform.fault(inJSON: platform) { throw error }
       let image = try asked { () throws(EngineError) in try node.engine.image(name) }
       let view = ImageView(image, node.engine)
       return .answer(.json { $0.image(view, version) })
@@ -57,12 +57,12 @@ extension ImageCall {
 }
 
 extension ImageReference {
-  /// A name with a tag or digest beside it; an empty one leaves the name as it is.
+  /// Parses a name with a separate tag or digest. An empty `tag` leaves the name unchanged.
   init(_ name: String, tag: String) throws(APIError) {
     let text = tag.isEmpty ? name : name + (tag.hasPrefix("sha256:") ? "@" : ":") + tag
     do { self = try ImageReference(text) } catch {
-      let isTagsFault = !tag.isEmpty && (try? ImageReference(name)) != nil
-      throw APIError(.invalidParameter, isTagsFault ? "invalid tag format" : error.sentence)
+      let isTagInvalid = !tag.isEmpty && (try? ImageReference(name)) != nil
+      throw APIError(.invalidParameter, isTagInvalid ? "invalid tag format" : error.sentence)
     }
   }
 }
@@ -117,7 +117,7 @@ extension EngineAnswer {
     try filters.validate("dangling", "label", "label!", "until")
     let isDanglingOnly = try filters.flag("dangling") ?? true
     let until: Instant?
-    // What is wrong with a time has no kind here, unlike where containers are pruned.
+    // An invalid time is an uncategorised error (500) here, unlike in container pruning.
     do { until = try filters.until(at: now) } catch { throw APIError(.system, error.text) }
     var removals: [Engine.ImageRemoval] = []
     var reclaimed: UInt64 = 0

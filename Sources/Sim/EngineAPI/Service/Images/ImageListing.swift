@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Which images a list shows, newest first.
+/// Selects the images that `docker images` lists, newest first.
 ///
 /// Source: moby/moby `daemon/images/images.go`.
 struct ImageListing {
@@ -12,7 +12,7 @@ struct ImageListing {
   private let isDangling: Bool?
   private let before: Instant?
   private let since: Instant?
-  /// Whether the steps of builds are shown, too.
+  /// Whether intermediate build images are included.
   private let showsAll: Bool
 
   init(_ filters: FilterArguments, _ engine: Engine, all: Bool, at now: Instant) throws(APIError) {
@@ -36,7 +36,7 @@ struct ImageListing {
     return try asked { () throws(EngineError) in try engine.image(name).created }
   }
 
-  /// The images; a filter by reference also hides names that it does not name.
+  /// The matching images. A `reference` filter also hides the names that it does not match.
   var images: [ImageView] {
     let admitted = engine.images.map { ImageView($0, engine) }.filter(admits)
     let shown = filters.contains("reference") ? admitted.map { $0.keeping(isReferred) } : admitted
@@ -63,13 +63,13 @@ struct ImageListing {
 }
 
 extension Pattern {
-  /// Whether a set in a pattern of whole names has no end.
+  /// Returns whether a glob pattern has an unclosed `[`.
   static func isOpenSet(_ text: String) -> Bool {
     guard let open = text.firstIndex(of: "[") else { return false }
     return !text[open...].dropFirst().contains("]")
   }
 
-  /// A pattern of whole names: `*` and `?` stop at slashes, `[a-z]` names a set. Source: Go `path.Match`.
+  /// Compiles a glob for whole names: `*` and `?` stop at slashes, and `[a-z]` is a set. Source: Go `path.Match`.
   init(glob text: String) {
     var expression = "^"
     for character in text {

@@ -5,19 +5,19 @@ import Shell
 import SimBase
 import Workloads
 
-/// `docker load`: the images of an archive, saved here or by another engine.
+/// Reads the images in a `docker load` archive, saved by swarmlab or by a real engine.
 ///
-/// **Differs from Docker:** no program of a loaded image is run. An image that another engine has made behaves as the
-/// one whose name it bears, where that is known, else by what its files look like: an Alpine, a busybox, a Debian.
+/// **Differs from Docker:** the programs in a loaded image are not run. An image from a real engine gets the persona of
+/// its name, if that is known, or otherwise one that fits its files: Alpine, busybox or Debian.
 ///
 /// Source: moby/moby `image/tarexport/load.go`.
 struct ImageLoading {
-  /// Why an archive holds no images.
+  /// An image archive that cannot be loaded.
   struct Fault: Error {
     var sentence: String
   }
 
-  /// What was found: images, their names, and whether they are images of a registry, which go by its digests.
+  /// The images in the archive, with their names.
   private(set) var images: [(image: Image, names: [ImageReference])] = []
   private let files: Table<String, [UInt8]>
   private let packed: [UInt8]
@@ -28,7 +28,7 @@ struct ImageLoading {
     do { archive = try TarArchive.unpack(bytes).archive } catch { throw Fault(sentence: error.message) }
     var files = Table<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
-    // A layer that several images have is there once, and linked to.
+    // A layer shared by several images is stored once and linked to.
     for item in archive.items {
       switch item.kind {
       case .link(let target):
@@ -38,7 +38,7 @@ struct ImageLoading {
       }
     }
     self.files = files
-    // Without a list it can only be an archive of long ago.
+    // Without `manifest.json`, Docker assumes the legacy format and looks for `repositories`.
     guard let manifest = files["/manifest.json"] else { throw missing("repositories") }
     let list: JSON
     do { list = try JSON.parse(manifest) } catch { throw Fault(sentence: error.message) }

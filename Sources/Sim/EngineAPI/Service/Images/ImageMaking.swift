@@ -7,27 +7,27 @@ import SimBase
 import SwarmNode
 import Workloads
 
-// Images that are made at once: out of a container, or of an archive.
+// Images that are created immediately, from a container or from an archive.
 
-/// `POST /commit`: an image out of what a container is and has.
+/// The parameters of `POST /commit`, which creates an image from a container's config and files.
 ///
 /// Source: moby/moby `daemon/commit.go`, `daemon/server/router/container/container_routes.go` (`postCommit`).
 public struct ImageCommit: Sendable {
-  /// The container.
+  /// The container's ID or name.
   public var container: String
-  /// A name for the image without a tag; empty for none.
+  /// The image's name without a tag; empty for none.
   public var repository: String
-  /// Its tag; empty for `latest`.
+  /// The image's tag; empty for `latest`.
   public var tag: String
-  /// What the author says of it.
+  /// The commit message.
   public var comment: String
-  /// Who made it.
+  /// The image's author.
   public var author: String
-  /// Whether the container stands still meanwhile.
+  /// Whether to pause the container during the commit.
   public var pauses: Bool
-  /// Instructions for its settings.
+  /// Dockerfile instructions to apply to the image's config.
   public var changes: [String]
-  /// Settings that count before the container's; `null` for none.
+  /// Settings that override the container's; `null` for none.
   public var config: JSON
 
   init(_ query: Query, changes: [String], config: JSON) {
@@ -82,23 +82,23 @@ public struct ImageCommit: Sendable {
   }
 }
 
-/// `POST /images/create?fromSrc=-`: an image whose files are those of an archive.
+/// The parameters of `POST /images/create?fromSrc=-`, which creates an image from the files of an archive.
 ///
 /// Source: moby/moby `daemon/images/image_import.go`.
 public struct ImageImport: Sendable {
-  /// Where the archive is: `-` for the body.
+  /// The archive's URL, or `-` for the request body.
   public var source: String
-  /// A name for the image without a tag; empty for none.
+  /// The image's name without a tag; empty for none.
   public var repository: String
-  /// Its tag; empty for `latest`.
+  /// The image's tag; empty for `latest`.
   public var tag: String
-  /// What is said of it; empty for where it came from.
+  /// The commit message; if empty, one that names the source is used.
   public var message: String
-  /// Instructions for its settings.
+  /// Dockerfile instructions to apply to the image's config.
   public var changes: [String]
   /// `os/arch`; empty for the engine's.
   public var platform: String
-  /// The archive.
+  /// The bytes of the tar archive.
   public var archive: [UInt8]
 
   init(_ query: Query, changes: [String], archive: [UInt8]) {
@@ -136,7 +136,7 @@ public struct ImageImport: Sendable {
       body: ProgressLine(status: "sha256:\(image.id)").bytes)
   }
 
-  /// What is said of an archive at an address: nothing out there is ever reached.
+  /// The error for an archive at a URL. The simulation never reaches outside hosts.
   private var unreachable: APIError {
     if source.isEmpty { return APIError(.system, "Get \"http:\": http: no Host in request URL") }
     let address = source.includes("://") ? source : "http://" + source
@@ -146,7 +146,7 @@ public struct ImageImport: Sendable {
 }
 
 extension ImageChange {
-  /// Makes changes that stand alone. Source: moby/moby `daemon/builder/dockerfile/builder.go` (`BuildFromConfig`).
+  /// Applies `--change` instructions. Source: moby/moby `daemon/builder/dockerfile/builder.go` (`BuildFromConfig`).
   mutating func make(_ changes: [String]) throws(APIError) {
     let known = [
       "CMD", "ENTRYPOINT", "HEALTHCHECK", "ENV", "EXPOSE", "LABEL", "ONBUILD", "STOPSIGNAL", "USER", "VOLUME",
@@ -175,7 +175,7 @@ extension ImageChange {
 }
 
 extension ImageConfig {
-  /// These settings, with what they leave open taken from a container's.
+  /// Returns this config with its unset values filled in from a container's.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
   fileprivate func filled(from container: ImageConfig) -> ImageConfig {

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// The platform of an image that a client asks for: `linux/amd64`. Engines here have images of their own platform alone.
+/// Parses and checks a requested image platform such as `linux/amd64`. Simulated engines have only their own platform.
 ///
 /// Source: containerd/platforms `platforms.go` (`Parse`); moby/moby `daemon/images/image.go` (`GetImage`).
 enum ImagePlatform {
@@ -16,7 +16,7 @@ enum ImagePlatform {
     "mipsle", "ppc64", "ppc64le", "riscv64", "s390x", "wasm", "x86-64", "x86_64",
   ]
 
-  /// Refuses a text that is no platform; nil for none.
+  /// Parses and normalises a platform; nil for an empty string. Throws if it is invalid.
   static func parse(_ text: String) throws(APIError) -> String? {
     if text.isEmpty { return nil }
     let parts = text.lowercased().split(separator: "/", omittingEmptySubsequences: false).map(String.init)
@@ -30,7 +30,7 @@ enum ImagePlatform {
       .invalidParameter, "\(text.goQuoted): unknown operating system or architecture: invalid argument")
   }
 
-  /// Refuses a platform that is not that of the image at hand.
+  /// Throws if the named image is present but does not have the requested platform.
   static func check(_ text: String, of name: String, on engine: Engine) throws(APIError) {
     guard let wanted = try parse(text), !isOwn(wanted), let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.image(name)) != nil
@@ -41,7 +41,7 @@ enum ImagePlatform {
         + "platform (\(wanted))")
   }
 
-  /// What is wrong with a platform that should be a JSON object: `{"os":"linux"}`.
+  /// Returns the error in a platform given as a JSON object such as `{"os":"linux"}`; nil if it is valid.
   static func fault(inJSON text: String) -> APIError? {
     if text.isEmpty { return nil }
     do {
@@ -55,7 +55,7 @@ enum ImagePlatform {
     }
   }
 
-  /// Whether it is the engines' own.
+  /// Returns whether a platform is that of the simulated engines.
   static func isOwn(_ platform: String) -> Bool {
     ["linux/amd64", "linux/x86_64", "linux/x86-64"].contains(platform)
   }

@@ -2,17 +2,17 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// `GET /images/search`: which images Docker Hub has.
+/// The parameters of `GET /images/search`, which searches Docker Hub.
 ///
-/// **Differs from Docker:** the lab's registry is the answer: its built-in images whose names hold the term.
+/// **Differs from Docker:** the results are the lab registry's built-in images whose names contain the term.
 ///
 /// Source: moby/moby `api/server/router/image/image_routes.go` (`getImagesSearch`), `registry/search.go`.
 public struct ImageSearch: Sendable, Equatable {
-  /// What is looked for in names.
+  /// The text to search for in image names.
   public var term: String
-  /// How many are shown at most.
+  /// The maximum number of results.
   public var limit: Int
-  /// Only those that are official, or are not; nil for all.
+  /// Whether to list only official or only unofficial images; nil for both.
   public var isOfficial: Bool?
 
   init(_ query: Query) throws(APIError) {
@@ -20,9 +20,9 @@ public struct ImageSearch: Sendable, Equatable {
     let text = query["limit"]
     switch GoNumber.parseInt(text) {
     case .success(let number): limit = number == 0 ? ImageSearch.defaultLimit : Int(number)
-    case .failure(let fault):
+    case .failure(let failure):
       if !text.isEmpty {
-        throw APIError(.invalidParameter, "invalid limit specified: \(fault.message(of: "Atoi", text))")
+        throw APIError(.invalidParameter, "invalid limit specified: \(failure.message(of: "Atoi", text))")
       }
       limit = ImageSearch.defaultLimit
     }
@@ -36,7 +36,7 @@ public struct ImageSearch: Sendable, Equatable {
 
   private static let defaultLimit = 25
 
-  /// The images that are found, by name.
+  /// Returns the response that lists the matching images.
   func answer() -> EngineAnswer {
     let names = PersonaLibrary.builtInNames.filter { name in
       name.includes(term) && !name.hasPrefix("lab/") && (isOfficial.map { $0 == !name.includes("/") } ?? true)

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker load`: says what was loaded, and a failure as well. Clients take each piece of the stream for one line.
+/// Handles `docker load`: streams the loaded images' names, or an error. Clients treat each chunk as one line.
 struct LoadOperation: EngineOperation {
   let archive: [UInt8]
 

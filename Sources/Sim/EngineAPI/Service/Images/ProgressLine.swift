@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// A line of a progress stream: what a pull or a push says of itself or of one layer.
+/// One JSON message in the progress stream of a pull or push, about the whole image or one layer.
 ///
 /// Source: moby/moby `pkg/jsonmessage/jsonmessage.go`, `pkg/streamformatter/streamformatter.go`.
 struct ProgressLine {
@@ -10,7 +10,7 @@ struct ProgressLine {
   private let isOfLayer: Bool
   private let progress: (current: UInt64, total: UInt64)?
 
-  /// A line about the whole.
+  /// Creates a message about the whole image.
   init(status: String, id: String? = nil) {
     self.status = status
     self.id = id
@@ -18,7 +18,7 @@ struct ProgressLine {
     progress = nil
   }
 
-  /// A line about a layer.
+  /// Creates a message about a layer.
   init(status: String, layer: String) {
     self.status = status
     id = layer
@@ -26,7 +26,7 @@ struct ProgressLine {
     progress = nil
   }
 
-  /// A line about a layer with a bar.
+  /// Creates a message about a layer, with a progress bar.
   init(status: String, layer: String, current: UInt64, total: UInt64) {
     self.status = status
     id = layer
@@ -34,7 +34,7 @@ struct ProgressLine {
     progress = (current, total)
   }
 
-  /// The line. A layer's line has a place for progress even if there is none.
+  /// The encoded message. A layer's message has a `progressDetail` field even without progress.
   var bytes: DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
@@ -51,14 +51,14 @@ struct ProgressLine {
     return ProgressLine.ended(writer)
   }
 
-  /// Text that clients print as it is.
+  /// Encodes a `stream` message, whose text clients print unchanged.
   static func said(_ text: String) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { $0.field("stream", text) }
     return ended(writer)
   }
 
-  /// What tells of a failure in the middle of a stream; with the exit code of what has failed, if it has one.
+  /// Encodes an error message within a stream, with the failed command's exit code if there is one.
   static func failure(_ message: String, code: Int32? = nil) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
@@ -71,7 +71,7 @@ struct ProgressLine {
     return ended(writer)
   }
 
-  /// Facts for programs; those of a push come with a place for progress.
+  /// Encodes a machine-readable `aux` message. Those of a push also have an empty `progressDetail`.
   static func facts(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
@@ -94,7 +94,7 @@ struct ProgressLine {
     return "[\(String(repeating: "=", count: filled))>\(String(repeating: " ", count: 50 - filled))] \(counts)"
   }
 
-  /// Four digits at most and a unit: `327.7kB`. Source: docker/go-units `size.go` (`HumanSize`).
+  /// Formats a size with at most four digits and a unit: `327.7kB`. Source: docker/go-units `size.go` (`HumanSize`).
   static func size(_ bytes: UInt64) -> String {
     var scale: UInt64 = 1
     var units = ["B", "kB", "MB", "GB", "TB", "PB"][...]
@@ -103,8 +103,14 @@ struct ProgressLine {
       units = units.dropFirst()
     }
     let whole = bytes / scale
-    // As many decimals as make four digits, rounded, and without zeros at the end.
-    let factor: UInt64 = whole >= 1_000 ? 1 : whole >= 100 ? 10 : whole >= 10 ? 100 : 1_000
+    // Rounds to four significant digits and drops trailing zeros.
+    let factor: UInt64 =
+      switch whole {
+      case ..<10: 1_000
+      case ..<100: 100
+      case ..<1_000: 10
+      default: 1
+      }
     let rounded = (bytes * factor + scale / 2) / scale
     var digits = String(rounded % factor + factor).dropFirst()
     while digits.hasSuffix("0") { digits = digits.dropLast() }

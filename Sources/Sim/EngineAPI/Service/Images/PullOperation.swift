@@ -4,18 +4,17 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `docker pull`: fetches an image, or without a tag all of a repository, and tells how far it is.
+/// Handles `docker pull`: pulls an image, or all tags of a repository if no tag is given, and streams the progress.
 ///
-/// A registry that refuses before the first line has an ordinary error for an answer. A client that hangs up takes its wish
-/// back.
+/// A registry error before the first progress line is an ordinary error response. A client disconnect cancels the pull.
 ///
-/// **Differs from Docker:** a repository out in the world lists what was pushed there, else `latest` alone.
+/// **Differs from Docker:** an external repository lists the tags that were pushed to it, or otherwise only `latest`.
 ///
 /// Source: moby/moby `distribution/pull_v2.go`, `daemon/images/image_pull.go`.
 struct PullOperation: EngineOperation {
   private let asked: ImageReference
   private let login: String
-  /// The question for the repository's tags.
+  /// The registry request for the repository's tags.
   private var call: RegistryCallID?
   private var waiting: [ImageReference]
   private var pull: PullID?
@@ -48,7 +47,7 @@ struct PullOperation: EngineOperation {
   ) {
     switch news {
     case .notice(.registryReplied(let id, let reply)) where id == call:
-      // Whatever else the registry has said, it will say to the pull as well.
+      // Any other reply, such as an error, is ignored here because the pull will receive it too.
       if case .tags(let tags) = reply { waiting = tags.compactMap { try? ImageReference(asked.familiarName, tag: $0) } }
       pullNext(&turn, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:

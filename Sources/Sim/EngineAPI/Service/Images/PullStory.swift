@@ -3,46 +3,46 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// What is told of a pull, line by line: whoever asks for one, and builds that need one.
+/// Produces the progress lines of an image pull, for `docker pull` and for builds.
 struct PullStory: Sendable {
-  /// What is pulled.
+  /// The image being pulled.
   let reference: ImageReference
   private let known: ImageID?
   private var layers = Table<String, LayerStory>()
   private var hasBegun = false
 
-  /// The story of a pull; `known` is the image that had the name before it.
+  /// Creates a reporter. `known` is the image that had this name before the pull.
   init(_ reference: ImageReference, known: ImageID?) {
     self.reference = reference
     self.known = known
   }
 
-  /// What is new now that the pull is so far.
+  /// Returns the progress lines for what has changed since the last call.
   mutating func progress(_ state: Pull, at now: Instant) -> [DatedBytes] {
     var lines = opening()
     for (layer, state) in state.progress(at: now) { lines += tell(layer, state) }
     return lines
   }
 
-  /// What is left to be told once the image is here.
+  /// Returns the remaining lines once the image has been pulled.
   mutating func success(_ image: Image) -> [DatedBytes] {
     arrival(of: image) + [PullStory.outcome(for: reference, isNew: isNew(image))]
   }
 
-  /// Whether the name meant another image before, or none.
+  /// Returns whether the pulled image differs from the one that had this name before, if any.
   func isNew(_ image: Image) -> Bool { known != image.id }
 
-  /// The last line of a pull, of one tag or of all.
+  /// Returns the final status line of a pull, whether of one tag or of all.
   static func outcome(for reference: ImageReference, isNew: Bool) -> DatedBytes {
     ProgressLine(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
     ).bytes
   }
 
-  /// What comes before that line.
+  /// Returns the lines that precede the final status: the completed layers and the digest.
   mutating func arrival(of image: Image) -> [DatedBytes] {
     var lines = opening()
-    // Without any progress on the way the whole image was here, and Docker lists no layers.
+    // If no layer progress was reported, the image was already present, and Docker lists no layers.
     if !layers.isEmpty { for layer in image.layers { lines += tell(layer, .complete) } }
     lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
     return lines
@@ -63,7 +63,7 @@ struct PullStory: Sendable {
   }
 }
 
-/// What has been told of one layer of a pull.
+/// Tracks the progress that has been reported for one layer of a pull.
 private struct LayerStory: Sendable {
   private enum Chapter: Int, Sendable {
     case nothing
@@ -79,7 +79,7 @@ private struct LayerStory: Sendable {
 
   init(_ layer: Image.Layer) { self.layer = layer }
 
-  /// What is to be told now that the layer is so far: all chapters that were skipped, then the present one.
+  /// Returns the lines for a layer's new state: those of all skipped phases, then the current one.
   mutating func tell(_ state: Pull.LayerState) -> [ProgressLine] {
     let id = String(layer.digest.prefix(12))
     func line(_ status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }
@@ -106,7 +106,7 @@ private struct LayerStory: Sendable {
     return lines
   }
 
-  /// Whether a chapter is begun with this.
+  /// Advances to a later phase. Returns false if the layer has already reached it.
   private mutating func reach(_ next: Chapter) -> Bool {
     if chapter.rawValue >= next.rawValue { return false }
     chapter = next

@@ -4,14 +4,14 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `docker push`: sends an image to its registry, and tells how far it is. Without a tag all that have the name are sent, one
-/// after the other.
+/// Handles `docker push`: pushes an image to its registry and streams the progress. Without a tag, all tags of the
+/// repository are pushed in turn.
 ///
 /// Source: moby/moby `distribution/push_v2.go` (`pushRepository`).
 struct PushOperation: EngineOperation {
   private let wanted: ImageReference
   private let login: String
-  /// What has yet to be sent, the next one last.
+  /// The references still to push; the last is pushed next.
   private var left: [ImageReference] = []
   private var reference: ImageReference
   private var push: PushID?
@@ -88,7 +88,7 @@ struct PushOperation: EngineOperation {
 }
 
 extension Engine {
-  /// All tags of a repository that images here have, in their order.
+  /// Returns all local tags of a repository, sorted.
   fileprivate func tagged(_ repository: ImageReference) -> [ImageReference] {
     let known = images.flatMap { names(of: $0.id).tags }.sorted()
     return known.compactMap { try? ImageReference($0) }.filter { $0.familiarName == repository.familiarName }

@@ -6,17 +6,17 @@ import SwarmModel
 import SwarmNode
 import SwarmWorker
 
-/// Gets a plain container a place on an attachable network: asks the swarm for one, waits for its address, and brings the
-/// network here. A part of the operations that need it.
+/// Attaches a standalone container to an attachable swarm network: requests an attachment task, waits for its address,
+/// and creates the network on this node. Used by the start and connect operations.
 ///
-/// **Differs from Docker:** a place whose client hangs up while it is being got stays taken until the network's end.
+/// **Differs from Docker:** if the client disconnects meanwhile, the attachment stays until the network is removed.
 ///
 /// Source: moby/moby `daemon/network.go` (`findAndAttachNetwork`), `daemon/cluster/networks.go` (`AttachNetwork`).
 struct NetworkAttaching: Sendable {
-  /// What has come of it.
+  /// The state of the attempt.
   enum Outcome {
     case pending
-    /// The container may have this address on the network, which is here now.
+    /// The container has been allocated this address, and the network now exists on this node.
     case attached(NetworkPlace, IPv4Address)
     case failed(APIError)
   }
@@ -26,13 +26,13 @@ struct NetworkAttaching: Sendable {
   private let address: IPv4Address?
   private let deadline: Instant
   private var attachment: TaskID?
-  /// When to look again, or to give up.
+  /// The time of the next poll, or of the timeout.
   private(set) var nextDeadline: Instant?
 
   private static let patience = Duration.seconds(20)
   private static let pollInterval = Duration.milliseconds(50)
 
-  /// An attempt to get a container onto the network of this name or ID, at this address if one is asked for.
+  /// Creates an attempt to attach a container to the network with this name or ID, optionally at a requested address.
   init(_ container: ContainerID, to name: String, asking address: IPv4Address?, at now: Instant) {
     self.container = container
     self.name = name
@@ -41,8 +41,8 @@ struct NetworkAttaching: Sendable {
     nextDeadline = deadline
   }
 
-  /// The first network of the swarm on which a container that is to start has no place yet; nil if there is none. A name
-  /// that is not known here may be such a network's.
+  /// Returns the first swarm network that a starting container is not yet attached to; nil if there is none. A network
+  /// name that is unknown on this node may belong to a swarm network.
   static func pendingNetwork(
     of container: Container, on node: SwarmNode, settled: [EngineNetworkID]
   ) -> (name: String, address: IPv4Address?)? {
@@ -79,7 +79,7 @@ struct NetworkAttaching: Sendable {
     case .completion(let completion):
       switch completion.controlResult {
       case .failure(let error):
-        // Only what is not allowed has a status of its own.
+        // Only a permission error has its own status.
         let cause: APIError.Cause = error.cause == .control(.permissionDenied) ? .forbidden : .system
         return failed(cause, error.message)
       case .success(.attached(let task)):
@@ -95,7 +95,7 @@ struct NetworkAttaching: Sendable {
     return .pending
   }
 
-  /// Brings the network here once the task has its address.
+  /// Creates the network on this node once the attachment task has its address.
   private func join(
     _ task: SwarmTask, on node: inout SwarmNode, at now: Instant
   ) -> Outcome? {
@@ -112,7 +112,7 @@ struct NetworkAttaching: Sendable {
     return .attached(NetworkPlace(container: container, network: record.id, attachment: task.id), address)
   }
 
-  /// Without an answer the swarm cannot be reached; without an address there is none to be had, and the place is given back.
+  /// Fails on timeout. With no reply, the swarm is unreachable; with no address, none is free, so the task is released.
   private func giveUp(
     _ turn: OperationTurn, on node: inout SwarmNode
   ) -> Outcome {

@@ -6,7 +6,7 @@ import SwarmModel
 import SwarmNode
 
 extension NetworkCall {
-  /// Finds the operation that carries the call out: a manager asks the swarm first, whatever the network.
+  /// Returns the operation that executes the network call. A manager queries the swarm first, whatever the network.
   func resolve(for version: APIVersion) -> Resolution {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
@@ -24,10 +24,10 @@ extension NetworkCall {
 }
 
 extension SwarmNode {
-  /// The engine's networks, the swarm's that are here among them, oldest first.
+  /// The engine's networks, including swarm networks present on this node, oldest first.
   var networksByAge: [NetworkRecord] { engine.networks.sorted { ($0.created, $0.id) < ($1.created, $1.id) } }
 
-  /// Asks the swarm for its networks, its twins of `bridge` and `host` among them, if this is a manager; false if not.
+  /// Requests the swarm's networks, including its own `bridge` and `host`. Returns false if this node is not a manager.
   mutating func askForNetworks(
     _ filter: NetworkFilter, for id: RequestID, at now: Instant
   ) -> Bool {
@@ -38,14 +38,14 @@ extension SwarmNode {
 }
 
 extension NetworkFilter {
-  /// All networks, predefined ones too.
+  /// A filter for all networks, including predefined ones.
   static var everything: NetworkFilter {
     var filter = NetworkFilter()
     filter.includesPredefined = true
     return filter
   }
 
-  /// Networks that have this name, predefined ones too.
+  /// Returns a filter for the networks with this name, including predefined ones.
   static func holding(_ name: String) -> NetworkFilter {
     var filter = NetworkFilter.everything
     filter.names = [name]
@@ -54,7 +54,7 @@ extension NetworkFilter {
 }
 
 extension SwarmNode.Completion {
-  /// The networks that were asked for; none from a swarm that does not answer, as an engine goes on with its own.
+  /// The networks in the reply. Empty if the request failed, because the engine then continues with its local networks.
   var networks: [Shared<Network>] {
     if case .success(.networks(let networks)) = controlResult { networks } else { [] }
   }

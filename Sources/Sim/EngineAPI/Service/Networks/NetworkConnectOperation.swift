@@ -3,9 +3,9 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker network connect`: puts a container on one more network, where it is the swarm's after getting a place there.
+/// Handles `docker network connect`. For a swarm network, it first requests an attachment from the swarm.
 ///
-/// One that does not run gets its place when it starts.
+/// A container that is not running gets its attachment when it starts.
 ///
 /// Source: moby/moby `daemon/network.go` (`ConnectContainerToNetwork`).
 struct NetworkConnectOperation: EngineOperation {
@@ -55,7 +55,7 @@ struct NetworkConnectOperation: EngineOperation {
   ) {
     switch attaching?.hear(news, turn, on: &node) {
     case .pending, nil: return
-    // Unlike at a start, the reason has no kind any more.
+    // Unlike when a container starts, the error loses its category here.
     case .failed(let error): turn.answer(.refusal(APIError(.system, error.message)))
     case .attached(let place, let address):
       if settings == nil { settings = EndpointSettings() }

@@ -5,9 +5,9 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `docker network create`: one of the engine's own, or on a manager one of the swarm's.
+/// Handles `docker network create`, for a local network or, on a manager, a swarm network.
 ///
-/// **Differs from Docker:** a driver that is not there is refused at once, not after fifteen seconds.
+/// **Differs from Docker:** a missing driver is rejected immediately, not after fifteen seconds.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`postNetworkCreate`), `daemon/network.go`.
 struct NetworkCreateOperation: EngineOperation {
@@ -67,7 +67,7 @@ struct NetworkCreateOperation: EngineOperation {
     }
   }
 
-  /// Whether this node may ask the swarm for it. The refusals have another status than those of the swarm's other objects.
+  /// Checks that this node can create the swarm network. The error status differs from that for other swarm objects.
   private func checkPlace(_ node: SwarmNode) throws(APIError) {
     if node.standing == .manager {
       if creation.hasIPv4 { return }
@@ -82,7 +82,7 @@ struct NetworkCreateOperation: EngineOperation {
 }
 
 extension EngineNetworkSpec {
-  /// A network of the engine's own as a client asks for it.
+  /// Creates the spec of a local network from a client's request.
   init(_ creation: NetworkCreation) {
     self.init(creation.name)
     driver = creation.driver.isEmpty ? "bridge" : creation.driver

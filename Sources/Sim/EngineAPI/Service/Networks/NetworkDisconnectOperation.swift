@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker network disconnect`: takes a container off a network, at once.
+/// Handles `docker network disconnect`, which completes immediately.
 ///
 /// Source: moby/moby `daemon/network.go` (`DisconnectContainerFromNetwork`).
 struct NetworkDisconnectOperation: EngineOperation {
@@ -24,7 +24,7 @@ struct NetworkDisconnectOperation: EngineOperation {
       let record = try? node.engine.network(term)
       if force && (try? node.engine.container(.typed(container))) == nil {
         let record = try asked { () throws(EngineError) in try node.engine.network(term) }
-        // By force, an endpoint without a container is taken off too: the routing mesh's, a load balancer's.
+        // With force, an endpoint without a container can be removed too: the routing mesh's or a load balancer's.
         guard node.sandbox(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
         }

@@ -5,12 +5,12 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `docker network inspect`: a network with what is on it here and, where it is the swarm's, the nodes that have it; with
-/// `verbose` the services and tasks on it, wherever they run.
+/// Handles `docker network inspect`: reports a network's local endpoints and, for a swarm network, its peer nodes. With
+/// `verbose`, it also reports the network's services and tasks on all nodes.
 ///
-/// A real node learns the last two by gossip. Here it asks the swarm, and shows what it knows by itself where no answer comes.
+/// A real node learns peers and services by gossip. This one queries the swarm, and uses local state if no reply comes.
 ///
-/// States: asked for the network; then, where it is in use here, for the nodes; with `verbose` then for the tasks.
+/// It requests the network; then the nodes, if the network is in use here; then the tasks, if `verbose` is set.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`), `daemon/libnetwork/agent.go`
 /// (`Services`).
@@ -22,7 +22,7 @@ struct NetworkInspectOperation: EngineOperation {
   private var nodes: [NodeReport]?
   private(set) var nextDeadline: Instant?
 
-  /// How long the swarm is waited for.
+  /// How long to wait for the swarm's reply.
   private static let patience = Duration.seconds(1)
 
   init(_ term: String, scope: String, isVerbose: Bool) {

@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 import SwarmNode
 
-/// `docker network ls`: on managers the swarm's networks first, then the engine's own. Clients older than API 1.28 are told
-/// what is on the latter, too.
+/// Handles `docker network ls`: lists the swarm's networks (on managers), then the local ones. Clients older than API
+/// 1.28 also get the endpoints of local networks.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetworksList`).
 struct NetworkListOperation: EngineOperation {

@@ -3,7 +3,7 @@ import Engine
 import EngineTypes
 import SimBase
 
-// What a real engine refuses of a bridge's options, and of who is to hand out addresses.
+// The checks that a real engine makes of bridge driver options and of the IPAM driver.
 //
 // Source: moby/moby `daemon/libnetwork/drivers/bridge/bridge_linux.go` (`fromLabels`, `Validate`, `Conflicts`),
 // `daemon/libnetwork/controller.go` (`getIPAMDriver`), `daemon/network.go` (`createNetwork`).
@@ -20,7 +20,7 @@ extension NetworkCreation {
     "com.docker.network.bridge.gateway_mode_ipv4", "com.docker.network.bridge.gateway_mode_ipv6",
   ]
 
-  /// Refuses what no driver could make a network of this engine with.
+  /// Rejects invalid driver options and unknown IPAM drivers for a local network.
   func checkOptions(on engine: Engine, at now: Instant) throws(APIError) {
     for key in ["com.docker.network.enable_ipv4", "com.docker.network.enable_ipv6"] {
       if let value = options[key], Bool(go: value) == nil {
@@ -48,7 +48,7 @@ extension NetworkCreation {
     }
     guard let wanted = options["com.docker.network.bridge.name"], !wanted.isEmpty else { return }
     for other in engine.networks where other.driver == "bridge" && !other.isConfigOnly && other.interface == wanted {
-      // The new network has got its ID by then, though nobody will see it again.
+      // Docker has generated the new network's ID by this point; it appears only in this message.
       let id = hexText(SHA256.digest("\(name) \(now.nanoseconds)".utf8))
       throw APIError(
         .forbidden,
@@ -57,10 +57,10 @@ extension NetworkCreation {
     }
   }
 
-  /// Why an option's value cannot be read.
+  /// Returns the reason why a bridge option's value cannot be parsed; nil if it is valid.
   private static func fault(of key: String, _ value: String) -> String? {
-    if key == "com.docker.network.driver.mtu", case .failure(let fault) = GoNumber.parseInt(value) {
-      return fault.message(of: "Atoi", value)
+    if key == "com.docker.network.driver.mtu", case .failure(let failure) = GoNumber.parseInt(value) {
+      return failure.message(of: "Atoi", value)
     }
     if flags.contains(key), Bool(go: value) == nil {
       return "strconv.ParseBool: parsing \(value.goQuoted): invalid syntax"
@@ -74,7 +74,7 @@ extension NetworkCreation {
 }
 
 extension NetworkRecord {
-  /// The bridge's name on its machine.
+  /// The name of the bridge's interface on the host.
   fileprivate var interface: String {
     options["com.docker.network.bridge.name"] ?? "br-" + id.description.prefix(12)
   }

@@ -5,14 +5,14 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `docker network prune`: removes networks on which nobody is, on a manager the swarm's first, one after the other.
+/// Handles `docker network prune`: removes unused networks. A manager first removes the swarm's, one at a time.
 ///
 /// Source: moby/moby `daemon/prune.go` (`clusterNetworksPrune`, `localNetworksPrune`).
 struct NetworkPruneOperation: EngineOperation {
   private let filters: FilterArguments
   private var until: Instant?
   private var isListed = false
-  /// The swarm's networks that are yet to be tried; the last is being tried.
+  /// The swarm networks still to remove; the last is being removed now.
   private var candidates: [Shared<Network>] = []
   private var removed: [String] = []
 
@@ -41,7 +41,7 @@ struct NetworkPruneOperation: EngineOperation {
         return !spec.isIngress && isOld(candidate.value.meta.createdAt) && admits(spec.annotations.labels)
       }
     } else if let tried = candidates.popLast(), case .success = completion.controlResult {
-      // One that is in use is refused, and stays.
+      // The swarm refuses to remove a network that is in use.
       removed.append(tried.value.spec.annotations.name)
     }
     if let next = candidates.last {

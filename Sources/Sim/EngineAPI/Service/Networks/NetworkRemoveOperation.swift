@@ -5,7 +5,7 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// `docker network rm`: one of the engine's own, or on a manager one of the swarm's.
+/// Handles `docker network rm`, for a local network or, on a manager, a swarm network.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`deleteNetwork`).
 struct NetworkRemoveOperation: EngineOperation {
@@ -38,7 +38,7 @@ struct NetworkRemoveOperation: EngineOperation {
       let found = try NetworkResolution(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).unique(term)
       let now = turn.now
       if found.scope == "swarm" {
-        // A worker does not own up to the mesh's network here.
+        // A worker reports the ingress network as not found.
         if let refusal = node.standing.managerRefusal {
           throw found.isIngress ? APIError(.noSuchNetwork(term)) : refusal
         }

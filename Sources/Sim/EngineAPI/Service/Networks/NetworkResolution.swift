@@ -2,25 +2,25 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// Finds the network that a user means among those of the engine and those of the swarm.
+/// Resolves a network name or ID among the local and swarm networks.
 ///
-/// A whole ID wins, then a whole name, then the beginning of an ID; a network that is both on the engine and in the swarm is
-/// taken from the engine, which knows who is on it.
+/// A full ID wins, then a full name, then an ID prefix. For a network that is both on the engine and in the swarm, the
+/// engine's record is used, because it has the endpoints.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`, `findUniqueNetwork`).
 public struct NetworkResolution {
-  /// The engine's networks, swarm networks that are in use here among them.
+  /// The engine's networks, including swarm networks in use on this node.
   private let local: [NetworkView]
-  /// The swarm's, predefined ones too; empty except on managers.
+  /// The swarm's networks, including predefined ones; empty except on managers.
   private let swarm: [Network]
 
-  /// A search among these.
+  /// Creates a lookup over these networks.
   public init(local: [NetworkView], swarm: [Shared<Network>]) {
     self.local = local
     self.swarm = swarm.map(\.value)
   }
 
-  /// The network to show; `scope` restricts the search where it is not empty.
+  /// Finds the network to inspect. A non-empty `scope` restricts the search.
   public func inspect(_ term: String, scope: String) throws(APIError) -> NetworkView {
     let here = local.filter { scope.isEmpty || $0.scope == scope }
     if let hit = here.first(where: { $0.id == term }) { return hit }
@@ -31,14 +31,14 @@ public struct NetworkResolution {
     return try unique(term, here + elsewhere(here).filter { scope.isEmpty || $0.scope == scope })
   }
 
-  /// The network to remove.
+  /// Finds the one network that `term` identifies, for removal.
   public func unique(_ term: String) throws(APIError) -> NetworkView {
     let all = local + elsewhere(local)
     if let hit = all.first(where: { $0.id == term }) { return hit }
     return try unique(term, all)
   }
 
-  /// What a look-up by the control API would find, predefined networks included.
+  /// Returns the network that a control API lookup would find, including predefined networks.
   private func byControlAPI(_ term: String) -> Network? {
     if let hit = swarm.first(where: { $0.id.description == term }) { return hit }
     if let hit = swarm.first(where: { $0.spec.annotations.name == term }) { return hit }
@@ -46,7 +46,7 @@ public struct NetworkResolution {
     return hits.count == 1 ? hits[0] : nil
   }
 
-  /// The swarm's networks that are not on the engine; predefined ones are hidden.
+  /// Returns the swarm networks that are not on this engine, excluding predefined ones.
   private func elsewhere(_ here: [NetworkView]) -> [NetworkView] {
     swarm.filter { !$0.isPredefined }.map(NetworkView.init).filter { view in !here.contains { $0.id == view.id } }
   }
@@ -67,10 +67,10 @@ public struct NetworkResolution {
 }
 
 extension EngineAnswer {
-  /// One network.
+  /// Returns a JSON response with one network.
   public static func network(_ network: NetworkView) -> EngineAnswer { .json { $0.network(network) } }
 
-  /// A list of networks.
+  /// Returns a JSON response with a list of networks.
   public static func networks(_ networks: [NetworkView]) -> EngineAnswer {
     .json { $0.array(networks) { $0.network($1) } }
   }

@@ -6,7 +6,7 @@ import SwarmModel
 import SwarmNode
 
 extension NetworkView {
-  /// A network as an engine knows it, with nobody on it.
+  /// Creates the view of an engine's network, without endpoints.
   init(_ record: NetworkRecord) {
     self.init()
     name = record.name
@@ -31,7 +31,7 @@ extension NetworkView {
     labels = record.labels
   }
 
-  /// A node's network with all that is on it here: containers, and the sandboxes of the mesh and of load balancing.
+  /// Creates the view of a network with its endpoints on a node: containers, and the ingress and load balancer sandboxes.
   init(_ record: NetworkRecord, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0
@@ -46,8 +46,8 @@ extension NetworkView {
     containers = endpoints.sorted { $0.key < $1.key }
   }
 
-  /// The node's own endpoint on a network: the routing mesh's on ingress and on the gateway bridge, the load balancer's on
-  /// overlays that containers here use.
+  /// Returns the node's own endpoint on a network: the routing mesh's on ingress and on the gateway bridge, or the load
+  /// balancer's on an overlay that local containers use.
   fileprivate static func sandbox(on record: NetworkRecord, isUsed: Bool, _ node: SwarmNode) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
@@ -69,9 +69,9 @@ extension NetworkView {
       id: id.description, macAddress: address.macAddress, ipv4: cidr)
   }
 
-  /// The nodes that have a swarm network, as far as this one knows.
+  /// Sets the peers of a swarm network: the nodes that have it, as far as this node knows.
   ///
-  /// **Differs from Docker:** peers are those to which the swarm has given an address there; a worker knows itself and,
+  /// **Differs from Docker:** peers are the nodes with an allocated address on the network; a worker knows itself and,
   /// on ingress, the managers.
   mutating func addPeers(_ nodes: [NodeReport], on node: SwarmNode) {
     var found: [Peer] = []
@@ -91,13 +91,13 @@ extension NetworkView {
 }
 
 extension SwarmNode {
-  /// The node's own endpoint on a network.
+  /// Returns the node's own ingress or load balancer endpoint on a network.
   func sandbox(on id: EngineNetworkID) -> NetworkView.Endpoint? {
     guard let record = engine.network(id) else { return nil }
     return NetworkView.sandbox(on: record, isUsed: !engine.members(of: id).isEmpty, self)
   }
 
-  /// The routing mesh's endpoint on the gateway bridge, if this network is that and the mesh is on it.
+  /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.
   func gatewaySandbox(on network: String) -> NetworkView.Endpoint? {
     guard let record = engine.networks.first(where: { $0.id.description == network }),
       record.name == Engine.gatewayBridge
@@ -107,7 +107,7 @@ extension SwarmNode {
 }
 
 extension NetworkView.Peer {
-  /// A node's name in the gossip is drawn; it follows from the node's ID here.
+  /// Creates a peer. Docker's gossip name for a node is random; here it is derived from the node's ID.
   fileprivate init(of node: NodeID, address: String) {
     self.init(name: String(SHA256.hex("gossip \(node)").prefix(12)), address: address)
   }

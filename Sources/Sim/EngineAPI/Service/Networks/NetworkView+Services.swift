@@ -4,37 +4,37 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// A service on a network, as `docker network inspect --verbose` shows it; plain containers are one without a name.
+/// A service as `docker network inspect --verbose` shows it. Standalone containers appear as one unnamed service.
 struct NetworkService: Sendable, Equatable {
-  /// One of its tasks.
+  /// A task of the service.
   struct Task: Sendable, Equatable {
     /// The container's name.
     var name: String
-    /// Its endpoint's ID.
+    /// The ID of the task's endpoint.
     var endpoint: String
-    /// Its address.
+    /// The task's IP address on the network.
     var address: String
-    /// The address of its node.
+    /// The address of the task's node.
     var host: String
   }
 
-  /// Its name.
+  /// The service's name.
   var name: String
-  /// Its virtual address; `<nil>` where it has none.
+  /// The service's virtual IP; `<nil>` if it has none.
   var virtualIP: String
-  /// Its ports on the routing mesh.
+  /// The service's ports on the routing mesh.
   var ports: [String] = []
-  /// The mark of its load balancer; 0 for plain containers.
+  /// The firewall mark of the service's load balancer; 0 for standalone containers.
   var mark = 0
-  /// Its tasks that run.
+  /// The service's running tasks.
   var tasks: [Task] = []
 }
 
 extension NetworkView {
-  /// The services that are on the network, from the tasks of all.
+  /// Sets the services on this network, derived from all tasks in the cluster.
   ///
-  /// **Differs from Docker:** marks count the services in order of age, where an engine counts all it ever saw; the names
-  /// of plain containers on other nodes are made up.
+  /// **Differs from Docker:** firewall marks number the current services by age, whereas Docker counts every service it
+  /// has seen. The names of standalone containers on other nodes are invented.
   mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeReport], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.members(of: $0) } ?? []
     var found = Table<String, NetworkService>()

@@ -4,7 +4,7 @@ import SimBase
 import SwarmNode
 import SwarmStore
 
-/// `docker events`: what happens, as it happens, after what is kept of what happened.
+/// Handles `docker events`: sends the requested past events, then streams new ones.
 ///
 /// Source: moby/moby `daemon/events/events.go`, `daemon/server/router/system/system_routes.go` (`getEvents`).
 struct EventsOperation: EngineOperation {
@@ -61,7 +61,7 @@ struct EventsOperation: EngineOperation {
 }
 
 extension EventView {
-  /// An engine's event as clients see it.
+  /// Converts an engine event to its API form.
   init(_ event: EngineEvent) {
     self.init(
       type: event.kind.text, action: event.action, id: event.actor, attributes: event.attributes,
@@ -70,7 +70,7 @@ extension EventView {
 }
 
 extension EngineEvent {
-  /// A change of the swarm as an event that a manager's engine keeps among its own; nil where it is none.
+  /// Converts a cluster store change to an engine event on a manager; nil if Docker emits no event for it.
   init?(_ change: StoreEvent, at now: Instant) {
     guard let view = EventView(change, at: now) else { return nil }
     let kind: Kind

@@ -3,9 +3,9 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// `docker login`: asks a registry something, and sees whether it answers.
+/// Handles `docker login`: sends a request with the credentials to a registry and checks the reply.
 ///
-/// **Differs from Docker:** any credentials are good enough for a registry out in the world.
+/// **Differs from Docker:** an external registry accepts any credentials.
 ///
 /// Source: moby/moby `registry/auth.go` (`loginV2`).
 struct LoginOperation: EngineOperation {

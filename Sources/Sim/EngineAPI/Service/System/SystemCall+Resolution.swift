@@ -5,7 +5,7 @@ import SimBase
 import SwarmNode
 
 extension SystemCall {
-  /// Carries the call out, or finds the operation that does.
+  /// Executes the system call and returns its response, or returns the operation that will complete it.
   ///
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
   func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> Resolution {
@@ -25,7 +25,7 @@ extension SystemCall {
 }
 
 extension EngineAnswer {
-  /// What is on the engine's disk, of these kinds.
+  /// Returns the `docker system df` response for the given object types.
   static func diskUsage(
     _ kinds: [DiskUsageKind], _ engine: Engine, at now: Instant, for version: APIVersion
   ) -> EngineAnswer {

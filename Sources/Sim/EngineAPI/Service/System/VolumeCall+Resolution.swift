@@ -4,7 +4,7 @@ import SimBase
 import SwarmNode
 
 extension VolumeCall {
-  /// Carries the call out at the engine; what may concern the swarm's volumes goes on to the swarm.
+  /// Executes the volume call on the engine, or returns an operation if it may concern a cluster volume.
   ///
   /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/volume/service/service.go`.
   func resolve(
@@ -43,7 +43,7 @@ extension VolumeCall {
       try node.ask(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(name, force: force, at: now, into: &out)
       }
-      // An engine's forced removal does not tell whether there was a volume.
+      // A forced local removal does not reveal whether the volume existed, so the swarm is asked too.
       if asksSwarm && force { return .operation(VolumeOperation(.remove(name, force: true))) }
       return .answer(.empty(204))
     case .prune(let filters): return .answer(try VolumeCall.prune(filters, on: &node, at: now))
@@ -90,7 +90,7 @@ extension VolumeCall {
 }
 
 extension JSONWriter {
-  /// The fields of a volume. Source: moby/moby `api/types/volume/volume.go`.
+  /// Writes the fields of a local volume. Source: moby/moby `api/types/volume/volume.go`.
   mutating func volume(_ volume: Volume) {
     field("CreatedAt") { $0.date(volume.created, as: .quotedSeconds) }
     field("Driver", volume.driver)

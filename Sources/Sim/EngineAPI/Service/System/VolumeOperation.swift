@@ -5,15 +5,15 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// A request about volumes for which a manager asks the swarm: for lists always, else where its engine has no such volume.
+/// A volume request that a manager passes to the swarm: every list, and any request for a volume that is not local.
 ///
-/// States: asked for the volume (or the list); for a new volume then asked to show it.
+/// It sends one control API request; after creating a volume, it sends a second to fetch it.
 ///
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
 struct VolumeOperation: EngineOperation {
-  /// What is asked of the swarm.
+  /// The requested cluster volume operation.
   enum Wish: Sendable {
-    /// The swarm's volumes, after these of the engine.
+    /// Lists the cluster volumes after these local ones.
     case list([Volume])
     case inspect(String)
     case create(ClusterVolumeSpec)
@@ -67,7 +67,7 @@ extension VolumeOperation.Wish {
 }
 
 extension EngineAnswer {
-  /// A list of volumes: the engine's own, then the swarm's.
+  /// Returns a response that lists the local volumes, then the cluster volumes.
   static func volumes(_ own: [Volume], _ cluster: [ClusterVolume], warnings: [String]) -> EngineAnswer {
     .json { writer in
       writer.object { writer in

@@ -7,22 +7,21 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `POST /build`: an image by a Dockerfile, step after step, as Docker's classic builder makes it.
+/// Handles `POST /build`: builds an image from a Dockerfile step by step, as Docker's classic builder does.
 ///
-/// Each step ends in an image of its own, which the next build finds again in its cache. Only two things take time: an
-/// image that must be pulled, and a command that runs in a container. A failure is told in the stream, which has begun
-/// as soon as the file could be read.
+/// Each step produces an intermediate image, which later builds use as a cache. Only pulling an image and running a
+/// command take time. Failures are reported in the response stream, which starts once the Dockerfile has been parsed.
 ///
-/// **Differs from Docker:** package managers and compilers do nothing, quietly and at once; what they would bring
-/// counts as brought. A squashed build is not squashed.
+/// **Differs from Docker:** package managers and compilers succeed silently and immediately, and their results are
+/// assumed to exist. `--squash` has no effect.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
 struct BuildOperation: EngineOperation {
-  /// What it waits for.
+  /// The event that the build is waiting for.
   private enum Wait: Sendable {
-    /// An image to build on, or to copy from.
+    /// The pull of a base image or a `COPY --from` image.
     case pull(PullID, PullStory, BuildPlan.Step)
-    /// A command.
+    /// The exit of a `RUN` command.
     case run(ContainerID, Instruction.Command, words: [String])
   }
 
@@ -30,16 +29,16 @@ struct BuildOperation: EngineOperation {
   private let plan: BuildPlan
   private let context: FileTree
   private var arguments: BuildArguments
-  /// How many steps have been begun.
+  /// The number of steps started so far.
   private var begun = 0
-  /// What is left to be done of the step: itself, or the triggers of the image that it begins with.
+  /// The remaining work of the current step: the step itself, or the `ONBUILD` triggers of its base image.
   private var work: [BuildPlan.Step] = []
-  /// The stages that have been begun, with the image that each has come to.
+  /// The stages started so far, each with its latest image.
   private var stages: [(name: String?, image: Image?)] = []
   private var change = ImageChange(ImageConfig())
   private var missesCache = false
   private var wait: Wait?
-  /// What a quiet build would have said.
+  /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var unsaid = DatedBytes()
 
   init(_ wish: ImageBuild, _ context: BuildContext) {
@@ -93,7 +92,7 @@ struct BuildOperation: EngineOperation {
       if let image = try? node.engine.image(story.reference.familiar) {
         for line in story.success(image) { send(line, &turn) }
       }
-      // What was missing is here now, so the step is done as if it had always been.
+      // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
       goOn(&turn, on: &node)
     default: break
@@ -141,10 +140,10 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func endStep(_ turn: inout OperationTurn, on node: SwarmNode) {
-    // A variable before the first stage leaves nothing behind.
+    // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
     if begun == plan.steps.count, let image {
-      // Docker's builder has no such line, but others of this kind, which programs pass over.
+      // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = wish.tags.compactMap { try? ImageReference($0) }
       if let behaviour = node.engine.behaviour(of: image, named: names) {
         say(" ---> \(behaviour.sentence)\n", &turn)
@@ -195,7 +194,7 @@ struct BuildOperation: EngineOperation {
     var globals = ImageChange(ImageConfig())
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
-      // Which platform it is makes no difference: images here have the engines' own.
+      // The platform is only validated: simulated images always have the engine's platform.
       let wanted = try globals.expanded(platform, step.instruction)
       do throws(APIError) { _ = try ImagePlatform.parse(wanted) } catch {
         throw BuildFault("failed to parse platform \(wanted): \(error.message)")
@@ -230,7 +229,7 @@ struct BuildOperation: EngineOperation {
     }
   }
 
-  /// An image that is here; nil while it has yet to come.
+  /// Returns a local image, or starts pulling it and returns nil.
   private mutating func find(
     _ name: String, for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildFault) -> Image? {
@@ -249,7 +248,7 @@ struct BuildOperation: EngineOperation {
     return nil
   }
 
-  /// What has been asked of registries already.
+  /// The image names that this build has already tried to pull.
   private var pulled: [String] = []
 
   private mutating func declare(
@@ -289,7 +288,7 @@ struct BuildOperation: EngineOperation {
 
   private mutating func become(_ image: Image) { stages[stages.count - 1].image = image }
 
-  /// Makes the step's image out of what has become of the settings, and perhaps of a directory that must be there.
+  /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func settle(
     _ words: [String], makes directory: String? = nil, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
@@ -325,7 +324,7 @@ struct BuildOperation: EngineOperation {
     become(sealed)
   }
 
-  /// A container for a step; nothing that begins with nothing can really have one.
+  /// Creates the container for a step. A stage on `scratch` without an image gets only a fake container ID.
   private mutating func create(
     _ words: [String], environment: [String] = [], _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) -> ContainerID {
@@ -367,7 +366,7 @@ struct BuildOperation: EngineOperation {
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
     let counted = arguments.counted(given).map { "\($0.name)=\($0.value ?? "")" }
-    // What a command was given is part of what it was.
+    // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
     if isCached(noted, &turn, node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
@@ -421,7 +420,7 @@ struct BuildOperation: EngineOperation {
     commit(Image.Layer(from: before, to: after), words, at: turn.now, on: &node)
   }
 
-  /// The files of a stage, also those that its compilers would have made, or of an image; nil while it has yet to come.
+  /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
   private mutating func tree(
     of name: String, with sources: [String], for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildFault) -> FileTree? {
@@ -444,7 +443,7 @@ struct BuildOperation: EngineOperation {
     return files
   }
 
-  // MARK: The end
+  // MARK: Finishing
 
   private mutating func finish(
     _ turn: inout OperationTurn, on node: inout SwarmNode
@@ -472,11 +471,11 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func fail(
-    _ fault: BuildFault, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ failure: BuildFault, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    if let container = fault.container, wish.alwaysRemoves { remove(container, &turn, on: &node) }
+    if let container = failure.container, wish.alwaysRemoves { remove(container, &turn, on: &node) }
     if wish.isQuiet { turn.send(unsaid) }
-    turn.send(ProgressLine.failure(fault.sentence, code: fault.code))
+    turn.send(ProgressLine.failure(failure.sentence, code: failure.code))
     turn.finish()
   }
 

@@ -6,13 +6,13 @@ import Shell
 import SimBase
 import Workloads
 
-/// Why a build has ended.
+/// The failure of a classic build.
 struct BuildFault: Error {
-  /// The sentence about it.
+  /// The error message.
   let sentence: String
-  /// The exit code of the command that has failed, if it was one.
+  /// The exit code, if a `RUN` command failed.
   let code: Int32?
-  /// Where it ran.
+  /// The container in which the failed command ran.
   let container: ContainerID?
 
   init(_ sentence: String, code: Int32? = nil, container: ContainerID? = nil) {
@@ -25,7 +25,7 @@ struct BuildFault: Error {
         + "images with BuildKit enabled")
   }
 
-  /// An image could not be had.
+  /// Creates the error for an image that could not be pulled.
   init(pulling step: BuildPlan.Step, _ reason: String) {
     guard case .copy(_, _, let from?, _, _) = step.instruction.kind else {
       self.init(reason)
@@ -35,7 +35,7 @@ struct BuildFault: Error {
   }
 }
 
-/// What a client has sent to build from: a Dockerfile and the files beside it.
+/// The build context that a client has sent: its files and the parsed Dockerfile.
 ///
 /// Source: moby/moby `daemon/builder/remotecontext/detect.go`.
 struct BuildContext {
@@ -53,7 +53,7 @@ struct BuildContext {
       throw APIError(.system, "forbidden path outside the build context: \(wish.dockerfile) ()")
     }
     var path = FileTree.normal("/" + wish.dockerfile)
-    // Only the usual name may be written small.
+    // Only the default name falls back to lowercase `dockerfile`.
     if !files.exists(path), wish.dockerfile == "Dockerfile" { path = "/dockerfile" }
     guard files.exists(path) else {
       throw APIError(.system, "Cannot locate specified Dockerfile: \(wish.dockerfile)")
@@ -67,7 +67,7 @@ struct BuildContext {
     } catch {
       throw APIError(.invalidParameter, error.sentence)
     }
-    // A client sends both files even where they are to be left out: only the builder needs them.
+    // Clients send `.dockerignore` and the Dockerfile even if they are ignored, because the builder needs them.
     if let ignore = (try? files.read("/.dockerignore")).map({ IgnoreFile(SavedText($0).text) }) {
       for name in [".dockerignore", String(path.dropFirst())] where ignore.excludes(name) {
         try? files.remove("/" + name)
@@ -89,7 +89,7 @@ struct BuildContext {
   }
 }
 
-/// A `COPY` or an `ADD` whose words have been expanded.
+/// A `COPY` or `ADD` instruction with its variables expanded.
 struct BuildCopy {
   let name: String
   let sources: [String]
@@ -116,11 +116,11 @@ struct BuildCopy {
     }
   }
 
-  /// Whom a `--chown` names.
+  /// Resolves the user and group that `--chown` names.
   static func owner(_ owner: String, in tree: FileTree) throws(BuildFault) -> UserIdentity {
     do throws(UserIdentity.Unknown) {
       var identity = try UserIdentity(owner, in: tree)
-      // One number stands for both.
+      // A single number is both the user ID and the group ID.
       if !owner.contains(":"), let number = Int(owner) { identity.groupID = number }
       return identity
     } catch {
@@ -133,7 +133,7 @@ struct BuildCopy {
     }
   }
 
-  /// Copies; a digest of what was copied comes back.
+  /// Copies the files and returns a digest of what was copied.
   func make(
     from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
   ) throws(BuildFault) -> String {
@@ -150,14 +150,14 @@ struct BuildCopy {
 }
 
 extension ImageChange {
-  /// A word with its variables.
+  /// Expands the variables in a word of an instruction.
   func expanded(_ word: String, _ instruction: Instruction) throws(BuildFault) -> String {
     do throws(Fault) { return try expansion(of: word, instruction) } catch { throw BuildFault(error.sentence) }
   }
 }
 
 extension EngineContainerSpec {
-  /// The container of a step on top of an image.
+  /// Creates the spec of the container that runs a build step on an image.
   init(
     step words: [String], on image: Image, _ environment: [String], network: String, hosts: [String],
     hostname: String = ""
@@ -177,7 +177,7 @@ extension EngineContainerSpec {
 }
 
 extension ImageBuild {
-  /// Whether an image of an earlier build may stand for a step: any, unless the client names those that may.
+  /// Returns whether a step may be served from this cached image: any image, unless `--cache-from` restricts it.
   func mayUse(_ image: Image, _ engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in

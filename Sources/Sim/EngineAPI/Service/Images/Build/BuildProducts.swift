@@ -2,13 +2,13 @@ import Engine
 import Shell
 import SimBase
 
-/// What the compilers of a stage would have made: they do nothing here, but other stages copy what they leave. Of a published
-/// image, such as `composer`, not every program is known either.
+/// Placeholders for files that a build stage's compilers would have produced. Compilers do nothing in the simulation, but
+/// later stages copy their output. The same applies to unmodelled programs in a published image such as `composer`.
 struct BuildProducts {
-  /// Whether it is a folder with a page or an assembly, as npm and dotnet make it, rather than one program.
+  /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool
 
-  /// nil for an image that was made here, and in which nothing was compiled.
+  /// Returns nil for a locally built image whose history runs no compiler.
   init?(of image: Image) {
     if !image.isOwn {
       isFolder = false
@@ -23,7 +23,7 @@ struct BuildProducts {
     if !isFolder, !runs(compilers) { return nil }
   }
 
-  /// Puts a file, or a folder with one, where a copy looks for something that is not there.
+  /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
   func add(_ sources: [String], to files: inout FileTree, at now: Instant) {
     for source in sources {
       let wanted = PathPattern(FileTree.normal("/" + source))

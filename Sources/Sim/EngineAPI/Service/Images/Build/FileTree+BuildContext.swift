@@ -3,7 +3,7 @@ import EngineTypes
 import Shell
 
 extension FileTree {
-  /// The files of a build context. An entry that cannot be unpacked fails the build.
+  /// Unpacks a build context. An entry that cannot be unpacked fails the build.
   ///
   /// Source: moby/go-archive `archive.go` (`Unpack`).
   init(buildContext archive: TarArchive) throws(APIError) {

@@ -7,7 +7,7 @@ import SwarmNode
 // Source: moby/moby `builder/builder-next/builder.go` (`DiskUsage`, `Prune`).
 
 extension JSONWriter {
-  /// The records of the cache, as `GET /system/df` lists them.
+  /// Writes the build cache records as `GET /system/df` lists them.
   mutating func buildCache(_ cache: BuildCache) {
     array(cache.records) { writer, entry in
       let record = entry.value
@@ -27,21 +27,21 @@ extension JSONWriter {
 }
 
 extension EngineAnswer {
-  /// `POST /build/prune`.
+  /// Prunes the build cache for `POST /build/prune`.
   static func prunedBuilds(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let until = try filters.until(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
-    let doomed = node.engine.buildCache.records.filter { key, record in
+    let expired = node.engine.buildCache.records.filter { key, record in
       let facts = [("id", BuildCache.id(of: key)), ("type", record.type), ("description", record.description)]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
     }
-    node.tellEngine(at: now) { engine, _ in for entry in doomed { engine.buildCache.remove(entry.key) } }
-    let ids = doomed.map { BuildCache.id(of: $0.key) }
+    node.tellEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
+    let ids = expired.map { BuildCache.id(of: $0.key) }
     return .json { writer in
       writer.object { writer in
         if ids.isEmpty { writer.null("CachesDeleted") } else { writer.field("CachesDeleted", ids) }
-        writer.field("SpaceReclaimed", doomed.reduce(UInt64(0)) { $0 + $1.value.size })
+        writer.field("SpaceReclaimed", expired.reduce(UInt64(0)) { $0 + $1.value.size })
       }
     }
   }

@@ -2,18 +2,18 @@ import Builder
 import Shell
 import SimBase
 
-/// A `COPY` or an `ADD` as BuildKit does it: with here-documents, `--chmod`, `--exclude` and `--parents`. Files of another
-/// stage keep their owners, and a pattern need not match anything.
+/// A `COPY` or `ADD` step with BuildKit's semantics: here-documents, `--chmod`, `--exclude` and `--parents`. Files from
+/// another stage keep their owners, and a pattern may match nothing.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchCopy`).
 struct SolveCopy {
-  /// What is to be copied.
+  /// The source paths, with variables expanded.
   private(set) var paths: [String] = []
   /// The files of the stage.
   private(set) var files: FileTree
-  /// All that the result depends on.
+  /// The inputs of the step's cache key.
   private(set) var facts: [String]
-  /// What the image's history says of it.
+  /// The step's entry in the image history.
   let history: String
 
   private var copy: FileCopy

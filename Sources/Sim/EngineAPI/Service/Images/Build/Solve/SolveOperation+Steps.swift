@@ -7,7 +7,7 @@ import SwarmNode
 import Workloads
 
 extension SolveOperation {
-  /// Carries out an instruction of the stage under way, or starts its command.
+  /// Executes an instruction of the current stage, or starts its command.
   mutating func take(
     _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(SolveFault) {
@@ -77,12 +77,12 @@ extension SolveOperation {
       try run.mount(mount, files, secret: order.secrets[mount.id], at: turn.now)
     }
     if isCached(run.key, run.history, &turn, on: &node) { return }
-    // Also one that cannot start has something to be cleared away.
+    // A command that fails to start also needs cleaning up.
     defer { running = run }
     try run.start(order.options, at: turn.now, on: &node)
   }
 
-  /// Takes the result of the command that ran, if it has ended.
+  /// Commits the result of the running command, if it has exited.
   mutating func finishRun(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
     guard let run = running, let layer = try run.result(at: turn.now, on: &node) else { return }
     run.clearAway(at: turn.now, on: &node)
@@ -92,7 +92,7 @@ extension SolveOperation {
 
   // MARK: The cache
 
-  /// Whether `--no-cache` or `--no-cache-filter` holds for this stage.
+  /// Whether `--no-cache` or `--no-cache-filter` applies to this stage.
   private var ignoresCache: Bool {
     guard let names = order.options["no-cache"] else { return false }
     return names.isEmpty || names.lowercased().split(separator: ",").contains(graph.stages[number].name[...])

@@ -6,32 +6,32 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `POST /lab/build`: an image by a Dockerfile, as BuildKit makes it. BuildKit calls that to *solve*.
+/// Handles `POST /lab/build`: builds an image from a Dockerfile as BuildKit does. BuildKit calls this a *solve*.
 ///
-/// It works off a list of chores, and waits where one needs an image that is on its way or a command that runs. Steps
-/// leave no images behind: their layers go into the engine's `BuildCache`.
+/// The operation works through a queue of items, and waits whenever one needs an image pull or a running command. Steps
+/// leave no intermediate images: their layers go into the engine's `BuildCache`.
 ///
-/// **Differs from Docker:** stages are built one after the other. Images that are pulled stay among the engine's, and a
-/// command runs in a container that `docker ps` shows. Whatever the platform, the image is one for the lab's machines.
+/// **Differs from Docker:** stages are built sequentially. Pulled images stay in the engine's image store, and commands
+/// run in containers that `docker ps` shows. The image always has the platform of the lab's machines.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`; moby/moby
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
 struct SolveOperation: EngineOperation {
   private enum Chore: Sendable {
     case tell([BuildNews])
-    /// Waits for the registry's word about an image.
+    /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
-    /// Waits for its layers, of which so many are told to be here.
+    /// Waits for an image's layers. `told` is the number of layers already reported as complete.
     case fetch(ImageReference, told: Int)
     case beginStage(Int)
-    /// Takes over the stage's base, which is here by now.
+    /// Initialises the stage from its base image, which is present by now.
     case enterStage
     case step(Instruction, isTrigger: Bool)
     case endStage
     case export
 
     static func transfer(_ title: String, of folder: String, _ bytes: Int) -> Chore {
-      // To say that there is nothing takes a client two bytes.
+      // Even an empty transfer takes a client two bytes.
       .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
     }
   }
@@ -40,15 +40,15 @@ struct SolveOperation: EngineOperation {
   let graph: StageGraph
   var sources: SolveSources
   var arguments: BuildArguments
-  /// The stage under way, and its number.
+  /// The current stage; `number` is its index.
   var stage = SolveStage(on: .scratch(at: .zero))
   private(set) var number = 0
-  /// The command that runs.
+  /// The `RUN` step in progress.
   var running: SolveRun?
   private(set) var begunAt = Instant.zero
 
   private var chores: [(chore: Chore, lines: [Int])] = []
-  /// The lines of the Dockerfile that are being worked on.
+  /// The Dockerfile line numbers of the current work item, for error reports.
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
   private var announced: [StageGraph.Source] = []
@@ -102,7 +102,7 @@ struct SolveOperation: EngineOperation {
 
   private mutating func doNext(_ chore: Chore) { chores.insert((chore, lines), at: 0) }
 
-  /// Does a chore; what is left of it comes back, if it has to wait.
+  /// Executes a work item. Returns the item to retry if it has to wait.
   private mutating func carryOut(
     _ chore: Chore, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(SolveFault) -> Chore? {
@@ -160,7 +160,7 @@ struct SolveOperation: EngineOperation {
 
   private mutating func enterStage(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
     stage = try sources.stage(graph.stages[number].base, node.engine)
-    // A stage has the variables of the one that it begins with.
+    // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
     for pair in stage.change.arguments { arguments.declare(pair.name, pair.value, isGlobal: false) }
     stage.change.arguments = arguments.locals
@@ -176,7 +176,7 @@ struct SolveOperation: EngineOperation {
     }
   }
 
-  /// The title of the next step: `[build  2/12] RUN make`.
+  /// Returns the title of the next step, with its number: `[build  2/12] RUN make`.
   private mutating func numbered(_ title: String) -> String {
     count.begun += 1
     let blanks = String(repeating: " ", count: "\(count.total)".count - "\(count.begun)".count)
@@ -189,7 +189,7 @@ struct SolveOperation: EngineOperation {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
-  /// Begins the step in which an image comes.
+  /// Starts the progress step that reports an image's pull.
   private mutating func announce(
     _ source: StageGraph.Source, as title: String, _ turn: inout OperationTurn, _ engine: Engine
   ) {
@@ -223,7 +223,7 @@ struct SolveOperation: EngineOperation {
     return nil
   }
 
-  /// Hands the result to the engine; its ID comes back.
+  /// Stores the built image in the engine and returns its ID.
   private mutating func export(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) -> String {
     for (key, value) in order.options("label") { _ = stage.change.label(key, value) }
     let (image, now) = (stage.image, turn.now)
@@ -248,7 +248,7 @@ struct SolveOperation: EngineOperation {
         throw SolveFault(error.message)
       }
     }
-    // BuildKit has no such lines. They are parts of the step, for a terminal wipes a step's output when it is done.
+    // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
     if let platform = order.options["platform"], !ImagePlatform.isOwn(platform) {
       turn.tell(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
@@ -259,14 +259,14 @@ struct SolveOperation: EngineOperation {
 }
 
 extension OperationTurn {
-  /// Tells how a build goes.
+  /// Sends build progress events to the client.
   mutating func tell(_ news: BuildNews...) {
     for news in news { send(DatedBytes(news.json.text + "\n")) }
   }
 }
 
 extension Instruction {
-  /// Whether it is a step with a number.
+  /// Whether the instruction can change files, and so is shown as a numbered step.
   fileprivate var changesFiles: Bool {
     switch kind {
     case .run, .copy, .workdir: true

@@ -8,23 +8,23 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// A `RUN` as BuildKit does it.
+/// A `RUN` step with BuildKit's semantics.
 ///
-/// The command runs in a container of an image that is there for it alone: the stage, and a layer with what is mounted.
-/// Its result is what it has changed outside of the mounts.
+/// The command runs in a container of a temporary image, made of the stage and a layer with the mounted files.
+/// The step's result is the changes outside the mounts.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`), `convert_runmount.go`.
 struct SolveRun: Sendable {
-  /// What the image's history says of it.
+  /// The step's entry in the image history.
   let history: String
 
   private let stage: SolveStage
   private let words: [String]
   private let network: String?
   private var environment: [String]
-  /// All that the result depends on. Secrets and caches are not among it.
+  /// The inputs of the step's cache key. Secrets and cache mounts are excluded.
   private var facts: [String]
-  /// What the command finds.
+  /// The file system that the command sees.
   private var files: FileTree
   private var mounts: [(path: String, mount: RunMount)] = []
   private var image: ImageID?
@@ -53,10 +53,10 @@ struct SolveRun: Sendable {
     }
   }
 
-  /// What the cache knows it by.
+  /// The step's cache key.
   var key: String { stage.key(after: facts) }
 
-  /// Puts files, or a secret, where the command will see them.
+  /// Mounts files or a secret into the command's file system.
   mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveFault) {
     var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
@@ -104,7 +104,7 @@ struct SolveRun: Sendable {
     }
   }
 
-  /// Hears of the engine; whether the command has ended with that.
+  /// Handles an engine event. Returns whether the command has exited.
   mutating func hear(_ notice: EngineNotice, _ turn: inout OperationTurn) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < SolveRun.outputLimitBytes:
@@ -119,7 +119,7 @@ struct SolveRun: Sendable {
     return exitCode != nil
   }
 
-  /// What it has changed; nil while it runs. What it has left in caches goes to the engine.
+  /// Returns the layer of the command's changes; nil while it runs. Cache mounts are saved to the engine's build cache.
   func result(at now: Instant, on node: inout SwarmNode) throws(SolveFault) -> Image.Layer? {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw failure("exit code: \(exitCode)") }
@@ -146,7 +146,7 @@ struct SolveRun: Sendable {
     return Image.Layer(outside)
   }
 
-  /// Removes its container and its image.
+  /// Removes the step's container and temporary image.
   func clearAway(at now: Instant, on node: inout SwarmNode) {
     node.tellEngine(at: now) { engine, out in
       if let container { try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out) }
@@ -160,6 +160,6 @@ struct SolveRun: Sendable {
 }
 
 extension RunMount {
-  /// What the engine's cache knows the folder by.
+  /// The build cache key of this cache mount's directory.
   var cacheKey: String { SHA256.hex("cache mount \(id)") }
 }

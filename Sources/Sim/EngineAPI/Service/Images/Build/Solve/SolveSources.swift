@@ -6,26 +6,26 @@ import Shell
 import SimBase
 import SwarmNode
 
-/// All that the steps of a build take files from: images, some of them still on their way, stages, the client's folders.
+/// The sources that build steps read files from: images (some still being pulled), stages and the client's directories.
 struct SolveSources: Sendable {
-  /// The stages that are done, by number.
+  /// The completed stages, by index.
   var stages = Table<Int, SolveStage>()
   private(set) var folders = Table<String, FileTree>()
   private var pulls = Table<String, PullID>()
-  /// Why images did not come.
+  /// The error messages of failed pulls, by image name.
   private var refusals = Table<String, String>()
 
   init(_ archives: Table<String, TarArchive>) throws(APIError) {
     for (name, archive) in archives { folders[name] = try FileTree(buildContext: archive) }
   }
 
-  /// Sends for an image, unless it is here and that will do.
+  /// Starts pulling an image, unless it is present and `anew` is false.
   mutating func ask(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
     if !anew, (try? node.engine.image(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
 
-  /// Hears of the engine; whether it was about one of its images.
+  /// Handles an engine event. Returns whether it concerned one of this build's pulls.
   mutating func hear(_ notice: EngineNotice) -> Bool {
     if case .pullProgressed(let pull) = notice { return pulls.values.contains(pull) }
     guard case .pulled(let pull, let error) = notice, let name = pulls.first(where: { $0.value == pull })?.key else {
@@ -36,20 +36,20 @@ struct SolveSources: Sendable {
     return true
   }
 
-  /// Whether an image has yet to come.
+  /// Returns whether an image is still being pulled. Throws if the pull has failed.
   func isOnItsWay(_ reference: ImageReference) throws(SolveFault) -> Bool {
     guard let reason = refusals[reference.familiar] else { return pulls.contains(reference.familiar) }
     throw SolveFault("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
   }
 
-  /// How far it has come.
+  /// Returns the state of an image's pull, if one is in progress.
   func pull(of reference: ImageReference, _ engine: Engine) -> Pull? { pulls[reference.familiar].flatMap(engine.pull) }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
     for pull in pulls.values { node.tellEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
   }
 
-  /// A stage that begins with a source.
+  /// Returns a new stage based on a source.
   func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveFault) -> SolveStage {
     switch source {
     case .scratch: return SolveStage(on: .scratch(at: .zero))
@@ -71,7 +71,7 @@ struct SolveSources: Sendable {
     }
   }
 
-  /// The files of a source, in which these paths will be looked for.
+  /// Returns the files of a source. `paths` are those that the step will read, which may need placeholders.
   func files(of source: StageGraph.Source, with paths: [String], _ engine: Engine) throws(SolveFault) -> FileTree {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
     return try stage(source, engine).files(with: paths)

@@ -5,19 +5,19 @@ import Shell
 import SimBase
 import Workloads
 
-/// A stage of a build in BuildKit's manner, as far as it has come.
+/// The current state of a stage in a BuildKit build.
 struct SolveStage: Sendable {
-  /// Its settings.
+  /// The stage's image config.
   var change: ImageChange
-  /// A digest of all that its files were made from. Settings that no step looks at are not in it.
+  /// A digest of all inputs of the stage's files. Settings that no step depends on are excluded.
   private(set) var key: String
   private let base: Image
   private var layers: [Image.Layer]
   private var history: [Image.HistoryEntry]
-  /// When its last layer was made. Settings are dated alike, so a build out of the cache has the ID of the one before.
+  /// When the last layer was made. Config changes use this date too, so a fully cached build gets the same image ID.
   private var changedAt: Instant
 
-  /// A stage on top of an image whose layers have their files.
+  /// Creates a stage on a base image, whose layers must have their content.
   init(on base: Image) {
     (self.base, layers, history, changedAt) = (base, base.layers, base.history, base.created)
     key = layers.map(\.digest).joined()
@@ -28,7 +28,7 @@ struct SolveStage: Sendable {
 
   var files: FileTree { FileTree(layers) }
 
-  /// Its files, and at these paths what its compilers would have made.
+  /// Returns the stage's files, with placeholder compiler outputs at `paths`.
   func files(with paths: [String]) -> FileTree {
     var files = files
     BuildProducts(of: layers == base.layers && !base.isOwn && !hasRun ? base : image)?.add(
@@ -38,23 +38,23 @@ struct SolveStage: Sendable {
 
   private var hasRun: Bool { history.dropFirst(base.history.count).contains { $0.createdBy.hasPrefix("RUN") } }
 
-  /// The key that it has after a step which is made from these.
+  /// Returns the stage's cache key after a step with these inputs.
   func key(after facts: [String]) -> String { SHA256.hex(([key] + facts).joined(separator: "\0")) }
 
-  /// Notes a step that changes settings.
+  /// Adds a history entry, by default for a step that only changes the config.
   mutating func note(_ text: String, isEmpty: Bool = true) {
     history.append(.init(created: changedAt, createdBy: text, comment: "buildkit.dockerfile.v0", isEmpty: isEmpty))
   }
 
-  /// Notes a step that may have changed files.
+  /// Adds the layer and history entry of a step that may have changed files.
   mutating func add(_ layer: Image.Layer, key: String, _ text: String, madeAt instant: Instant) {
-    // A step that is done anew may have another result, and those after it must see that.
+    // A step that runs again may give a different result, which must invalidate the cache of later steps.
     (self.key, changedAt) = (key + layer.digest, instant)
     if !layer.isEmpty { layers.append(layer) }
     note(text, isEmpty: layer.isEmpty)
   }
 
-  /// The image that it is by now.
+  /// The image that the stage has produced so far.
   var image: Image {
     Image(
       persona: base.persona, tag: base.personaTag, config: change.config, layers: layers, history: history,
