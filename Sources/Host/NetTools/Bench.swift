@@ -1,14 +1,14 @@
 import SimBase
 import SimSockets
 
-/// `ab`, Apache's benchmark: sends the same request again and again, several at a time, and reports how long they took.
+/// Simulates `ab`, the Apache HTTP benchmark, which repeats a request concurrently and reports the timings.
 ///
-/// Each of its connections takes the next request when it has its answer, over itself if both sides keep it, over a new
-/// one otherwise. A refused or broken connection ends everything, as does a silence of thirty seconds.
+/// Each connection starts the next request after its response, and is reused if both sides agree on keep-alive. A refused
+/// or reset connection aborts the run, as does a timeout (30 seconds by default).
 ///
 /// Source: Apache httpd `support/ab.c`.
 struct Bench: NetProgram {
-  /// One request under way.
+  /// One request in flight.
   private struct Exchange {
     var start: Instant
     var connected: Instant?
@@ -102,7 +102,7 @@ struct Bench: NetProgram {
     }
   }
 
-  /// After how many requests it gives a sign of life; nil for few.
+  /// The number of requests between progress messages; nil if none are printed.
   private var heartbeat: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
   private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
@@ -146,7 +146,7 @@ struct Bench: NetProgram {
     finish(number, isKept: isKept, now, &out)
   }
 
-  /// Counts an answer, and gives its connection or a new one the next request.
+  /// Records a response and starts the next request, on the same connection or a new one.
   private mutating func finish(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
     count(exchange, now)

@@ -1,13 +1,13 @@
 import SimBase
 
-/// What `ab` is told by its words.
+/// The parsed command-line options of `ab`.
 struct BenchOptions {
   let url: WebURL
-  /// How many requests, and how many at a time.
+  /// The total number of requests (`-n`).
   let count: Int
   let width: Int
   let keepsAlive: Bool
-  /// Whether answers may differ in length.
+  /// Whether responses may differ in length (`-l`).
   let isVariable: Bool
   let ignoresResets: Bool
   let isQuiet: Bool
@@ -55,7 +55,7 @@ struct BenchOptions {
     self.options = options
   }
 
-  /// The request, as it is sent each time.
+  /// Returns the bytes of the HTTP request.
   func request(_ body: [UInt8]?) -> [UInt8] {
     let method = options["m"] ?? (options.has("i") ? "HEAD" : body == nil ? "GET" : "POST")
     var lines = ["\(method) \(url.target) HTTP/1.0"]

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Times in microseconds, counted: however many requests there are, only as many as differ are kept.
+/// A histogram of times in microseconds. Only distinct values are stored, however many requests there are.
 struct BenchTimes {
   private var counts: Table<Int64, Int> = [:]
   private(set) var count = 0
@@ -13,7 +13,7 @@ struct BenchTimes {
     sum += microseconds
   }
 
-  /// The one at a place, in the order of their length.
+  /// The time at the given rank, shortest first.
   subscript(place: Int) -> Int64 {
     var rest = min(place, count - 1)
     for (time, count) in counts {
@@ -25,7 +25,7 @@ struct BenchTimes {
 
   var mean: Int64 { count == 0 ? 0 : sum / Int64(count) }
 
-  /// ab takes the two behind the middle where the count is odd.
+  /// The median as `ab` computes it: for an odd count, the mean of the middle value and the next.
   var median: Int64 { count > 1 && count % 2 == 1 ? (self[count / 2] + self[count / 2 + 1]) / 2 : self[count / 2] }
 
   /// The standard deviation of a sample.
@@ -34,7 +34,7 @@ struct BenchTimes {
     var squares: Int64 = 0
     for (time, count) in counts {
       let distance = min((time - mean).magnitude, 3_000_000_000)
-      // A bound instead of a sum that does not fit.
+      // If the sum would overflow, return this distance as an estimate.
       let part = Int64(distance * distance).multipliedReportingOverflow(by: Int64(count))
       let total = squares.addingReportingOverflow(part.partialValue)
       if part.overflow || total.overflow { return Int64(distance) }
@@ -43,7 +43,7 @@ struct BenchTimes {
     return squareRoot(squares / Int64(count - 1))
   }
 
-  /// Shortest, mean, deviation, median and longest, in milliseconds.
+  /// The minimum, mean, deviation, median and maximum in milliseconds, formatted as a row of the report.
   var columns: String {
     let round = { (time: Int64) in String((time + 500) / 1_000) }
     return [
@@ -54,7 +54,7 @@ struct BenchTimes {
   }
 }
 
-/// What `ab` has counted, and how it tells it.
+/// The statistics that `ab` collects, and their report.
 ///
 /// Source: Apache httpd `support/ab.c` (`output_results`).
 struct BenchReport {
@@ -64,7 +64,7 @@ struct BenchReport {
   var total = BenchTimes()
 
   var server = ""
-  /// How long the first answer's body was; all others should be as long.
+  /// The body length of the first response. Responses of another length count as failed.
   var length: Int?
   var wrongLengths = 0
   var resets = 0
@@ -73,10 +73,10 @@ struct BenchReport {
   var headBytes = 0
   var bodyBytes = 0
 
-  /// How many requests are done.
+  /// The number of completed requests.
   var done: Int { total.count }
 
-  /// The report after so much time.
+  /// Formats the report for a run that took `time`.
   func text(_ options: BenchOptions, after time: Duration) -> String {
     let bad = wrongLengths + resets
     var lines = [
@@ -132,7 +132,7 @@ struct BenchReport {
     return lines
   }
 
-  /// A quotient of the smallest unit as a decimal number, rounded.
+  /// Formats `number / divisor`, rounded, as a fixed-point number with `places` decimals.
   private func ratio(_ number: Int64, _ divisor: Int64, _ places: Int) -> String {
     decimal((number * 2 / divisor + 1) / 2, places: places)
   }

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-// The second half of a transfer: the request, the answer, and how it ends.
+// The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
   mutating func connected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
@@ -69,7 +69,7 @@ extension Curl {
 
   private mutating func take(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let status = head.status ?? 0
-    // With -f it gives up before the empty line.
+    // With -f, curl stops before the empty line that ends the headers.
     let isRefused = status >= 400 && options.failsOnFault
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" } + (isRefused ? [] : [""])
     if options.isVerbose {
@@ -99,13 +99,13 @@ extension Curl {
     if status >= 400, options.failsWithBody { statusFault = .status(status) }
   }
 
-  /// The other side has ended the connection: that may be the end of the body, or too early.
+  /// Handles the server closing the connection, which either ends the body or is premature.
   mutating func connectionEnded(
     isReset: Bool, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     isKept = false
     if isReused, reader.isUntouched, let remote = facts.remote {
-      // The other side closed it before it had read the request: a new connection may do better.
+      // The server closed a reused connection before responding, so retry on a new one.
       return dial(remote.ip, now, &out)
     }
     if isReset { return fail(.reset, isGone: true, now, &out) }
@@ -114,7 +114,7 @@ extension Curl {
     fail(reader.missing.map { .short(by: $0) } ?? .cutChunk, now, &out)
   }
 
-  /// The answer is whole: keeps the connection or closes it, and follows where the answer leads.
+  /// Handles a complete response: keeps or closes the connection, and follows a redirect if there is one.
   private mutating func end(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
@@ -130,7 +130,7 @@ extension Curl {
     facts.redirections += 1
     facts.redirected = now
     url = url.following(location)
-    // What was posted is not posted again, but for 307 and 308.
+    // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
     if options.isVerbose { out.complain("* Issue another request to this URL: '\(url.text)'") }
     open(place, now, &out)
@@ -138,7 +138,7 @@ extension Curl {
 
   // MARK: The end of a transfer
 
-  /// Ends a transfer with a fault. A connection that `isGone` need not be closed.
+  /// Ends a transfer with an error. `isGone` means that the connection is already closed.
   mutating func fail(
     _ fault: CurlFault, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
@@ -177,7 +177,7 @@ extension Curl {
     return options.retriesAll ? "(retrying all errors)" : nil
   }
 
-  /// Waits before the next try: as long as was asked for, or twice as long each time.
+  /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
   private mutating func pause(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let asked = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
     let pause = asked.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause

@@ -1,31 +1,30 @@
 import SimBase
 import SimSockets
 
-/// `curl`: fetches one URL after the other, and keeps the connections that it may use again.
+/// Simulates `curl`, which fetches URLs in order and reuses connections where it can.
 ///
-/// A transfer finds its host, connects, sends its request and reads the answer; a redirection begins it again, and so does
-/// `--retry` after a pause. It ends well or with a fault, never without `-w`; then comes the next. The last one's code is
-/// curl's.
+/// A transfer resolves the host, connects, sends the request and reads the response. A redirect restarts it, and so does
+/// `--retry` after a delay. The `-w` output is printed whether or not it succeeds. curl exits with the last transfer's code.
 ///
-/// **Differs from Docker:** there is no TLS, so that `https:` is a protocol that it does not know. It is told no port of its
-/// own, and makes one up.
+/// **Differs from Docker:** there is no TLS, so `https:` is an unsupported protocol. The local port that is shown is
+/// made up, because the simulated network does not report it.
 ///
 /// Source: curl `src/tool_operate.c`, `lib/multi.c`.
 struct Curl: NetProgram {
-  /// What it is at.
+  /// The current phase of a transfer.
   enum Stage: Equatable {
     case readingInput
-    /// The next transfer is to begin.
+    /// The next transfer is about to start.
     case between
     case resolving
     case connecting
     case answering
-    /// It waits to try again.
+    /// Waiting for a retry.
     case pausing
     case over
   }
 
-  /// A connection that nobody uses at the moment.
+  /// An idle keep-alive connection.
   struct Idle {
     let number: Int
     /// The host and port as they were typed.
@@ -33,11 +32,11 @@ struct Curl: NetProgram {
     let remote: SocketAddress?
   }
 
-  /// What the words say of the operation that it is at.
+  /// The options of the current operation.
   var options: CurlOptions
-  /// The operations that come after it.
+  /// The remaining operations, which follow `--next`.
   private var later: ArraySlice<CurlOptions>
-  /// Whether a person reads standard output.
+  /// Whether standard output is a terminal.
   let isTerminal: Bool
   var stage = Stage.between
   var input: [UInt8] = []
@@ -49,15 +48,15 @@ struct Curl: NetProgram {
 
   var facts = CurlFacts()
   var url = WebURL("")
-  /// Where its request goes: to the URL's host, or to a proxy.
+  /// The server that receives the request: the URL's host, or a proxy.
   var peer = WebURL("")
   var sink = CurlSink()
   var retriesLeft = 0
   var retryPause = Duration.seconds(1)
   var isRedirected = false
-  /// Where the answer leads that is being read.
+  /// The redirect target of the response that is being read.
   var location: String?
-  /// What is wrong with the answer's status: told once its body is there.
+  /// The HTTP status error for `--fail-with-body`, which is reported after the body has been read.
   var statusFault: CurlFault?
 
   var idle: [Idle] = []
@@ -67,7 +66,7 @@ struct Curl: NetProgram {
   var reader = WebMessageReader(isAnswer: true)
   var isKept = false
 
-  /// When the pause is over, the connection must be up, the transfer must be done.
+  /// The time of the next retry or of the next batch of URLs.
   var wake: Instant?
   var connectDeadline: Instant?
   var deadline: Instant?
@@ -104,7 +103,7 @@ struct Curl: NetProgram {
       out.die(of: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
-    // Thousands of URLs may fail without anything having to be waited for: a hundred take a millisecond.
+    // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.
     for _ in 0..<100 where stage == .between { beginNext(place, now, &out) }
     if stage == .between { wake = now + .milliseconds(1) }
   }
@@ -125,7 +124,7 @@ struct Curl: NetProgram {
 
   // MARK: Transfers
 
-  /// Goes on to the next URL; ends when there is none.
+  /// Starts the transfer of the next URL, or exits if none is left.
   private mutating func beginNext(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
@@ -162,7 +161,7 @@ struct Curl: NetProgram {
     begin(place, now, &out)
   }
 
-  /// Begins a transfer, for the first time or again.
+  /// Starts or retries a transfer.
   private mutating func begin(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     var fresh = CurlFacts()
     (fresh.url, fresh.number, fresh.start, fresh.file) = (facts.url, facts.number, now, sink.path ?? "")
@@ -182,7 +181,7 @@ struct Curl: NetProgram {
 
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
-  /// Goes to the URL: over a connection that is there, or by its address.
+  /// Requests the current URL, reusing an idle connection if there is one.
   mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     facts.effectiveURL = url.text
     (location, statusFault) = (nil, nil)

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// What `curl` knows of one transfer: what `-w` can show.
+/// The details and timings of one `curl` transfer, which `-w` can print.
 struct CurlFacts {
   var url = ""
   var number = 0
@@ -24,22 +24,22 @@ struct CurlFacts {
   var requestSize = 0
   var uploaded = 0
   var downloaded = 0
-  /// How many bytes are to come; nil while nobody knows.
+  /// The expected body size in bytes; nil if unknown.
   var expected: Int?
 
   var start = Instant.zero
   var end = Instant.zero
-  /// The moments of the last request; nil where it did not come so far.
+  /// When the last request finished name resolution. Like the times below, nil if it did not get that far.
   var named: Instant?
   var connected: Instant?
   var sent: Instant?
   var answered: Instant?
   var redirected: Instant?
 
-  /// Bytes a second over the whole transfer.
+  /// Returns the average rate over the whole transfer, in bytes a second.
   func speed(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
 
-  /// Fills in a format of `-w`: its text, part by part, and to which output each goes.
+  /// Expands a `-w` format. Returns the text in parts, each with its output stream.
   func text(_ format: String, code: Int32, message: String) -> [(output: NetOrder.Output, text: String)] {
     var parts: [(output: NetOrder.Output, text: String)] = [(.output, "")]
     func add(_ text: String) { parts[parts.count - 1].text += text }
@@ -130,7 +130,7 @@ struct CurlFacts {
     }
   }
 
-  /// The fields of `%{json}`, in the order of the alphabet.
+  /// Returns the fields of `%{json}` in alphabetical order.
   private func jsonFields(_ code: Int32, _ message: String) -> String {
     let texts = [
       "content_type", "errormsg", "filename_effective", "http_version", "local_ip", "method", "redirect_url",
@@ -146,7 +146,7 @@ struct CurlFacts {
     let fields = (texts + numbers).sorted().map { name in
       let value = value(of: name, code: code, message: message) ?? ""
       if texts.contains(name) { return "\"\(name)\":" + (value.isEmpty ? "null" : value.goQuoted) }
-      // A status is three digits elsewhere, and a number here.
+      // In JSON a status is a plain number, not padded to three digits.
       return "\"\(name)\":" + (name.hasSuffix("_code") ? "\(status)" : value)
     }
     return fields.joined(separator: ",") + ",\"curl_version\":\"libcurl/\(curlVersion)\""

@@ -1,13 +1,13 @@
 import SimBase
 import SimSockets
 
-/// Why a transfer of `curl` failed: its exit code, and its words for it.
+/// The exit code and message of a failed `curl` transfer.
 ///
-/// Source: curl `lib/strerror.c`, and where each text is made.
+/// Source: curl `lib/strerror.c`, and the places where each message is produced.
 struct CurlFault: Error, Equatable {
   let code: Int32
   let text: String
-  /// What `--retry` calls it; nil where it is not tried again.
+  /// The reason that `--retry` prints; nil if this error is not retried.
   var reason: String?
 
   static func url(_ reason: String) -> CurlFault { CurlFault(code: 3, text: "URL rejected: \(reason)") }

@@ -1,14 +1,14 @@
 import SimBase
 
-/// The parts of a form that `-F` sends: `name=text`, `name=@file`, or `name=<file` for a file's text.
+/// A multipart form that `curl -F` sends, from `name=text`, `name=@file` (upload) and `name=<file` (file contents).
 ///
 /// Source: curl `src/tool_formparse.c`, `lib/mime.c`; RFC 7578.
 struct CurlForm {
-  /// What stands between its parts.
+  /// The multipart boundary.
   let boundary: String
   private let fields: [ToolOptions.Given]
 
-  /// The form that these options make; nil where there is none. `seed` is what its boundary is made of.
+  /// Creates the form from the options, or returns nil if they have no form fields. `seed` determines the boundary.
   init?(_ options: ToolOptions, seed: String) {
     fields = options.given.filter { $0.name == "F" || $0.name == "form-string" }
     if fields.isEmpty { return nil }
@@ -17,7 +17,7 @@ struct CurlForm {
     boundary = String(repeating: "-", count: 24) + digits
   }
 
-  /// The body; nil where a file cannot be read.
+  /// Returns the multipart body, or nil if a file cannot be read.
   func body(_ read: (String) -> [UInt8]?) -> [UInt8]? {
     var body: [UInt8] = []
     for field in fields {

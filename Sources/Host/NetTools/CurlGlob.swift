@@ -1,12 +1,12 @@
 import SimBase
 
-/// A URL that stands for several: `http://web/[1-5]`, `http://{a,b}/`.
+/// A curl URL pattern that expands to several URLs: `http://web/[1-5]`, `http://{a,b}/`.
 ///
-/// They are made one by one, so that a range may be as long as it likes.
+/// The URLs are generated on demand, so a range may be of any length.
 ///
 /// Source: curl `src/tool_urlglob.c`.
 struct CurlGlob {
-  /// What is wrong with a pattern, and where, counted from one.
+  /// A syntax error in a URL pattern, with its 1-based position.
   struct Fault: Error, Equatable {
     let reason: String
     let place: Int
@@ -40,10 +40,10 @@ struct CurlGlob {
   }
 
   private var parts: [Part] = []
-  /// How many URLs it stands for.
+  /// The number of URLs that the pattern expands to.
   private(set) var count = 1
 
-  /// A URL that stands for itself.
+  /// Creates a pattern that is one literal URL.
   init(plain url: String) { parts = [.text(url)] }
 
   init(_ url: String) throws(Fault) {
@@ -62,7 +62,7 @@ struct CurlGlob {
       }
       let close = characters[place...].firstIndex(of: character == "[" ? "]" : "}")
       let inner = close.map { String(characters[(place + 1)..<$0]) }
-      // An address in brackets has colons, and no range has two.
+      // Brackets with two or more colons are an IPv6 address, not a range.
       if let close, let inner, character == "[",
         inner.isEmpty || inner.split(separator: ":", omittingEmptySubsequences: false).count > 2
       {
@@ -86,7 +86,7 @@ struct CurlGlob {
     if !text.isEmpty || parts.isEmpty { parts.append(.text(text)) }
   }
 
-  /// The URL of this number, the last pattern changing first, and what each pattern stands for in it.
+  /// The URL at this index, and the value of each pattern in it. The last pattern varies fastest.
   subscript(index: Int) -> (url: String, words: [String]) {
     var rest = index
     var url = ""
@@ -105,7 +105,7 @@ struct CurlGlob {
     text.isEmpty ? nil : .words(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
   }
 
-  /// `1-5`, `001-100`, `a-z`, each with `:2` for every second one.
+  /// Parses a range such as `1-5`, `001-100` or `a-z`, with an optional step such as `:2`.
   private static func range(_ text: String) -> Part? {
     let halves = text.split(separator: ":", maxSplits: 1).map(String.init)
     let ends = (halves.first ?? "").split(separator: "-", omittingEmptySubsequences: false).map(String.init)

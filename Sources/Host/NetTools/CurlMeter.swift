@@ -1,6 +1,6 @@
 import SimBase
 
-/// curl's progress meter: a head of two lines, and a line that is written over itself.
+/// Formats curl's progress meter: two header lines, and a status line that overwrites itself.
 ///
 /// Source: curl `lib/progress.c`.
 enum CurlMeter {
@@ -10,12 +10,12 @@ enum CurlMeter {
 
     """
 
-  /// The line for a transfer at a moment.
+  /// Returns the status line for a transfer at the given time.
   static func line(_ facts: CurlFacts, at now: Instant) -> String {
     var facts = facts
     facts.end = now
     let speed = (down: facts.speed(facts.downloaded), up: facts.speed(facts.uploaded))
-    // What a server announces may be more than there is in the world.
+    // Cap the size, because a server may announce an absurd `Content-Length`.
     let size = min(facts.expected ?? facts.downloaded, 1 << 50)
     let total = size + facts.uploaded
     let spent = (now - facts.start).seconds
@@ -33,7 +33,7 @@ enum CurlMeter {
     String(whole == 0 ? 0 : part * 100 / whole).indented(to: 3)
   }
 
-  /// A number in six characters.
+  /// Formats a byte count in six characters.
   private static func short(_ count: Int) -> String {
     if count < 100_000 { return String(count).indented(to: 6) }
     var (value, unit) = (count, 0)
@@ -47,7 +47,7 @@ enum CurlMeter {
     return ("\(whole).\(fraction)" + letter).indented(to: 6)
   }
 
-  /// A span in seven characters; blank for less than a second.
+  /// Formats a duration in seven characters; blank for less than a second.
   private static func clock(_ seconds: Int64) -> String {
     if seconds <= 0 { return "       " }
     let (hours, minutes) = (seconds / 3_600, String(seconds % 3_600 / 60).padded(zerosTo: 2))

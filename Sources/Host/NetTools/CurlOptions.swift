@@ -1,32 +1,32 @@
 import SimBase
 
-/// What `curl` is told by its words.
+/// The parsed command-line options of one `curl` operation.
 struct CurlOptions {
-  /// Where an answer's body goes.
+  /// The destination of a response body.
   enum Output: Equatable {
     case standard
     case file(String)
-    /// A file with the name that the URL ends in.
+    /// A file named after the last path component of the URL (`-O`).
     case named
   }
 
   let urls: [String]
-  /// For each URL in turn; standard output for those beyond the last.
+  /// The destination for each URL, in order. Any further URLs go to standard output.
   private let outputs: [Output]
   private var options: ToolOptions
-  /// The version that it says it is.
+  /// The curl version to report.
   let version: String
 
   private static let help = "curl: try 'curl --help' or 'curl --manual' for more information"
 
-  /// The operations that the words ask for, one after the other: `--next` stands between them.
+  /// Parses the arguments into operations, which are separated by `--next`.
   static func operations(_ words: ArraySlice<String>, version: String) throws(Refusal) -> [CurlOptions] {
     if words.isEmpty { throw Refusal(help, code: 2) }
     if words.contains("-V") || words.contains("--version") { throw Refusal(said(version), code: 0) }
     var all: [CurlOptions] = []
     for part in words.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "--next" || $0 == "-:" }) {
       var next = try CurlOptions(part, version: version)
-      // These hold for everything that follows; all others are forgotten.
+      // These options are global and carry over to later operations; all others are reset.
       let kept = all.last?.options.given.filter { ["s", "S", "v", "fail-early"].contains($0.name) } ?? []
       next.options.given = kept + next.options.given
       all.append(next)
@@ -91,7 +91,7 @@ struct CurlOptions {
     "cacert": "cacert:", "tcp-nodelay": "tcp-nodelay", "disable": "q", "no-sessionid": "no-sessionid",
   ]
 
-  /// Where the URL of this number goes.
+  /// Returns the destination for the URL at this index.
   func output(of index: Int) -> Output {
     if index < outputs.count { return outputs[index] }
     return options.has("remote-name-all") ? .named : .standard
@@ -118,12 +118,12 @@ struct CurlOptions {
   var retriesRefused: Bool { options.has("retry-connrefused") || options.has("retry-all-errors") }
   var retriesAll: Bool { options.has("retry-all-errors") }
 
-  /// Zero means no limit, as curl takes it.
+  /// Parses a duration option. As in curl, zero means no limit.
   private func span(_ name: String) -> Duration? {
     options[name].flatMap { Duration(seconds: $0) }.flatMap { $0 == .zero ? nil : $0 }
   }
 
-  /// The proxy that a URL is asked for by; nil where its host is asked itself.
+  /// Returns the proxy to use for a URL, or nil to connect directly.
   func proxy(for url: WebURL) -> WebURL? {
     guard let text = options["x"], !text.isEmpty else { return nil }
     let spared = options["noproxy"]?.split(separator: ",").map { $0.trimmed() } ?? []
@@ -135,7 +135,7 @@ struct CurlOptions {
     return proxy
   }
 
-  /// The address that `--resolve` gives a host and port.
+  /// Returns the address that `--resolve` sets for a host and port, if any.
   func fixedAddress(_ host: String, _ port: UInt16) -> String? {
     for entry in options.all("resolve").reversed() {
       let parts = entry.drop { $0 == "+" }.split(separator: ":", maxSplits: 2).map(String.init)
@@ -148,13 +148,13 @@ struct CurlOptions {
 
   // MARK: The request
 
-  /// Whether data are to come from standard input.
+  /// Whether request data is read from standard input.
   var wantsInput: Bool { dataGiven.contains { $0.value == "@-" && $0.name != "data-raw" } }
   private var dataGiven: [ToolOptions.Given] {
     options.given.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
   }
 
-  /// What `-d` and its kin make together; nil where none is given. `read` gives a file's bytes.
+  /// Returns the combined data of `-d` and related options, or nil if there are none. `read` loads a file.
   func data(_ read: (String) -> [UInt8]?) -> [UInt8]? {
     let given = dataGiven
     if given.isEmpty { return nil }
@@ -173,7 +173,7 @@ struct CurlOptions {
     return body
   }
 
-  /// `name=content`, `=content`, `content` or `name@file`, of which the content alone is encoded.
+  /// Encodes a `--data-urlencode` value: `name=content`, `=content`, `content` or `name@file`. The name is not encoded.
   private static func encoded(_ text: String, _ read: (String) -> [UInt8]?) -> [UInt8] {
     let mark = text.firstIndex { $0 == "=" || $0 == "@" }
     let name = mark.map { text[..<$0] } ?? ""
@@ -188,13 +188,13 @@ struct CurlOptions {
     return Array(result.utf8)
   }
 
-  /// The form that is to be sent; nil where there is none.
+  /// Returns the multipart form to send, or nil if there is none.
   func form(to url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
 
-  /// Whether the data go into the URL.
+  /// Whether the data is sent as the URL's query (`-G`).
   var putsDataInURL: Bool { options.has("G") }
 
-  /// The request's head for a URL; `body` is what will follow, `isRedirected` once a redirection has made a GET of a POST.
+  /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
   func head(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
     let method = options["X"] ?? (isHead ? "HEAD" : body == nil ? "GET" : "POST")
     var given = options.all("H")
@@ -233,7 +233,7 @@ struct CurlOptions {
     add("Referer", options["e"])
     add("Cookie", options["b"].flatMap { $0.includes("=") ? $0 : nil })
     for line in given {
-      // `Name:` takes a header away, `Name;` sends it empty.
+      // `Name:` removes a header, and `Name;` sends it empty.
       if line.hasSuffix(";"), !line.includes(":") {
         lines.append(line.dropLast() + ":")
       } else if let colon = line.firstIndex(of: ":"), !line[line.index(after: colon)...].trimmed().isEmpty {

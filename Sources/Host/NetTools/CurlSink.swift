@@ -1,10 +1,10 @@
 import SimBase
 
-/// Where the body of one answer goes: standard output, or a file that is written as a whole at the end.
+/// The destination of one response body: standard output, or a file that is written when the transfer ends.
 struct CurlSink {
   /// The file; nil for standard output.
   let path: String?
-  /// What is to be said of the file's name.
+  /// A warning to print about the file name, if any.
   let warning: String?
   private(set) var content: [UInt8] = []
 
@@ -12,7 +12,7 @@ struct CurlSink {
 
   init() { (path, warning) = (nil, nil) }
 
-  /// `words` are what the URL's patterns stand for: `#1` in a file's name is the first.
+  /// Creates a destination. `words` are the values of the URL's patterns, which replace `#1`, `#2`… in the file name.
   init(_ output: CurlOptions.Output, url: WebURL, words: [String]) {
     switch output {
     case .standard: (path, warning) = (nil, nil)

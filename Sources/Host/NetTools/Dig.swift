@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// bind's `dig`: asks the resolver one question and shows the whole answer.
+/// Simulates BIND's `dig`, which sends one DNS query and prints the full response.
 ///
-/// **Differs from Docker:** whichever server is named, the lab's own resolver answers. The message's number is drawn from
-/// the name, and its date counts from the first day of 2026.
+/// **Differs from Docker:** the lab's resolver answers, whichever server is named. The message ID is a hash of the name,
+/// and dates count from 1 January 2026.
 ///
 /// Source: bind9 `bin/dig/dig.c`.
 struct Dig: NetProgram {
@@ -12,7 +12,7 @@ struct Dig: NetProgram {
   private let flavor: NetTool.Flavor
   private let question: NameQuestion
   private let server: String?
-  /// What is shown: `+noall +answer` and the like.
+  /// The display options, such as `+noall +answer`.
   private let shown: Table<String, Bool>
   private var start = Instant.zero
 
@@ -121,7 +121,7 @@ struct Dig: NetProgram {
   private func statistics(_ name: String, _ values: [String], _ server: String, _ now: Instant) -> String {
     let words = Epoch.fixed.date(now).rfc1123("UTC").split { $0 == " " || $0 == "," }
     let date = "\(words[0]) \(words[2]) \(words[1]) \(words[4]) UTC \(words[3])"
-    // The head, the question, and for each record a pointer to the name, ten bytes and the value.
+    // The header, the question, and for each record a name pointer, ten fixed bytes and the value.
     let sizes = values.map { question.kind == .a ? 16 : 13 + $0.utf8.count }
     let size = 12 + (name == "." ? 1 : name.utf8.count + 1) + 4 + sizes.reduce(0, +)
     return """
@@ -133,7 +133,7 @@ struct Dig: NetProgram {
       """
   }
 
-  /// A name with tabs after it up to a column: one at least.
+  /// Pads a name with at least one tab, up to a column.
   private static func tabbed(_ name: String, to column: Int) -> String {
     name + String(repeating: "\t", count: max(1, (column - name.count + 7) / 8))
   }

@@ -1,12 +1,12 @@
 import SimBase
 import SimSockets
 
-/// GNU's `wget`, which Debian's images have: it tells more than busybox's, tries again where a connection broke, keeps
-/// connections, and goes on to the next URL after a fault.
+/// Simulates GNU `wget`, as in Debian images. Unlike busybox's, it logs in detail, retries broken connections, reuses
+/// connections and continues with the next URL after an error.
 ///
-/// Its code at the end is 8 for an answer that says no, 4 for a network that does, the lower one if there were both.
+/// The exit code is 8 for an HTTP error response and 4 for a network failure; the lower code wins.
 ///
-/// **Differs from Docker:** its dates count from the first day of 2026.
+/// **Differs from Docker:** dates count from 1 January 2026.
 ///
 /// Source: GNU Wget 1.21 `src/http.c`, `src/exits.c`.
 struct GNUWget: NetProgram {
@@ -20,7 +20,7 @@ struct GNUWget: NetProgram {
 
   private var address: IPv4Address?
   private var connection = 0
-  /// The host and port of the connection that is kept; nil where none is.
+  /// The host and port of the idle keep-alive connection; nil if there is none.
   private var keptPlace: String?
   private var isUp = false
   private var isReused = false
@@ -34,7 +34,7 @@ struct GNUWget: NetProgram {
   private var files = 0
   private var total = 0
   private var totalTime = Duration.zero
-  /// When the other side has been silent too long, and when it tries again.
+  /// The time at which the current connect or read times out.
   private var deadline: Instant?
   private var wake: Instant?
 
@@ -86,7 +86,7 @@ struct GNUWget: NetProgram {
 
   private func date(_ now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(" ").prefix(19)) }
 
-  // MARK: To the server
+  // MARK: Connecting
 
   private mutating func nextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let text = urls.popFirst() else {
@@ -156,7 +156,7 @@ struct GNUWget: NetProgram {
     out.post(.send(.own(connection), options.request(url)))
   }
 
-  // MARK: The answer
+  // MARK: The response
 
   private mutating func take(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     deadline = now + options.patience
@@ -164,7 +164,7 @@ struct GNUWget: NetProgram {
       switch part {
       case .head(let head): if !take(head, place, now, &out) { return }
       case .body(let bytes):
-        // What comes with a refusal or a redirection is not shown.
+        // The body of an error or a redirect is discarded.
         guard (head?.status ?? 0) / 100 == 2 else { continue }
         count += bytes.count
         if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
@@ -174,7 +174,7 @@ struct GNUWget: NetProgram {
     }
   }
 
-  /// Takes the head of an answer; false where nothing more is to be read.
+  /// Handles the response headers. Returns false if the rest of the response should not be read.
   private mutating func take(
     _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) -> Bool {
@@ -245,7 +245,7 @@ struct GNUWget: NetProgram {
     if keptPlace != nil {
       keptPlace = nil
     } else if isReused, reader.isUntouched, let address {
-      // It was closed before the request came there.
+      // The server closed the reused connection before the request arrived.
       isReused = false
       dial(address, now, &out)
     } else if reader.mayEnd {
@@ -260,7 +260,7 @@ struct GNUWget: NetProgram {
     }
   }
 
-  /// A connection broke: it tries again, after a second more each time, until it has tried often enough.
+  /// Retries after a broken connection, waiting one second longer each time, until the tries are used up.
   private mutating func broken(
     _ reason: String?, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {

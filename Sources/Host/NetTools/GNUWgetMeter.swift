@@ -1,10 +1,10 @@
 import SimBase
 
-/// The figures of GNU's `wget`: rows of dots, one for each kilobyte, sizes and speeds.
+/// Formats the progress output of GNU `wget`: rows with one dot per kilobyte, sizes and speeds.
 ///
 /// Source: GNU Wget 1.21 `src/progress.c`, `src/utils.c`.
 enum GNUWgetMeter {
-  /// The rows for a body that took so long. A very long one has its last rows alone.
+  /// Returns the dot rows for a download. Only the last rows of a very large download are included.
   static func rows(_ count: Int, of size: Int?, in time: Duration) -> String {
     let last = max(0, count - 1) / 51_200
     var text = ""
@@ -22,12 +22,12 @@ enum GNUWgetMeter {
     return text
   }
 
-  /// `763 KB/s`.
+  /// Formats a transfer rate, such as `763 KB/s`.
   static func speed(_ count: Int, in time: Duration) -> String {
     rate(count, in: time, units: [" B/s", " KB/s", " MB/s", " GB/s"])
   }
 
-  /// `70000 (68K)`.
+  /// Formats a content length, such as `70000 (68K)`.
   static func length(_ size: Int) -> String {
     if size < 1_024 { return "\(size)" }
     var (value, unit) = (size * 10 / 1_024, 0)
@@ -39,7 +39,7 @@ enum GNUWgetMeter {
       "\(size) (\(value >= 100 ? "\((value + 5) / 10)" : decimal(Int64(value), places: 1))\(["K", "M", "G", "T"][unit]))"
   }
 
-  /// A span in as few digits as say something: `0`, `0.004`, `0.5`, `2.3`, `15`.
+  /// Formats a duration in seconds with few significant digits: `0`, `0.004`, `0.5`, `2.3`, `15`.
   static func seconds(_ time: Duration) -> String {
     let microseconds = time.nanoseconds / 1_000
     switch microseconds {
@@ -54,20 +54,23 @@ enum GNUWgetMeter {
     }
   }
 
-  /// Three digits and a unit.
+  /// Formats a rate as three digits and a unit.
   private static func rate(_ count: Int, in time: Duration, units: [String]) -> String {
-    // Hundredths of a byte a second, with a microsecond for what took no time.
+    // In hundredths of a byte a second; a zero duration counts as one microsecond.
     var value = min(count, 1 << 33) * 100_000_000 / max(1, Int(time.nanoseconds / 1_000))
     var unit = 0
     while value >= 102_400, unit < 3 {
       value /= 1_024
       unit += 1
     }
-    let digits =
-      value >= 9_995
-      ? "\((value + 50) / 100)"
-      : value >= 1_000
-        ? decimal(Int64(value + 5) / 10, places: 1) : decimal(Int64(value), places: 2)
+    let digits: String
+    if value >= 9_995 {
+      digits = "\((value + 50) / 100)"
+    } else if value >= 1_000 {
+      digits = decimal(Int64(value + 5) / 10, places: 1)
+    } else {
+      digits = decimal(Int64(value), places: 2)
+    }
     return digits + units[unit]
   }
 }

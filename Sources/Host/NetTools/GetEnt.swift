@@ -1,9 +1,9 @@
 import SimBase
 import SimSockets
 
-/// `getent`: looks keys up as the C library does: names of hosts by asking, everything else in `/etc`.
+/// Simulates `getent`, which looks up host names through the resolver and everything else in `/etc`.
 ///
-/// It takes its keys one after the other and ends at the first that nobody knows, with 2.
+/// Keys are looked up in order. The first unknown key ends the program with exit code 2.
 ///
 /// Source: Alpine `main/musl/getent.c`; glibc `nss/getent.c`.
 struct GetEnt: NetProgram {
@@ -68,7 +68,7 @@ struct GetEnt: NetProgram {
     if question.kind == .pointer {
       printHost(question.name, first, &out)
     } else if database == "hosts" {
-      // Alpine's shows the first address alone.
+      // Alpine's getent prints only the first address.
       for address in flavor == .busybox ? [first] : answer.values { printHost(address, question.name, &out) }
     } else {
       for (index, address) in answer.values.enumerated() {
@@ -104,7 +104,7 @@ struct GetEnt: NetProgram {
       .filter { !$0.hasPrefix("#") }
   }
 
-  /// Whether a line has the key for its name or its number.
+  /// Returns whether a line's name or numeric ID equals the key.
   private func isAnswer(_ line: String, to key: String) -> Bool {
     let fields = line.split(omittingEmptySubsequences: false) { ":\t /".contains($0) }.map(String.init)
     if fields.first == key { return true }

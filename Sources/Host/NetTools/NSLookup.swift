@@ -1,12 +1,12 @@
 import SimBase
 import SimSockets
 
-/// `nslookup`: asks the resolver for a name's addresses, or for an address's names, and shows its answers.
+/// Simulates `nslookup`, which looks up the addresses of a name or the names of an address.
 ///
-/// busybox asks for both kinds of addresses at once and shows each answer; bind's asks for the second only after the first,
-/// and keeps silent where there is none.
+/// busybox queries A and AAAA records at once and prints each answer. BIND queries AAAA after A, and prints nothing for
+/// an empty AAAA answer.
 ///
-/// **Differs from Docker:** whichever server is named, the lab's own resolver answers.
+/// **Differs from Docker:** the lab's resolver answers, whichever server is named.
 ///
 /// Source: busybox `networking/nslookup.c`; bind9 `bin/dig/nslookup.c`.
 struct NSLookup: NetProgram {
@@ -32,7 +32,7 @@ struct NSLookup: NetProgram {
       }
     }
     guard let name = operands.first, operands.count < 3 else {
-      // bind's would ask for names on its standard input.
+      // BIND's nslookup would read names from standard input.
       throw flavor == .busybox ? Usage.refusal("nslookup") : Refusal("", code: 0)
     }
     self.flavor = flavor
@@ -67,8 +67,8 @@ struct NSLookup: NetProgram {
     }
     out.print("Server:\t\t\(server)\nAddress:\t\(server):53\n")
     for (question, answer) in zip(questions, answers) {
-      if let fault = answer.rcode {
-        out.print("** server can't find \(question.wireName): \(fault)\n")
+      if let rcode = answer.rcode {
+        out.print("** server can't find \(question.wireName): \(rcode)\n")
       } else {
         out.print("Non-authoritative answer:\n" + answer.lines(question, dot: "").map { $0 + "\n" }.joined())
       }
@@ -86,14 +86,14 @@ struct NSLookup: NetProgram {
     let isPointer = questions[0].kind == .pointer
     if first == .failure { out.print(";; Got SERVFAIL reply from \(server)") }
     if !isPointer { out.print("Server:\t\t\(server)\nAddress:\t\(server)#53\n") }
-    if let fault = first.rcode {
-      out.print("** server can't find \(questions[0].wireName): \(fault)\n")
+    if let rcode = first.rcode {
+      out.print("** server can't find \(questions[0].wireName): \(rcode)\n")
       return out.post(.exit(1))
     }
     let lines = zip(questions, answers).flatMap { $1.lines($0, dot: ".") }
     if !isPointer { out.print("Non-authoritative answer:") }
     out.write((lines.isEmpty ? ["*** Can't find \(name): No answer"] : lines).map { $0 + "\n" }.joined() + "\n")
-    // Only a question for addresses goes without this line.
+    // This line is printed for every query type except A and AAAA.
     if questions[0].kind != .a, questions[0].kind != .aaaa { out.print("Authoritative answers can be found from:\n") }
     out.post(.exit(0))
   }

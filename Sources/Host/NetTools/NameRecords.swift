@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-// How questions to the resolver and its answers read on the wire: what `nslookup` and `dig` share.
+// Formatting of DNS queries and answers, shared by `nslookup` and `dig`.
 
 extension NameQuestion {
-  /// What is asked for under a type, or, without one, for a name or an address.
+  /// Returns the record types to query: `type` if it is given, otherwise PTR for an address and A and AAAA for a name.
   static func records(of name: String, type: String) -> [Kind] {
     switch type {
     case "": IPv4Address(typed: name) != nil ? [.pointer] : [.a, .aaaa]
@@ -15,7 +15,7 @@ extension NameQuestion {
     }
   }
 
-  /// The name as it goes over the wire: an address turned round.
+  /// The name in the DNS query; for a PTR query, the reversed address under `in-addr.arpa`.
   var wireName: String { kind == .pointer ? IPv4Address(typed: name)?.pointerName ?? name : name }
 
   /// The record's type: `A`, `PTR`.
@@ -30,7 +30,7 @@ extension NameQuestion {
 }
 
 extension NameAnswer {
-  /// The fault's code in an answer; nil for one without fault.
+  /// The DNS error code, such as `NXDOMAIN`; nil for a successful answer.
   var rcode: String? {
     switch self {
     case .unknown: "NXDOMAIN"
@@ -39,7 +39,7 @@ extension NameAnswer {
     }
   }
 
-  /// What the records hold, in their order.
+  /// The values of the answer's records, in order.
   var values: [String] {
     switch self {
     case .addresses(let addresses): addresses.map(\.description)
@@ -48,7 +48,7 @@ extension NameAnswer {
     }
   }
 
-  /// The records as `nslookup` shows them, with what the name of a host ends in.
+  /// Formats the records as `nslookup` does. `dot` is appended to host names that lack a trailing dot.
   func lines(_ question: NameQuestion, dot: String) -> [String] {
     let name = question.wireName
     return values.map { value in

@@ -1,28 +1,28 @@
 import SimBase
 import SimSockets
 
-/// The commands that talk over the network: `ping`, `curl`, `nslookup` and the like, each a machine that is stepped.
+/// Simulated network commands such as `ping`, `curl` and `nslookup`, each a state machine.
 ///
-/// They say what the real ones say, after the time that the real ones take, and end with their codes.
+/// They reproduce the output, timing and exit codes of the real tools.
 public enum NetTool {
-  /// Whose tools a machine has: they differ in their words.
+  /// The implementation of the tools that a machine has, which determines their options and messages.
   public enum Flavor: Sendable, Hashable {
     /// busybox's applets, as in Alpine's images.
     case busybox
-    /// The tools of Debian: iputils, bind's, OpenBSD's netcat.
+    /// Debian's tools: iputils, BIND's utilities and OpenBSD netcat.
     case debian
   }
 
-  /// The commands' names, in the order of the alphabet.
+  /// The command names, in alphabetical order.
   public static let names = [
     "ab", "curl", "dig", "getent", "nc", "nslookup", "ping", "redis-cli", "telnet", "traceroute", "wget",
   ]
 
-  /// The `curl` of Alpine 3.22 and of Debian 13.
+  /// The `curl` version in Alpine 3.22 and Debian 13.
   public static let usualCurl = "8.14.1"
 
-  /// The program that these words start; nil where the first names none of these commands. `isTerminal` says whether a
-  /// person reads its standard output, `curl` which version of that there is.
+  /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says whether
+  /// standard output is a terminal, and `curl` is the curl version to report.
   public static func program(
     for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = usualCurl
   ) -> (any NetProgram)? {
@@ -50,9 +50,9 @@ public enum NetTool {
   }
 }
 
-/// Why a tool does not begin: what it says of its words, and its exit code.
+/// The message and exit code of a tool that exits at startup, usually because of invalid arguments.
 struct Refusal: Error {
-  /// One line or several, the last one without its end.
+  /// The message, of one or more lines, without a final newline.
   var text: String
   var code: Int32 = 1
 
@@ -62,7 +62,7 @@ struct Refusal: Error {
   }
 }
 
-/// A tool whose words were wrong: it says so and ends.
+/// A program that only prints a usage error and exits.
 struct RefusedTool: NetProgram {
   let refusal: Refusal
   var nextDeadline: Instant? { nil }

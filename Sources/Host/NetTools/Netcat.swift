@@ -1,11 +1,11 @@
 import SimBase
 import SimSockets
 
-/// `nc`: connects to a port, carries standard input there and what comes back to standard output; or, with `-z`, only looks
-/// whether somebody listens.
+/// Simulates `nc`, which connects to a port and relays standard input and output. With `-z` it only checks whether the
+/// port is open.
 ///
-/// busybox's ends when both sides have ended, OpenBSD's when the other side has. `-w` limits the connecting, and then every
-/// silence.
+/// busybox `nc` exits when both sides have closed, OpenBSD's when the peer has. `-w` is the connect timeout and then the
+/// idle timeout.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct Netcat: NetProgram {
@@ -16,22 +16,22 @@ struct Netcat: NetProgram {
   private let patience: Duration?
   private let isScan: Bool
   private let verbosity: Int
-  /// Whether the end of standard input is told to the other side.
+  /// Whether the connection is half-closed at the end of standard input.
   private let tellsEnd: Bool
 
   private var address: IPv4Address?
-  /// The place of the port that is tried, and the number of its connection.
+  /// The index in `ports` of the current port, which is also its socket number.
   private var index = 0
   private var isUp = false
   private var hasSucceeded = false
   private var deadline: Instant?
-  /// busybox lets two silences go by.
+  /// The number of idle timeouts so far; busybox exits at the second.
   private var silences = 0
   private var early: [UInt8] = []
   private var isInputOver = false
   private var isPeerOver = false
 
-  /// The `nc` of these words: one that connects, or with `-l` one that listens.
+  /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
   static func program(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) -> any NetProgram {
     let options: ToolOptions
     do throws(ToolOptions.Fault) {
@@ -106,7 +106,7 @@ struct Netcat: NetProgram {
       out.post(.write(.output, bytes))
       listen(from: now)
     case .finished(.own(index)), .reset(.own(index)):
-      // A datagram that nobody takes comes back.
+      // In a UDP scan, this means that the port is unreachable.
       if isScan { return failed(ToolFault.connect(.refused, flavor), now, &out) }
       isPeerOver = true
       endIfOver(&out)
@@ -127,7 +127,7 @@ struct Netcat: NetProgram {
 
   private mutating func connected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if isScan, transport == .udp {
-      // Nothing is known of a port until something was sent there.
+      // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
       deadline = now + (patience ?? .milliseconds(20))
       return
@@ -171,7 +171,7 @@ struct Netcat: NetProgram {
     next(now, &out)
   }
 
-  /// Goes on to the next port of a range, or ends.
+  /// Tries the next port of the range, or exits if none is left.
   private mutating func next(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     index += 1
     if index < ports.count { return dial(now, &out) }
@@ -195,7 +195,7 @@ struct Netcat: NetProgram {
     next(now, &out)
   }
 
-  // MARK: Carrying
+  // MARK: Relaying data
 
   private mutating func listen(from now: Instant) { deadline = patience.map { now + $0 } }
 
@@ -223,7 +223,7 @@ struct Netcat: NetProgram {
     return "\(host) (\(address))"
   }
 
-  /// A port's name, where the machine has a list of them.
+  /// Returns a port's service name from `/etc/services`, or `*` if it has none.
   private func service(_ port: UInt16, _ place: NetPlace) -> String {
     let lines = String(decoding: place.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
     let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }

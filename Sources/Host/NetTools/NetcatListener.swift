@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// `nc -l`: waits on a port for somebody, and then carries standard input there and what comes to standard output.
+/// Simulates `nc -l`, which accepts a connection and relays standard input and output.
 ///
-/// It takes one connection, and with `-k` one after the other; who comes meanwhile waits. busybox's ends when both sides have
-/// ended, OpenBSD's when the other side has.
+/// It serves one connection, or with `-k` one after another; other clients wait. busybox `nc` exits when both sides have
+/// closed, OpenBSD's when the peer has.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct NetcatListener: NetProgram {
@@ -12,10 +12,10 @@ struct NetcatListener: NetProgram {
   let openPort: ListeningPort?
   private let isLasting: Bool
   private let isVerbose: Bool
-  /// Whether the end of standard input is told to the other side.
+  /// Whether the connection is half-closed at the end of standard input.
   private let tellsEnd: Bool
 
-  /// Who is connected, the one that is served first, with what they have sent.
+  /// The connected clients with their unread data. The first is being served.
   private var peers: [Peer] = []
   private var input: [UInt8] = []
   private var isInputOver = false
@@ -27,7 +27,7 @@ struct NetcatListener: NetProgram {
     var isOver = false
   }
 
-  /// A port that nobody can know: where busybox's is told none with `-p`, its kernel picks one.
+  /// The stand-in for the ephemeral port that busybox `nc` listens on without `-p`.
   private static let picked: UInt16 = 40_961
 
   init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(Refusal) {
@@ -75,7 +75,7 @@ struct NetcatListener: NetProgram {
     if let index = peers.firstIndex(where: { $0.socket == socket }) { body(&peers[index]) }
   }
 
-  /// Turns to the first of those who wait.
+  /// Starts serving the first waiting client.
   private mutating func serve(_ out: inout Outbox<NetOrder>) {
     guard let peer = peers.first else { return }
     if isVerbose {

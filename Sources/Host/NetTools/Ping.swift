@@ -1,12 +1,12 @@
 import SimBase
 import SimSockets
 
-/// `ping`: asks an address again and again whether it is there.
+/// Simulates `ping`, which sends ICMP echo requests to a host.
 ///
-/// It waits for its host's address; then it sends one ping an interval, and ends when it has all its answers, when the
-/// time after its last ping is over, at its deadline (`-w`), or at ^C; its account comes last in each case.
+/// It resolves the host and then sends one request per interval. It prints statistics and exits when all replies have
+/// arrived, when the wait after the last request times out, at the deadline (`-w`), or on ^C.
 ///
-/// **Differs from Docker:** the life that is left in an answer is always 64.
+/// **Differs from Docker:** the TTL of a reply is always 64.
 ///
 /// Source: busybox `networking/ping.c`; iputils `ping/ping_common.c`.
 struct Ping: NetProgram {
@@ -25,10 +25,10 @@ struct Ping: NetProgram {
   private var account = PingAccount()
   /// When the next ping goes out; nil when all are sent.
   private var nextPing: Instant?
-  /// When it no longer waits for what is missing.
+  /// The time at which `ping` stops waiting for missing replies.
   private var lastMoment: Instant?
   private var deadline: Instant?
-  /// Who answers, by name: iputils asks for it at the first answer, and its lines wait meanwhile.
+  /// The host name of the responder. iputils looks it up at the first reply, and buffers output until then.
   private var peer: String?
   private var heldLines: [String] = []
 
@@ -48,14 +48,14 @@ struct Ping: NetProgram {
     self.host = host
     let numbers = try Ping.numbers(options, flavor: flavor)
     (count, size, hops) = (numbers.count.flatMap { $0 > 0 ? $0 : nil }, numbers.size ?? 56, numbers.hops ?? 64)
-    // Without a pause it sends a hundred a second, and never more than a thousand.
+    // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
     let pause = try Ping.span(options["i"], flavor: flavor) ?? .seconds(1)
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
     patience = try Ping.span(options["W"], flavor: flavor) ?? .seconds(10)
     span = try Ping.span(options["w"], flavor: flavor)
     isQuiet = options.has("q")
     source = options["I"]
-    // iputils asks for no names where it was given none.
+    // iputils does no reverse lookup if the host was given as an address.
     if flavor == .busybox || options.has("n") || IPv4Address(typed: host) != nil { peer = "" }
   }
 
@@ -102,7 +102,7 @@ struct Ping: NetProgram {
     goOn(now, &out)
   }
 
-  /// Sends what is due, or ends.
+  /// Sends the next echo request if it is due, or exits if a deadline has passed.
   private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let address else { return }
     if let deadline, deadline <= now { return end(&out) }
@@ -111,7 +111,7 @@ struct Ping: NetProgram {
     account.sent(at: now)
     out.post(.echo(account.sent, to: address, hops: hops, size: size))
     nextPing = now + interval
-    // With a deadline iputils goes on until it has as many answers as it was told to get.
+    // With a deadline, iputils keeps sending until it has received `count` replies.
     guard let count, account.sent >= count, flavor == .busybox || deadline == nil else { return }
     nextPing = nil
     let reply = account.longest * 2
@@ -126,7 +126,7 @@ struct Ping: NetProgram {
     _ out: inout Outbox<NetOrder>
   ) {
     if isExpired {
-      // busybox does not know such an answer for its own.
+      // busybox ignores ICMP time-exceeded messages.
       if flavor == .busybox { return }
       account.errors += 1
       if !isQuiet { out.print("From \(from) icmp_seq=\(number) Time to live exceeded") }
@@ -138,7 +138,7 @@ struct Ping: NetProgram {
   }
 
   private mutating func tell(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetOrder>) {
-    // The time stands in the ping itself, if it is long enough.
+    // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
       let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
       return out.print("\(size + 8) bytes from \(from): seq=\(number - 1) ttl=64\(time)")
@@ -153,7 +153,7 @@ struct Ping: NetProgram {
     out.print("\(size + 8) bytes from \(peer.isEmpty ? "\(from)" : "\(peer) (\(from))"): \(line)")
   }
 
-  /// Takes the name of who answers, and says what waited for it.
+  /// Handles the reverse lookup of the responder and prints the buffered reply lines.
   private mutating func name(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     sayHeldLines(&out)

@@ -1,10 +1,10 @@
 import SimBase
 
-/// What a `ping` knows at its end: how many went out and came back, and how long they took.
+/// The packet counts and round-trip times of a `ping` run.
 struct PingAccount {
   private(set) var sent = 0
   private(set) var received = 0
-  /// Answers of others on the way.
+  /// The number of ICMP errors from routers on the path.
   var errors = 0
   private(set) var longest = Duration.zero
   private var shortest = Duration.zero
@@ -29,7 +29,7 @@ struct PingAccount {
     squares &+= microseconds &* microseconds
   }
 
-  /// The account as it is printed, with the empty line before it.
+  /// Formats the final statistics, including the empty line before them.
   func text(of host: String, flavor: NetTool.Flavor, isTimed: Bool) -> String {
     let average = Duration.microseconds(received == 0 ? 0 : sum / Int64(received))
     let head = "\n--- \(host) ping statistics ---\n\(sent) packets transmitted, "
@@ -41,9 +41,9 @@ struct PingAccount {
       return head + "\(received) packets received, \(loss)% packet loss\n"
         + (hasFigures ? "round-trip min/avg/max = \(figures) ms\n" : "")
     case .debian:
-      let faults = errors > 0 ? "+\(errors) errors, " : ""
+      let errorText = errors > 0 ? "+\(errors) errors, " : ""
       let time = (last - (first ?? last)).milliseconds
-      return head + "\(received) received, \(faults)\(lossText)% packet loss, time \(time)ms\n"
+      return head + "\(received) received, \(errorText)\(lossText)% packet loss, time \(time)ms\n"
         + (hasFigures ? "rtt min/avg/max/mdev = \(figures)/\(deviation.millisecondsText) ms\n" : "\n")
     }
   }
@@ -69,7 +69,7 @@ struct PingAccount {
     return .microseconds(squareRoot(variance))
   }
 
-  /// A round trip as iputils prints it: the longer it took, the fewer decimals.
+  /// Formats a round-trip time as iputils does, with fewer decimals for longer times.
   static func shortText(_ trip: Duration) -> String {
     let microseconds = trip.nanoseconds / 1_000
     return switch microseconds {

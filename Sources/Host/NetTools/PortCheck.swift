@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// `pg_isready -h db` and `mysqladmin ping -h db`: whether a database on another machine takes connections.
+/// Simulates `pg_isready -h db` and `mysqladmin ping -h db`, which check whether a database accepts connections.
 ///
 /// Source: PostgreSQL `src/bin/scripts/pg_isready.c`; MySQL `client/mysqladmin.cc`.
 struct PortCheck: NetProgram {
@@ -19,7 +19,7 @@ struct PortCheck: NetProgram {
     isQuiet = words.contains("-q") || words.contains("--quiet")
   }
 
-  /// The host that the words of such a command name; nil if none.
+  /// Returns the host given with `-h` or `--host`, or nil if there is none.
   static func host(_ words: some Collection<String>) -> String? { value(["--host", "-h"], words) }
 
   private static func value(_ names: [String], _ words: some Collection<String>) -> String? {

@@ -1,12 +1,12 @@
 import SimBase
 import SimSockets
 
-/// `redis-cli`: gives a Redis server the command of its words, or, without one, each line of its standard input, and shows
-/// the replies: to a person with their types, to a script bare.
+/// Simulates `redis-cli`, which sends the command in its arguments, or else each line of standard input, to a Redis
+/// server. Replies are formatted with their types on a terminal, and raw otherwise.
 ///
-/// A command waits for the reply to the one before. A subscription, like `MONITOR`, goes on until it is ended.
+/// Each command waits for the previous reply. A subscription or `MONITOR` runs until it is interrupted.
 ///
-/// **Differs from Docker:** a line is not edited, and there are no hints.
+/// **Differs from Docker:** there is no line editing, and there are no hints.
 ///
 /// Source: Redis `src/redis-cli.c`.
 struct RedisClient: NetProgram {
@@ -17,10 +17,10 @@ struct RedisClient: NetProgram {
   private let isShown: Bool
   private let isTerminal: Bool
 
-  /// How long it waits between one time and the next.
+  /// The interval between repetitions of the command (`-i`).
   private var pause: Duration? { isInteractive ? nil : options["i"].flatMap { Duration(seconds: $0) } }
 
-  /// The commands that are to be given; greetings are those that `-a` and `-n` stand for, which say nothing.
+  /// The commands to send. The first `greetings` are the `AUTH` and `SELECT` for `-a` and `-n`, which print nothing.
   private var queue: [[[UInt8]]] = []
   private var greetings = 0
   private var isWaiting = false
@@ -33,7 +33,7 @@ struct RedisClient: NetProgram {
   private var line: [UInt8] = []
   private var isInputOver = false
   private var database = 0
-  /// When the command is given again, with `-i`.
+  /// The time of the next repetition, with `-i`.
   private var wake: Instant?
 
   init(_ words: ArraySlice<String>, isTerminal: Bool) throws(Refusal) {
@@ -59,7 +59,7 @@ struct RedisClient: NetProgram {
     isInteractive = options.operands.isEmpty
     isShown = options.has("no-raw") || (isTerminal && !options.has("raw"))
     if !isInteractive {
-      // Each time the same, and a bound, as every reply is an event.
+      // The repeat count is capped, because every reply is a simulation event.
       let times = min(max(1, Int(options["r"] ?? "1") ?? 1), 1_000_000)
       queue = Array(repeating: options.operands.map { Array($0.utf8) }, count: times)
     }
@@ -127,7 +127,7 @@ struct RedisClient: NetProgram {
   private mutating func refuse(_ reason: String, _ out: inout Outbox<NetOrder>) {
     out.complain("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
-    // It tries again for the next line.
+    // In interactive mode, the next line triggers a new connection attempt.
     isGone = true
     connection += 1
     queue = []
@@ -207,7 +207,7 @@ struct RedisClient: NetProgram {
     }
   }
 
-  /// Takes the words of a line, which are nil where a quote is left open.
+  /// Handles the arguments of one input line; nil means that the line has an unclosed quote.
   private mutating func take(_ words: [[UInt8]]?, _ out: inout Outbox<NetOrder>) {
     guard let words else {
       out.print("Invalid argument(s)")
@@ -227,7 +227,7 @@ struct RedisClient: NetProgram {
   private mutating func endInput(_ out: inout Outbox<NetOrder>) {
     if isInputOver { return }
     if !isInteractive {
-      // With -x the last word comes from standard input.
+      // With -x, the last argument is read from standard input.
       guard options.has("x") else { return }
       for index in queue.indices.dropFirst(greetings) { queue[index].append(line) }
       return connect(&out)

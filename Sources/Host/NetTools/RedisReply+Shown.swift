@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisReply {
-  /// The reply as it is shown to a person: `(integer) 1`, `1) "a"`. `lead` stands before every line but the first.
+  /// Formats the reply for a terminal: `(integer) 1`, `1) "a"`. `lead` prefixes every line but the first.
   func shown(lead: String = "") -> String {
     switch self {
     case .status(let text): return text + "\n"
@@ -20,7 +20,7 @@ extension RedisReply {
     }
   }
 
-  /// The reply as a script reads it: nothing but what it holds, a line for each part.
+  /// The reply as `redis-cli --raw` prints it: bare values, one line for each array element.
   var raw: [UInt8] {
     switch self {
     case .status(let text): Array(text.utf8)
@@ -32,7 +32,7 @@ extension RedisReply {
     }
   }
 
-  /// Bytes in quotes, those that are no ASCII as `\xc3`.
+  /// Quotes bytes, escaping non-printable ones like `\xc3`.
   ///
   /// Source: Redis `src/sds.c` (`sdscatrepr`).
   private static func quoted(_ bytes: [UInt8]) -> String {

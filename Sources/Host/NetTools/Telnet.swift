@@ -1,9 +1,9 @@
 import SimBase
 import SimSockets
 
-/// `telnet`: speaks with a port by hand. It ends when the other side does, busybox's also with its standard input.
+/// Simulates `telnet`. It exits when the peer closes the connection or standard input ends.
 ///
-/// **Differs from Docker:** the options that two telnets agree on are left out.
+/// **Differs from Docker:** there is no Telnet option negotiation.
 ///
 /// Source: busybox `networking/telnet.c`; GNU inetutils `telnet/commands.c`.
 struct Telnet: NetProgram {
@@ -86,14 +86,14 @@ struct Telnet: NetProgram {
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 
-  /// Sends what was typed; the Enter key is CR and LF. Source: RFC 1123, 3.3.1.
+  /// Sends input, with each line ending as CR LF. Source: RFC 1123, 3.3.1.
   private func send(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
     if bytes.isEmpty { return }
     out.post(.send(.own(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
   }
 
   private func end(_ code: Int32, _ out: inout Outbox<NetOrder>) {
-    // Where nobody watches, busybox's first line is still in its buffer.
+    // Without a terminal, busybox's first line stays buffered until exit.
     if flavor == .busybox, !isTerminal { out.print("Connected to \(host)") }
     out.post(.exit(code))
   }

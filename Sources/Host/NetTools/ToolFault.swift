@@ -1,14 +1,14 @@
 import SimBase
 import SimSockets
 
-/// What tools say of hosts that they cannot reach: the words of busybox's and of C's library.
+/// The error messages of busybox and the C library for failed lookups and connections.
 enum ToolFault {
-  /// Of a name without an address: `bad address 'who'`, `who: Name or service not known`.
+  /// Returns the message for an unresolvable host: `bad address 'db'` or `db: Name or service not known`.
   static func badHost(_ host: String, _ answer: NameAnswer, _ flavor: NetTool.Flavor) -> String {
     flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookup(answer))"
   }
 
-  /// Why a name has no address. Source: glibc `gai_strerror`.
+  /// Returns the message for a failed name lookup. Source: glibc `gai_strerror`.
   static func lookup(_ answer: NameAnswer) -> String {
     switch answer {
     case .unknown, .addresses, .names: "Name or service not known"
@@ -17,7 +17,7 @@ enum ToolFault {
     }
   }
 
-  /// Why a connection came to nothing. Source: `strerror` of musl, and of glibc for Debian's tools.
+  /// Returns the message for a failed connection. Source: `strerror` of musl, and of glibc for Debian's tools.
   static func connect(_ failure: ConnectFailure, _ flavor: NetTool.Flavor) -> String {
     switch failure {
     case .refused: "Connection refused"

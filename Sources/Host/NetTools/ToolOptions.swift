@@ -1,13 +1,13 @@
 import SimBase
 
-/// A command's words, taken apart as `getopt_long` does.
+/// Command-line arguments, parsed as `getopt_long` does.
 struct ToolOptions {
-  /// What is wrong with an option. It is named as it was typed, without its dashes.
+  /// An unknown option or a missing value. The option is named as it was typed, without its dashes.
   enum Fault: Error, Equatable {
     case unknown(String)
     case missing(String)
 
-    /// The line of getopt: `invalid option -- 'z'`.
+    /// The message that getopt prints, such as `invalid option -- 'z'`.
     var text: String {
       switch self {
       case .unknown(let name): name.count == 1 ? "invalid option -- '\(name)'" : "unrecognized option '--\(name)'"
@@ -17,19 +17,19 @@ struct ToolOptions {
     }
   }
 
-  /// One option, under its short name where it has one.
+  /// One parsed option, under its short name if it has one.
   struct Given: Equatable {
     var name: String
     var value: String
   }
 
-  /// The options in their order.
+  /// The options in command-line order.
   var given: [Given] = []
-  /// The words that are no options.
+  /// The arguments that are not options.
   private(set) var operands: [String] = []
 
-  /// Takes words apart. `short` is getopt's form, a colon after each letter that takes a value; `long` gives for each long
-  /// name the short one, with its colon. Where `stops`, the first word that is no option ends them all.
+  /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each long
+  /// name to its short name and colon. With `stops`, the first operand ends option parsing.
   init(
     _ words: ArraySlice<String>, short: String, long: Table<String, String> = [:], stops: Bool = false
   ) throws(Fault) {
@@ -68,7 +68,7 @@ struct ToolOptions {
   /// Every value of an option, in order.
   func all(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
 
-  /// Letters behind one dash: `-qc3` is `-q -c 3`.
+  /// Parses a group of short options: `-qc3` is `-q -c 3`.
   private mutating func takeLetters(
     _ letters: Substring, short: String, rest: inout ArraySlice<String>
   ) throws(Fault) {

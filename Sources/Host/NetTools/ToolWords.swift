@@ -1,21 +1,21 @@
 import SimBase
 import SimSockets
 
-// What every tool does with its words and its output.
+// Argument parsing and output helpers that all network tools share.
 
 extension Outbox<NetOrder> {
-  /// Writes a text on standard output as it is.
+  /// Writes text to standard output, without adding a newline.
   mutating func write(_ text: String) { if !text.isEmpty { post(.write(.output, Array(text.utf8))) } }
   /// Writes a line on standard output.
   mutating func print(_ line: String) { write(line + "\n") }
   /// Writes a line on standard error.
   mutating func complain(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
-  /// Ends as a program does that a signal kills, which is how a shell tells it.
+  /// Exits with 128 plus the signal number, which is how a shell reports death by signal.
   mutating func die(of signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }
 
 extension IPv4Address {
-  /// The address that a typed host is by itself, so that nobody need be asked. The lab has no IPv6 but its loopback.
+  /// Parses a host that is an address literal and needs no DNS lookup. The only IPv6 address in a lab is loopback.
   init?(typed host: String) {
     if host == "::1" || host == "[::1]" {
       self = .loopback
@@ -24,12 +24,12 @@ extension IPv4Address {
     }
   }
 
-  /// The name under which an address is asked for in the DNS: `2.1.0.10.in-addr.arpa`.
+  /// The name for a reverse DNS lookup, such as `2.1.0.10.in-addr.arpa`.
   var pointerName: String { octets.reversed().map(String.init).joined(separator: ".") + ".in-addr.arpa" }
 }
 
 extension Duration {
-  /// A span as tools take it, in seconds with or without a fraction: `2`, `0.25`.
+  /// Parses a duration in seconds, with an optional fraction: `2`, `0.25`.
   init?(seconds text: String) {
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
     let fraction = parts.count > 1 ? parts[1].prefix(9) : ""
@@ -41,13 +41,13 @@ extension Duration {
     self = .seconds(seconds) + .nanoseconds(nanoseconds)
   }
 
-  /// The span in milliseconds with three decimals, cut: `0.052`.
+  /// The duration in milliseconds, truncated to three decimals: `0.052`.
   var millisecondsText: String { decimal(nanoseconds / 1_000, places: 3) }
-  /// The span in seconds with six decimals, cut: `0.001250`.
+  /// The duration in seconds, truncated to six decimals: `0.001250`.
   var secondsText: String { decimal(nanoseconds / 1_000, places: 6) }
 }
 
-/// A number of the smallest unit as a decimal one: 1250 with three places is `1.250`.
+/// Formats a fixed-point integer as a decimal: 1250 with three places is `1.250`.
 func decimal(_ number: Int64, places: Int) -> String {
   let digits = String(number.magnitude)
   let filled = String(repeating: "0", count: max(0, places + 1 - digits.count)) + digits
@@ -55,7 +55,7 @@ func decimal(_ number: Int64, places: Int) -> String {
   return (number < 0 ? "-" : "") + whole + (places > 0 ? "." + fraction : "")
 }
 
-/// The whole part of a number's square root; zero for a negative one.
+/// Returns the integer square root, or zero for a negative number.
 func squareRoot(_ number: Int64) -> Int64 {
   var root: Int64 = 0
   var bit: Int64 = 1 << 31
@@ -68,6 +68,6 @@ func squareRoot(_ number: Int64) -> Int64 {
 }
 
 extension StringProtocol {
-  /// The text with blanks on its left up to `width` characters.
+  /// Pads the text with spaces on the left, up to `width` characters.
   func indented(to width: Int) -> String { String(repeating: " ", count: Swift.max(0, width - count)) + self }
 }

@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// `traceroute`: finds the routers on the way to a host, by pings that live for one hop, two, and so on.
+/// Simulates `traceroute`, which finds the routers on the path to a host by sending probes with increasing TTL.
 ///
-/// Each hop has three probes. busybox's sends one after the other, Debian's has sixteen under way. A hop's line is written
-/// when it has all its answers or has waited long enough; the one where the host itself answers is the last.
+/// Each hop gets three probes. busybox sends one at a time; Debian's has sixteen in flight. A hop is printed when all its
+/// probes are answered or timed out. The trace ends at the hop where the host itself answers.
 ///
 /// Source: busybox `networking/traceroute.c`; Debian `traceroute`.
 struct Traceroute: NetProgram {
@@ -25,7 +25,7 @@ struct Traceroute: NetProgram {
 
   private var address: IPv4Address?
   private var probes: [Probe] = []
-  /// How many hops are written.
+  /// The number of hops printed so far.
   private var written = 0
   private var names: Table<IPv4Address, String> = [:]
   private var isAsking = false
@@ -73,9 +73,9 @@ struct Traceroute: NetProgram {
       } else if case .addresses(let all) = answer, let first = all.first {
         begin(first, &out)
       } else {
-        let fault = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
+        let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.complain(
-          flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolFault.badHost(host, answer, flavor) + fault)
+          flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolFault.badHost(host, answer, flavor) + hint)
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:
@@ -95,7 +95,7 @@ struct Traceroute: NetProgram {
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
-  /// Writes the hops that are complete, and sends what may be sent.
+  /// Prints the completed hops and sends as many probes as the window allows.
   private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let address else { return }
     while probes.count >= (written + 1) * probesAHop {
@@ -117,9 +117,9 @@ struct Traceroute: NetProgram {
     }
   }
 
-  /// ` 1  gateway (10.0.1.1)  0.052 ms  0.034 ms  *`: an address is named where it is not the one before.
+  /// Formats a hop like ` 1  gateway (10.0.1.1)  0.052 ms  0.034 ms  *`. An address is repeated only if it changes.
   private func line(_ hop: [Probe]) -> String {
-    // busybox keeps everything apart by two blanks, Debian's only the times.
+    // busybox separates all fields with two spaces; Debian's does so only for the times.
     let gap = flavor == .busybox ? "  " : " "
     var text = String(written).indented(to: 2) + (flavor == .busybox ? "" : " ")
     var last: IPv4Address?

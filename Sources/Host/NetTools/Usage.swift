@@ -1,8 +1,8 @@
-/// What busybox says to somebody who uses an applet in a way that it does not know.
+/// The usage messages that busybox prints for invalid arguments.
 enum Usage {
-  /// The refusal: the fault, if one can be named, busybox's name and how the applet is used.
-  static func refusal(_ applet: String, _ fault: ToolOptions.Fault? = nil) -> Refusal {
-    let reason = fault.map { "\(applet): \($0.text)\n" } ?? ""
+  /// Returns the usage error: the option error if there is one, the BusyBox banner and the applet's help text.
+  static func refusal(_ applet: String, _ optionError: ToolOptions.Fault? = nil) -> Refusal {
+    let reason = optionError.map { "\(applet): \($0.text)\n" } ?? ""
     return Refusal("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(text(of: applet))")
   }
 

@@ -1,19 +1,19 @@
 import SimBase
 
-/// The parts of a URL that a client needs: `http://user:word@host:80/path?query`.
+/// The parts of a URL that an HTTP client needs: `http://user:password@host:80/path?query`.
 struct WebURL: Equatable {
-  /// `http`, in lower case; empty where the text names none.
+  /// The scheme in lower case; empty if the URL has none.
   var scheme: String
-  /// `user:word`, or nothing.
+  /// The `user:password` part, if present.
   var credentials: String?
-  /// The host as it was typed, `[::1]` with its brackets.
+  /// The host as it was typed, including the brackets of `[::1]`.
   var host: String
   /// The port as it was typed; nil where there is none.
   var portText: String?
-  /// Everything from the first slash on, without what follows a `#`; at least `/`.
+  /// The path and query, without the fragment; at least `/`.
   var target: String
 
-  /// Takes a URL apart. It is for each tool to say what is wrong with a part.
+  /// Splits a URL into its parts without validating them, because each tool reports errors differently.
   init(_ text: String) {
     var rest = Substring(text)
     scheme = ""
@@ -39,12 +39,12 @@ struct WebURL: Equatable {
     }
   }
 
-  /// The port; 80 where none is named, nil where it is no number that a port can have.
+  /// The port: 80 if none is given, nil if it is not a valid port number.
   var port: UInt16? { portText.map { $0.isEmpty ? 80 : UInt16($0) } ?? 80 }
-  /// The host with the port as it was typed: what `Host:` says.
+  /// The host and port as they were typed, for the `Host:` header.
   var authority: String { host + (portText.map { ":" + $0 } ?? "") }
 
-  /// Where a `Location:` leads from here.
+  /// Resolves a `Location:` header against this URL.
   func following(_ location: String) -> WebURL {
     if location.includes("://") { return WebURL(location) }
     var next = self

@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// busybox's `wget`: fetches one URL after the other, each over a connection of its own, into a file or to standard output.
+/// Simulates busybox `wget`, which fetches URLs in order, each on a new connection, to a file or standard output.
 ///
-/// For each URL it finds the address, connects, sends its request, and reads; a redirection begins again at the first step.
-/// Every failure ends it at once. Each step has `-T` seconds, or 900: what a step's peer sends begins the count anew.
+/// For each URL it resolves the host, connects, sends the request and reads the response; a redirect starts over. Any
+/// failure ends the program. The timeout is `-T` seconds, 900 by default, and restarts whenever data arrives.
 ///
 /// Source: busybox `networking/wget.c`.
 struct Wget: NetProgram {
@@ -17,7 +17,7 @@ struct Wget: NetProgram {
   private var reader = WebMessageReader(isAnswer: true)
   private var redirections = 0
   private var meter = WgetMeter()
-  /// What goes into the file; what goes to standard output is not kept.
+  /// The body to save to the file. Output to standard output is not buffered.
   private var content: [UInt8] = []
   private var deadline: Instant?
 
@@ -58,7 +58,7 @@ struct Wget: NetProgram {
 
   private mutating func wait(from now: Instant) { deadline = now + options.patience }
 
-  /// Ends with a fault. What has come of a file is kept.
+  /// Exits with an error, saving any partial download.
   private func fail(_ reason: String, _ out: inout Outbox<NetOrder>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
     out.complain("wget: \(reason)")
@@ -74,7 +74,7 @@ struct Wget: NetProgram {
     fileName = options.output ?? (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
   }
 
-  /// Goes to a URL: asks for its host's address, if it is a name.
+  /// Starts fetching a URL, resolving its host first if that is a name.
   private mutating func open(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     self.url = url
     deadline = nil
@@ -93,7 +93,7 @@ struct Wget: NetProgram {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
     if isNew && !options.isQuiet { out.complain("Connecting to \(url.authority) (\(end))") }
-    // The lab has no keys to speak with.
+    // The simulation has no TLS.
     if url.scheme == "https" { return fail("error getting response: Connection reset by peer", &out) }
     connection += 1
     reader = WebMessageReader(isAnswer: true)
@@ -101,7 +101,7 @@ struct Wget: NetProgram {
     wait(from: now)
   }
 
-  /// Takes what was read; false once nothing more is to be read of this answer.
+  /// Handles the next part of a response. Returns false if the rest of the response should not be read.
   private mutating func take(
     _ part: WebMessageReader.Part, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) -> Bool {

@@ -1,15 +1,15 @@
 import SimBase
 
-/// busybox's progress line, as it is written where nobody watches: one line at the end, and one a second until then.
+/// The progress output of busybox `wget` without a terminal: one line a second, and one at the end.
 ///
 /// Source: busybox `libbb/progress.c`.
 struct WgetMeter {
   private let file: String
-  /// How many bytes are to come; nil while nobody knows.
+  /// The expected size in bytes; nil if unknown.
   private let size: Int?
   private let start: Instant
   private var lastSecond: Int64
-  /// How many bytes have come.
+  /// The number of bytes received.
   var count = 0
   /// Whether a body is being read.
   let isRunning: Bool
@@ -20,14 +20,14 @@ struct WgetMeter {
 
   init(file: String, size: Int?, at now: Instant) {
     self.file = String(file[(file.lastIndex(of: "/").map { file.index(after: $0) } ?? file.startIndex)...])
-    // What a server announces may be more than there is in the world.
+    // Cap the size, because a server may announce an absurd `Content-Length`.
     self.size = size.map { min($0, 1 << 40) }
     start = now
     lastSecond = now.nanoseconds / 1_000_000_000
     isRunning = true
   }
 
-  /// A line, if a second has gone by and the end is not reached.
+  /// Returns a progress line if a new second has started and the download is incomplete.
   mutating func update(at now: Instant) -> String? {
     let second = now.nanoseconds / 1_000_000_000
     if second == lastSecond || count >= size ?? .max { return nil }
@@ -35,7 +35,7 @@ struct WgetMeter {
     return line(of: size, at: now)
   }
 
-  /// The line at the end: whatever the size, it is all there. Nil for an empty body.
+  /// Returns the final progress line, which always shows 100%, or nil for an empty body.
   func lastLine(at now: Instant) -> String? { count == 0 ? nil : line(of: count, at: now) }
 
   private func line(of size: Int?, at now: Instant) -> String {
@@ -50,7 +50,7 @@ struct WgetMeter {
     return "\(name) \(bar)\(WgetMeter.short(count))\("\(left / 3_600)".indented(to: 3)):\(clock) ETA"
   }
 
-  /// A number in five characters: `    6`, `12345`, `97.6k`, ` 123M`.
+  /// Formats a byte count in five characters: `    6`, `12345`, `97.6k`, ` 123M`.
   ///
   /// Source: busybox `smart_ulltoa5`.
   private static func short(_ number: Int) -> String {

@@ -1,19 +1,19 @@
 import SimBase
 
-/// What a `wget` is told, busybox's or GNU's: most of their options are the same, their words about wrong ones are not.
+/// The parsed options of busybox or GNU `wget`. Most options are the same in both, but the error messages differ.
 struct WgetOptions {
   let urls: [String]
-  /// Where everything goes, `-` for standard output; nil where each URL names its file.
+  /// The output file (`-O`), with `-` for standard output; nil if each file is named after its URL.
   let output: String?
   let folder: String?
-  /// How long it waits for the other side.
+  /// The network timeout (`-T`).
   let patience: Duration
-  /// Whether a time was given, which then counts for GNU's connecting too.
+  /// Whether a timeout was given, in which case GNU `wget` also applies it to connecting.
   let isTimed: Bool
-  /// How often GNU's tries; zero for ever.
+  /// The maximum number of attempts by GNU `wget`; zero means unlimited.
   let tries: Int
   let isQuiet: Bool
-  /// Whether GNU's says a line for each file alone.
+  /// Whether GNU `wget` prints only one line for each file (`-nv`).
   let isBrief: Bool
   let isSpider: Bool
   let showsAnswer: Bool
@@ -30,7 +30,7 @@ struct WgetOptions {
     folder = options["P"]
     isTimed = options.has("T")
     isQuiet = options.has("q")
-    // `-nv` and its kin are two letters.
+    // `-nv` and similar options are parsed as `-n` with a value.
     isBrief = !isQuiet && (options.has("no-verbose") || options.all("n").contains { $0.hasPrefix("v") })
     isSpider = options.has("spider")
     showsAnswer = options.has("S")
@@ -51,7 +51,7 @@ struct WgetOptions {
     self.tries = tries
   }
 
-  // MARK: Words
+  // MARK: Parsing
 
   private static func read(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(Refusal) -> ToolOptions {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
@@ -92,7 +92,7 @@ struct WgetOptions {
 
   // MARK: The request
 
-  /// The request for a URL, as it is sent. A header that was given takes the place of its own.
+  /// Builds the HTTP request for a URL. A `--header` replaces the default header of the same name.
   func request(_ url: WebURL) -> [UInt8] {
     var lines = ["Host: \(url.authority)", "User-Agent: \(agent)"]
     lines +=
@@ -101,16 +101,18 @@ struct WgetOptions {
     if let user = url.credentials { lines.append("Authorization: Basic \(Base64.text(Array(user.utf8)))") }
     let form = ["Content-Type: application/x-www-form-urlencoded", "Content-Length: \(post?.utf8.count ?? 0)"]
     if post != nil, flavor == .debian { lines += form }
-    func place(of header: String) -> Int? {
+    func headerIndex(of header: String) -> Int? {
       let name = header.prefix { $0 != ":" }.lowercased() + ":"
       return lines.firstIndex { $0.lowercased().hasPrefix(name) }
     }
-    // GNU's puts a header where its own stood, busybox's behind the others.
+    // GNU replaces a default header in its position; busybox appends the new one at the end.
     if flavor == .debian {
-      for header in headers { if let index = place(of: header) { lines[index] = header } else { lines.append(header) } }
+      for header in headers {
+        if let index = headerIndex(of: header) { lines[index] = header } else { lines.append(header) }
+      }
     } else {
       for header in headers where !header.lowercased().hasPrefix("connection:") {
-        if let index = place(of: header) { lines.remove(at: index) }
+        if let index = headerIndex(of: header) { lines.remove(at: index) }
       }
       lines += headers
     }
