@@ -2,30 +2,30 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A command of `docker compose`, declared once.
+/// The declaration of a `docker compose` subcommand: its usage, flags and implementation.
 struct ComposeCommand: Sendable {
   typealias Run = @Sendable (ComposeCall) throws(Failure) -> Void
 
-  /// `up [OPTIONS] [SERVICE...]`.
+  /// The usage line, such as `up [OPTIONS] [SERVICE...]`.
   var use: String
   var short: String
-  /// The least number of arguments.
+  /// The minimum number of arguments.
   var minimum = 0
   var options: [Option] = []
   /// Flags end at the first argument, because the rest is a container's command line.
   var endsFlagsAtArgument = false
-  /// What it does as `docker-compose`, where it looked different then.
+  /// The implementation to use when invoked as `docker-compose`, if version 1.29 printed something different.
   var legacy: Run?
   var run: Run
 
   var name: String { use.cut(" ")?.before ?? use }
 
-  /// Its flags with those that every command has.
+  /// Returns the command's own flags and those that every command has.
   func options(for session: Session) -> [Option] {
     options + [Option("dry-run", nil, .bool, "Execute command in dry run mode")]
   }
 
-  /// What `--help` prints.
+  /// Returns the text that `--help` prints.
   func help(in session: Session) -> String {
     let command = Command(use: use, short: short, options: options(for: session))
     return session.help(on: command, path: "docker compose \(name)")
@@ -33,13 +33,13 @@ struct ComposeCommand: Sendable {
 }
 
 extension Option.Kind {
-  /// A text that may be given several times; commas are part of it.
+  /// A string flag that may be repeated; its value is not split at commas.
   static let texts = Option.Kind.custom("stringArray", .many) { (_, _) throws(FlagTrouble) in }
 }
 
-/// One call of a command: what it was given, where it runs, and the project that it is about.
+/// One invocation of a Compose command, with its flags, arguments, session and project options.
 struct ComposeCall {
-  /// The command's name: `up`.
+  /// The command's name, such as `up`.
   let command: String
   let session: Session
   let flags: Flags
@@ -48,7 +48,7 @@ struct ComposeCall {
   let notices: Notices
   /// How progress is shown.
   let mode: Progress.Mode
-  /// Whether colours are wanted on the standard output.
+  /// Whether standard output is coloured.
   let hasColours: Bool
   var options: ProjectOptions
 
@@ -79,7 +79,7 @@ struct ComposeCall {
 
   var engine: DaemonClient { session.engine() }
 
-  /// Reads the project, with the named services' profiles on and nothing that they do not need.
+  /// Loads the project, enables the profiles of the named services, and drops what those services do not need.
   func project(_ services: [String] = [], options: ProjectOptions? = nil) throws(Failure) -> Project {
     let options = options ?? self.options
     var project = try ProjectLoader(options, session, notices).load()
@@ -87,7 +87,7 @@ struct ComposeCall {
     return options.keepsUnused ? project : project.withoutUnused
   }
 
-  /// The project and its name; with `-p` alone there need be no file, and the project is what is found under that name.
+  /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
   func projectOrName(_ services: [String] = []) throws(Failure) -> (project: Project?, name: String) {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
     do throws(Failure) {
@@ -99,14 +99,14 @@ struct ComposeCall {
     }
   }
 
-  /// The name of the project, for commands that need no more of it.
+  /// Returns the project's name, loading the Compose files only if no flag or variable gives it.
   func projectName() throws(Failure) -> String {
     if let name = options.name, !name.isEmpty { return name }
     if let name = session.host.environment("COMPOSE_PROJECT_NAME"), !name.isEmpty { return name }
     return try project().name
   }
 
-  /// Shows the progress of some work; the last state stands there when it ends, well or not.
+  /// Runs `work` with a progress display. The final state stays on screen whether `work` succeeds or throws.
   func showing<Result>(
     _ title: String = "Running", _ work: (Progress) throws(Failure) -> Result
   ) throws(Failure) -> Result {
@@ -116,9 +116,9 @@ struct ComposeCall {
     return try work(progress)
   }
 
-  /// Whether a switch of the environment is on.
+  /// Returns whether the boolean environment variable `name` is true.
   func isOn(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isOn(name) }
 
-  /// Seconds for a container to end, if somebody gave them.
+  /// The value of `--timeout`, in seconds to wait for a container to stop, or nil if not given.
   var timeout: String? { flags.isSet("timeout") ? flags.text("timeout") : nil }
 }

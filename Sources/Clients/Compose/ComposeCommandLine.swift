@@ -2,33 +2,33 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The built-in `docker compose`: what the plugin prints and asks of an engine, over any engine.
+/// The built-in `docker compose`. It prints the same output and sends the same API requests as the real plugin.
 ///
-/// `Model/` reads the files and makes a `Project` of them, `Engine/` brings containers, networks and volumes to what the
-/// project says, `Output/` shows how that goes, `Commands/` has a file per command. Called as `docker-compose`, the
-/// commands that people knew by that name print what they printed then (`Legacy/`).
+/// `Model/` loads the files into a `Project`, `Engine/` reconciles containers, networks and volumes with the project,
+/// `Output/` shows progress, and `Commands/` has the subcommands. When invoked as `docker-compose`, some commands print
+/// the output of version 1.29 (`Legacy/`).
 ///
 /// **Differs from Docker:** images are built by the engine's own builder, never by BuildKit; no `watch`, `publish`,
-/// `bridge` or files from git; steps that the plugin takes at the same time are shown in the order of their names.
+/// `bridge` or files from git; steps that the plugin runs concurrently are shown in the order of their names.
 /// Source: docker/compose v2.40.3 `cmd/compose/compose.go`.
 public enum ComposeCommandLine {
-  /// The version that the command says it is.
+  /// The Compose version that the command reports.
   public static let version = "2.40.3"
 
   /// How the command was called.
   public enum Form: Sendable {
     /// As `docker compose`.
     case plugin
-    /// As `docker-compose`: in the form of 1.29 where it had one of its own.
+    /// As `docker-compose`, with the output of version 1.29 where that differs.
     case standalone
   }
 
-  /// The command for docker's command line.
+  /// Compose as a plugin of the `docker` CLI.
   public static let plugin = DockerPlugin(name: "compose", summary: "Docker Compose", version: "v" + version) {
     run($0, as: .plugin, in: $1)
   }
 
-  /// Runs a command line (its words without the program's name) and returns its exit status.
+  /// Runs a command line, given without the program name, and returns its exit status.
   public static func run(_ arguments: [String], as form: Form, in host: any CLIHost) -> Int32 {
     run(arguments, as: form, in: Session(host: host, globals: GlobalOptions()))
   }
@@ -85,7 +85,7 @@ public enum ComposeCommandLine {
 }
 
 extension ComposeCommandLine {
-  /// The services that `up` would start of a file, in the file's order and in long forms.
+  /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
   package static func services(of file: String, project: String, in host: any CLIHost) throws(Failure) -> [JSON.Field] {
     let session = Session(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, Notices(session))

@@ -11,7 +11,7 @@ enum ComposeTree {
     Version.command, Borrowed.volumes, Wait.command,
   ]
 
-  /// The flags before a command.
+  /// The flags that precede the subcommand.
   static let globalOptions: [Option] = [
     Option("all-resources", nil, .bool, "Include all resources, even those not used by services"),
     Option(

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Commands that docker has for a container and compose for a service: docker's own do the work.
+/// Compose commands that resolve a service to its containers and then run the matching `docker` command.
 ///
 /// Source: docker/compose `cmd/compose/attach.go`, `commit.go`, `export.go`, `stats.go`, `volumes.go`.
 enum Borrowed {
@@ -59,7 +59,7 @@ enum Borrowed {
 }
 
 extension ComposeCall {
-  /// The flags that were given here, as words for the command that has them, too.
+  /// Returns the flags of this call that the docker `command` also has, as command-line arguments.
   fileprivate func words(for command: Command) -> [String] {
     command.options.filter { flags.isSet($0.name) }.flatMap { option in
       option.isRepeatable

@@ -24,7 +24,7 @@ enum Build {
       Option("with-dependencies", nil, .bool, "Also build dependencies (transitively)"),
     ], legacy: LegacyBuild.run, run: run)
 
-  /// The builder as the flags want it.
+  /// Returns an image builder configured from the command's flags.
   static func building(_ call: ComposeCall, _ project: Project) -> ImageBuilding {
     var building = ImageBuilding(call: call, project: project)
     building.arguments = call.flags.list("build-arg")

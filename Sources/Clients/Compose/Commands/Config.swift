@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose config`: what the files come to, in long forms.
+/// `docker compose config`: prints the merged and resolved Compose files in long syntax.
 ///
 /// Source: docker/compose `cmd/compose/config.go`; compose-spec/compose-go `types/project.go` (`MarshalYAML`).
 enum Config {
@@ -59,7 +59,7 @@ enum Config {
     flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.isOn($0) }
   }
 
-  /// What a flag asks to list; nil where it is the whole file that is wanted.
+  /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
   private static func lines(of project: Project, _ call: ComposeCall) throws(Failure) -> [String]? {
     let flags = call.flags
     if flags.isOn("services") { return try project.names(from: []) }
@@ -92,7 +92,7 @@ enum Config {
     case let other: throw Failure("unsupported format \(other.goQuoted)")
     }
     if call.flags.isOn("quiet") { return }
-    // A dollar would be a variable when this is read again.
+    // Escapes `$`, which would start a variable when the output is loaded again.
     let safe = call.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
     let path = call.flags.text("output")
     if path.isEmpty { return call.session.write(safe) }
@@ -103,10 +103,10 @@ enum Config {
   }
 }
 
-/// A project as a document again.
+/// Converts a loaded project back into a Compose document.
 struct ProjectText {
   let project: Project
-  /// JSON has its sections by name, and `null` where YAML has nothing.
+  /// JSON output sorts the top-level sections by name, and has `null` where YAML omits a field.
   let isJSON: Bool
 
   func document() throws(Failure) -> JSON {
@@ -131,7 +131,7 @@ struct ProjectText {
 }
 
 extension JSON {
-  /// The document with the fields of every object by name.
+  /// The document with the fields of every object sorted by key.
   var inOrder: JSON {
     switch self {
     case .object: .object(sortedFields.map { Field($0.key, $0.value.inOrder) })
@@ -140,7 +140,7 @@ extension JSON {
     }
   }
 
-  /// The document on several lines, as Go's `MarshalIndent` lays it out.
+  /// Returns the document as indented JSON, laid out as Go's `MarshalIndent` does.
   func indentedText(_ margin: String = "") -> String {
     let inner = margin + "  "
     switch self {

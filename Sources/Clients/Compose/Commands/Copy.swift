@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose cp`: docker's own command does it, with containers in the place of services.
+/// `docker compose cp`: replaces the service name with its containers and runs `docker cp`.
 ///
 /// Source: docker/compose `cmd/compose/cp.go`, `pkg/compose/cp.go`.
 enum Copy {
@@ -36,18 +36,18 @@ enum Copy {
     )
     if replicas.isEmpty { throw Failure("no container found for service \(place.before.goQuoted)") }
     try call.showing("Copying") { (progress) throws(Failure) in
-      // What comes out comes of one; what goes in goes to all.
+      // Files are copied out of the first container only, but into all of them.
       let chosen = from == nil ? replicas : Array(replicas.prefix(1))
-      func words(_ replica: Replica) -> String {
+      func progressText(_ replica: Replica) -> String {
         let whole = "\(replica.name):\(place.after)"
         return from == nil ? "copy \(source) to \(whole)" : "copy \(whole) to \(target)"
       }
-      for replica in chosen { progress.event(replica.name, "Copying", text: words(replica)) }
+      for replica in chosen { progress.event(replica.name, "Copying", text: progressText(replica)) }
       for replica in chosen {
         let whole = "\(replica.id):\(place.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
         try call.session.run(ContainerCopy.command, path: "docker cp", ["--quiet"] + ends)
-        progress.event(replica.name, "Copied", .done, text: words(replica))
+        progress.event(replica.name, "Copied", .done, text: progressText(replica))
       }
     }
   }

@@ -24,7 +24,7 @@ enum CreateFlags {
     Option("yes", "y", .bool, "Assume \"yes\" as answer to all prompts and run non-interactively"),
   ]
 
-  /// Puts what the flags say into the project.
+  /// Applies `--build`, `--pull` and `--scale` to the project's services.
   static func apply(_ call: ComposeCall, to project: inout Project) throws(Failure) {
     let flags = call.flags
     if flags.isOn("build"), flags.isOn("no-build") { throw Failure("--build and --no-build are incompatible") }
@@ -53,7 +53,7 @@ enum CreateFlags {
     }
   }
 
-  /// What the flags ask of the containers.
+  /// Returns the options for creating containers that the flags specify.
   static func read(_ call: ComposeCall) -> CreateOptions {
     let flags = call.flags
     let isUp = call.command == "up"
@@ -76,7 +76,7 @@ enum CreateFlags {
   }
 }
 
-/// `docker compose create`: makes containers and starts none.
+/// `docker compose create`: creates containers without starting them.
 enum Create {
   static let command = ComposeCommand(
     use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: CreateFlags.options,

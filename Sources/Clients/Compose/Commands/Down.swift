@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose down`: removes what `up` has made.
+/// `docker compose down`: removes what `up` created.
 ///
 /// Source: docker/compose `cmd/compose/down.go`, `pkg/compose/down.go`, `pkg/compose/image_pruner.go`.
 enum Down {
@@ -30,11 +30,11 @@ enum Down {
   }
 }
 
-/// One `down`, step by step.
+/// Runs the steps of `docker compose down`: removes containers, networks, images and volumes.
 private struct Teardown {
   let call: ComposeCall
   let progress: Progress
-  /// The project of the files, if there are any.
+  /// The project loaded from the Compose files, or nil if only its name is known.
   let file: Project?
   let name: String
 
@@ -111,7 +111,7 @@ private struct Teardown {
     try remove("Volume \(full)", "/volumes/\(pathEscaped(full))", ["force": "1"])
   }
 
-  /// `local` are the images that this project has made, `all` every one that it uses.
+  /// Handles `--rmi`: `local` removes the images that this project built, `all` every image that it uses.
   private func removeImages(of project: Project) throws(Failure) {
     let wish = call.flags.text("rmi")
     if wish.isEmpty { return }

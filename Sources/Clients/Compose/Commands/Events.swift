@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose events`: what happens to a project's containers.
+/// `docker compose events`: streams the events of a project's containers.
 ///
 /// Source: docker/compose `cmd/compose/events.go`, `pkg/compose/events.go`.
 enum Events {
@@ -53,7 +53,7 @@ enum Events {
   }
 }
 
-/// `docker compose wait`: until containers have ended.
+/// `docker compose wait`: blocks until the containers have exited.
 ///
 /// Source: docker/compose `pkg/compose/wait.go`.
 enum Wait {

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose exec`: a command in a service's container; docker's own command does it.
+/// `docker compose exec`: runs a command in a service's container through `docker exec`.
 ///
 /// Source: docker/compose `cmd/compose/exec.go`, `pkg/compose/exec.go`.
 enum Exec {
@@ -29,7 +29,7 @@ enum Exec {
     let replica = try call.engine.replica(
       of: call.arguments[0], in: project.lowercased(), number: Int(flags.int("index")))
     var words: [String] = []
-    // Without a terminal to write on there is none to give.
+    // By default a TTY is allocated only if standard output is a terminal.
     let hasTerminal = flags.isSet("no-tty") ? !flags.isOn("no-tty") : call.session.host.isTerminal(.output)
     if hasTerminal { words.append("--tty") }
     if flags.isOn("interactive") { words.append("--interactive") }

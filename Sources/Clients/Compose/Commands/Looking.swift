@@ -25,7 +25,7 @@ enum Top {
         }
       }
       if rows.isEmpty { return }
-      // The command is the longest: it goes last.
+      // CMD is the widest column, so it goes last.
       if let place = titles.firstIndex(of: "CMD") { titles.append(titles.remove(at: place)) }
       let lines = [titles] + rows.map { row in titles.map { row[$0] ?? "-" } }
       call.session.write(
@@ -58,7 +58,7 @@ enum Port {
     })
 }
 
-/// `docker compose images`: the images that a project's containers are made of.
+/// `docker compose images`: lists the images that a project's containers use.
 ///
 /// Source: docker/compose `cmd/compose/images.go`, `pkg/compose/images.go`.
 enum Images {

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose ls`: the projects of an engine.
+/// `docker compose ls`: lists the Compose projects on an engine.
 ///
 /// Source: docker/compose `cmd/compose/list.go`, `pkg/compose/ls.go`.
 enum Projects {
@@ -47,7 +47,7 @@ enum Projects {
 }
 
 extension ComposeCall {
-  /// Prints rows as `--format` wants them: a table with wide columns, or a list of objects.
+  /// Prints rows as a table or as a JSON array, according to `--format`.
   ///
   /// Source: docker/compose `cmd/formatter/formatter.go`, `pretty.go`.
   func print(_ rows: [[String]], under headers: [String], keys: [String]) throws(Failure) {

@@ -73,7 +73,7 @@ enum Ps {
     let state = try call.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)
     let health = state["Status"].string == "running" ? state["Health"]["Status"].string ?? "" : ""
-    // Docker's own row has most of it.
+    // The row of `docker ps` has most of the fields.
     let row = ContainerList.row(replica.json, isTruncated: isShort, now: call.session.now)
     let fields = row.fields.filter { $0.name != "Platform" && $0.name != "Image" }.map { ($0.name, $0.value) }
     let ports = (replica.json["Ports"].array ?? []).sorted {
@@ -96,7 +96,7 @@ enum Ps {
 }
 
 extension Option {
-  /// The flag, with what the help says of its default.
+  /// Returns the option with `words` appended to its help text in place of the generated default value.
   func stating(_ words: String) -> Option {
     var option = self
     option.usage += " " + words

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose push`: the images that were built here.
+/// `docker compose push`: pushes the images of services that have a `build` section.
 ///
 /// Source: docker/compose `cmd/compose/push.go`, `pkg/compose/push.go`.
 enum Push {

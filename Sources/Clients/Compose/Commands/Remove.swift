@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose rm`: removes containers that do not run.
+/// `docker compose rm`: removes stopped containers.
 ///
 /// Source: docker/compose `pkg/compose/remove.go`.
 enum Remove {
@@ -24,7 +24,7 @@ enum Remove {
     var stopped: [Replica] = []
     for replica in try call.engine.replicas(ReplicaQuery(project: project.name, services: call.arguments))
     where project.services.contains(replica.service) {
-      // The list may be behind.
+      // The container list may be stale, so each container is inspected.
       guard let state = try? call.engine.get("/containers/\(replica.id)/json")["State"] else { continue }
       if state["Running"].bool != true { stopped.append(replica) }
     }

@@ -3,7 +3,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose run`: one container more of a service, for one command.
+/// `docker compose run`: runs a command in a one-off container of a service.
 ///
 /// Source: docker/compose `cmd/compose/run.go`, `pkg/compose/run.go`.
 enum Run {
@@ -60,7 +60,7 @@ enum Run {
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 {
-      // The plugin has an empty text to say about it, and says it.
+      // The real plugin prints an empty error message here.
       call.session.warn("")
       throw Failure("", status: status)
     }
@@ -71,7 +71,7 @@ enum Run {
     return call.session.host.isTerminal(.output) && call.session.host.isTerminal(.input)
   }
 
-  /// What the service depends on is made and started first.
+  /// Creates and starts the services that the one-off container depends on.
   private static func startOthers(_ project: Project, _ call: ComposeCall) throws(Failure) {
     try call.showing { (progress) throws(Failure) in
       var options = CreateOptions()
@@ -83,7 +83,7 @@ enum Run {
     }
   }
 
-  /// The service as the flags want it for this once.
+  /// Returns the service with the overrides from the `run` flags applied.
   private static func changed(_ original: Service, _ call: ComposeCall) throws(Failure) -> Service {
     let flags = call.flags
     var service = original
@@ -138,7 +138,7 @@ enum Run {
     return service
   }
 
-  /// Makes the container and returns its ID.
+  /// Creates the one-off container and returns its ID.
   private static func make(_ service: Service, in project: Project, _ call: ComposeCall) throws(Failure) -> String {
     let flags = call.flags
     var alone = try project.selecting([service.name], reaching: .none).withoutUnused
@@ -159,7 +159,7 @@ enum Run {
       try DependencyWaiting(call: call, project: project, progress: quiet)
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
-    // Nobody may have the same: the hash of what is unique to this call stands for chance.
+    // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
     let slug = SHA256.hex("\(project.name) \(service.name) \(call.session.now.rfc3339Nano) \(call.arguments)")
     let given = flags.text("name")
     let separator = project.separator

@@ -15,7 +15,7 @@ enum Stop {
       }
     })
 
-  /// Stops the services, those first that need others.
+  /// Stops the services in reverse dependency order.
   static func stop(
     _ project: Project, _ services: [String], _ call: ComposeCall, _ progress: Progress
   ) throws(Failure) {
@@ -60,7 +60,7 @@ enum Restart {
 
   private static func run(_ call: ComposeCall) throws(Failure) {
     var project = try call.foundProject([]).enabling(call.arguments)
-    // Only what restarts together counts here.
+    // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
       let bound = (project.services[name]?.dependencies ?? Table()).filter { $0.value.restarts }
       project.services[name]?.dependencies = Table(bound.map { ($0.key, $0.value) })
@@ -132,7 +132,7 @@ enum Pause {
 }
 
 extension ComposeCall {
-  /// The project of the files, or what is found under the name of `-p`.
+  /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
   func foundProject(_ services: [String]) throws(Failure) -> Project {
     let (project, name) = try projectOrName(services)
     if let project { return project }

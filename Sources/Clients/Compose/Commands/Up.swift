@@ -2,9 +2,9 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose up`: makes what the file says, and starts it.
+/// `docker compose up`: creates and starts the services of the Compose file.
 ///
-/// **Differs from Docker:** no menu of keys and no `--watch`; a second ^C does nothing more than the first.
+/// **Differs from Docker:** no interactive menu and no `--watch`; a second ^C does nothing more than the first.
 /// Source: docker/compose `cmd/compose/up.go`, `pkg/compose/up.go`.
 enum Up {
   static let command = ComposeCommand(
@@ -140,7 +140,7 @@ enum Up {
     if aborts, let code, code != 0 { throw Failure("", status: code) }
   }
 
-  /// The services whose output is shown: those that are started for their own sake.
+  /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
   private static func followedServices(_ project: Project, _ call: ComposeCall) throws(Failure) -> [String] {
     let flags = call.flags
     var names = flags.list("attach")

@@ -2,27 +2,27 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What makes a container of a service: the body of `POST /containers/create`. Fields that say nothing are left out.
+/// Builds the body of `POST /containers/create` for a service's container. Unset fields are omitted.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`getCreateConfigs`).
 struct ContainerRequest {
   let project: Project
   let service: Service
-  /// Its number among the service's containers; nil for one of `run`.
+  /// The container's number within its service; nil for a one-off container of `run`.
   let number: Int?
-  /// The name that it will have in the end.
+  /// The container's final name. A replacement container is created under a temporary name first.
   let name: String
-  /// The ID of the image that it is made of: what tells later whether there is a newer one.
+  /// The ID of the container's image, stored in a label so that a newer image can be detected later.
   var imageID = ""
   /// Labels that only this container has.
   var labels: [(String, String)] = []
-  /// Mounts that it takes over from the container whose place it takes.
+  /// Mounts inherited from the container that this one replaces.
   var inherited: [JSON] = []
   /// `container:alias`, for `links`.
   var links: [String] = []
-  /// Whether it can be reached by the service's name.
+  /// Whether the container gets the service's name and aliases as network aliases.
   var hasAliases = true
-  /// Whether the caller's input goes to it.
+  /// Whether standard input is attached to the container.
   var takesInput = false
   var removesItself = false
 
@@ -98,7 +98,7 @@ struct ContainerRequest {
 
   // MARK: Ports
 
-  /// `80/tcp` with what it is published as.
+  /// The published ports: a key such as `80/tcp` and its host binding.
   private var ports: [(key: String, binding: JSON)] {
     (service["ports"].array ?? []).map { port in
       let binding: JSON = [
@@ -108,7 +108,7 @@ struct ContainerRequest {
     }
   }
 
-  // MARK: The host's side
+  // MARK: Host configuration
 
   private func hostConfig() throws(Failure) -> JSON {
     var host = HostResources(service: service).json
@@ -146,7 +146,7 @@ struct ContainerRequest {
     return endpoints.first?.name ?? "none"
   }
 
-  /// The networks by their full names, the one that leads out first.
+  /// The endpoint settings for each network, by full network name, with the primary network first.
   var endpoints: [(name: String, settings: JSON)] {
     if service["network_mode"].string != nil { return [] }
     return service.networks.compactMap { key in

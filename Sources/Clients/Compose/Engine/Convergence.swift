@@ -2,17 +2,17 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// How a project's containers are made.
+/// Options that control how a project's containers are created and recreated.
 struct CreateOptions {
   enum Recreation { case changed, always, never }
 
-  /// The services that were named; all where none was.
+  /// The services named on the command line; empty means all.
   var services: [String] = []
-  /// When the named services' containers are made anew.
+  /// When the containers of the named services are recreated.
   var recreation = Recreation.changed
-  /// When those of services that they need are.
+  /// When the containers of dependencies are recreated.
   var recreationOfOthers = Recreation.changed
-  /// Whether a new container takes over the anonymous volumes of the one before it.
+  /// Whether a recreated container inherits the anonymous volumes of the one it replaces.
   var inherits = true
   var timeout: String?
   var removesOrphans = false
@@ -23,7 +23,7 @@ struct CreateOptions {
   var isQuiet = false
 }
 
-/// Brings the containers of a project to what its file says: makes, replaces and removes them.
+/// Reconciles a project's containers with its Compose file by creating, recreating and removing them.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`create`), `pkg/compose/convergence.go`.
 final class Convergence {
@@ -31,7 +31,7 @@ final class Convergence {
   private(set) var project: Project
   let progress: Progress
   let options: CreateOptions
-  /// The containers of each service, as they are by now.
+  /// The current containers of each service.
   private var replicas = Table<String, [Replica]>()
   private var images = Table<String, String>()
   private var networks = Table<String, String>()
@@ -46,10 +46,10 @@ final class Convergence {
     StoppingContainers(engine: engine, progress: progress, timeout: options.timeout)
   }
 
-  /// Makes what is missing, but starts nothing.
+  /// Creates missing images, networks, volumes and containers, but starts nothing.
   func create() throws(Failure) {
     try project.checkNames()
-    // Of old, networks came before images.
+    // docker-compose 1.29 created networks before it pulled images.
     if call.form == .standalone { try ensureResources() }
     var supply = ImageSupply(call: call, project: project)
     (supply.builds, supply.isQuiet) = (options.builds, options.isQuiet)
@@ -92,7 +92,7 @@ final class Convergence {
     let isNamed = options.services.isEmpty || options.services.contains(name)
     let policy = isNamed ? options.recreation : options.recreationOfOthers
     let all = (replicas[name] ?? []).map { (replica: $0, isOld: isOutdated($0, service, policy)) }
-    // What must go goes first, then the highest numbers.
+    // Scaling down removes outdated containers first, then those with the highest numbers.
     let sorted = all.sorted { a, b in
       a.isOld == b.isOld ? a.replica.number < b.replica.number : !a.isOld
     }
@@ -144,7 +144,7 @@ final class Convergence {
     try engine.create(request, named: name) { progress.event(request.service.name, "", .warning, text: $0) }
   }
 
-  /// Makes a container anew in the place of an old one, which it then drives out.
+  /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
   private func recreate(_ old: Replica, _ service: Service) throws(Failure) -> Replica {
     progress.container(old.name, "Recreate")
     do throws(Failure) {
@@ -168,7 +168,7 @@ final class Convergence {
     }
   }
 
-  /// The anonymous volumes of a container: those of its image, and those that the service names no source for.
+  /// Returns a container's anonymous volumes: those of its image, and those that the service gives no source for.
   private func inheritance(of old: Replica, _ service: Service) throws(Failure) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }
@@ -218,7 +218,7 @@ final class Convergence {
     return service.volumes.contains { !mounted.contains(volumes[$0] ?? "") }
   }
 
-  /// Puts containers in the place of services that this one shares something with.
+  /// Replaces service names with container IDs in `network_mode`, `ipc`, `pid` and `volumes_from`.
   private func resolve(_ service: inout Service) throws(Failure) {
     func first(_ name: String, _ what: String) throws(Failure) -> String {
       guard let found = (replicas[name] ?? []).min(by: { $0.name < $1.name }) else {
@@ -253,12 +253,12 @@ final class Convergence {
 }
 
 extension Project {
-  /// A container's name, from 1.
+  /// Returns the name of a service's container. Numbers start at 1.
   func containerName(of service: Service, _ number: Int) -> String {
     service.containerName ?? [name, service.name, String(number)].joined(separator: separator)
   }
 
-  /// Whether a container belongs to no service of the file; one of `run` is an orphan once it has ended.
+  /// Returns whether a container belongs to no service of the file. An exited one-off container is an orphan too.
   func isOrphan(_ replica: Replica) -> Bool {
     if replica.isOneOff { return ["exited", "dead"].contains(replica.state) }
     return !services.contains(replica.service) && !disabled.contains(replica.service)
@@ -266,7 +266,7 @@ extension Project {
 }
 
 extension DaemonClient {
-  /// Makes a container and reads what came of it; older engines take its further networks one by one.
+  /// Creates and inspects a container. Before API 1.44, additional networks are connected one at a time.
   func create(
     _ request: ContainerRequest, named name: String, warning: (String) -> Void
   ) throws(Failure) -> Replica {

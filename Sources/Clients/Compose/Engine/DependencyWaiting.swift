@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Waits until services are healthy, have ended well, or run: asks every half second, all at the same time.
+/// Waits until services are healthy, completed or running, polling all of them every half second.
 ///
 /// Source: docker/compose `pkg/compose/convergence.go` (`waitDependencies`).
 struct DependencyWaiting {
@@ -11,7 +11,7 @@ struct DependencyWaiting {
   let progress: Progress
   var meanwhile: () throws(Failure) -> Void = {}
   var patience: Duration?
-  /// Whether it is the whole project that is waited for.
+  /// Whether the wait is for the whole project (`--wait`). This selects the timeout message.
   var isForAll = false
 
   private struct Wait {
@@ -28,7 +28,7 @@ struct DependencyWaiting {
     (self.call, self.project, self.progress, self.meanwhile) = (call, project, progress, meanwhile)
   }
 
-  /// Waits for all of them; throws what the first failure is told with.
+  /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
   func wait(
     for dependencies: Table<String, Dependency>, by dependant: String, among replicas: [Replica]
   ) throws(Failure) {

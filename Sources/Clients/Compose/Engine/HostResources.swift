@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What a service takes of its machine, and may do there: fields of `HostConfig`.
+/// Converts a service's resource limits and privileges into fields of `HostConfig`.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`getDeployResources`).
 struct HostResources {

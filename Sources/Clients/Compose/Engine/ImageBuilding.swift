@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Builds services' images by the engine's own builder.
+/// Builds the images of services with the engine's classic builder.
 ///
 /// Source: docker/compose `pkg/compose/build_classic.go`.
 struct ImageBuilding {
@@ -16,7 +16,7 @@ struct ImageBuilding {
 
   init(call: ComposeCall, project: Project) { (self.call, self.project) = (call, project) }
 
-  /// Builds these services' images, what they depend on first; the new IDs by image name.
+  /// Builds the services' images in dependency order and returns the new image IDs by image name.
   func build(_ services: [String], _ progress: Progress) throws(Failure) -> Table<String, String> {
     if !services.contains(where: { project.services[$0]?.hasBuild == true }) { return Table() }
     if call.session.host.environment("DOCKER_BUILDKIT") == "0", call.form == .plugin {
@@ -43,7 +43,7 @@ struct ImageBuilding {
     return result
   }
 
-  /// Builds one image; docker's own command does it, and prints what it prints.
+  /// Builds one image by running `docker build`, which prints its usual output.
   func build(_ service: Service, labelled: Bool = true) throws(Failure) {
     let build = service["build"]
     for (key, what) in [

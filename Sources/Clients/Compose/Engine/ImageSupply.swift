@@ -2,21 +2,21 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Sees to it that a project's images are there: looks, pulls what is missing, builds what can be built.
+/// Ensures that the engine has a project's images, pulling or building those that are missing.
 ///
 /// Source: docker/compose `pkg/compose/build.go` (`ensureImagesExists`), `pkg/compose/pull.go`.
 struct ImageSupply {
   let call: ComposeCall
   let project: Project
   var isQuiet = false
-  /// Whether missing images are built; `--no-build` says no.
+  /// Whether missing images are built; false with `--no-build`.
   var builds = true
-  /// The IDs of the images that are there, by name.
+  /// The IDs of the images that the engine has, by name.
   private(set) var known = Table<String, String>()
 
   init(call: ComposeCall, project: Project) { (self.call, self.project) = (call, project) }
 
-  /// The IDs of all images, by name. `progress` shows what is built.
+  /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
   mutating func ensure(_ progress: Progress) throws(Failure) -> Table<String, String> {
     try look()
     let missing = project.services.map { $0.value }.filter(mustPull)
@@ -33,7 +33,7 @@ struct ImageSupply {
     return known
   }
 
-  /// Asks for the images that the engine has.
+  /// Inspects the project's images and records those that the engine already has.
   mutating func look() throws(Failure) {
     for (_, service) in project.services {
       let image = project.image(of: service)
@@ -48,7 +48,7 @@ struct ImageSupply {
 
   private func mustPull(_ service: Service) -> Bool {
     guard let image = service.image else { return false }
-    // Of old, what could be built was not looked for elsewhere.
+    // docker-compose 1.29 did not pull an image that it could build.
     if call.form == .standalone, service.hasBuild { return false }
     switch service["pull_policy"].string ?? "missing" {
     case "always": return true
@@ -65,7 +65,7 @@ struct ImageSupply {
         do throws(Failure) {
           if let id = try pull(service, progress) { images[service.image ?? ""] = id }
         } catch {
-          // What can be built need not be anywhere.
+          // A failed pull is not an error if the image can be built.
           let isBuilt = project.services.contains { $0.value.hasBuild && $0.value.image == service.image }
           if !isBuilt { throw error }
         }
@@ -102,16 +102,16 @@ struct ImageSupply {
   }
 }
 
-/// The messages of a pull or a push: a JSON object a line.
+/// The progress messages of a pull or push, one JSON object per line.
 struct MessageStream {
   private let stream: any EngineStream
   init(_ stream: any EngineStream) { self.stream = stream }
 
-  /// Hands over each message; throws the engine's complaint among them.
+  /// Calls `body` with each message. Throws if the engine sends an error message.
   func forEach(_ body: (JSON) throws(Failure) -> Void) throws(Failure) {
     defer { stream.close() }
     var pending: [UInt8] = []
-    func take(_ line: [UInt8]) throws(Failure) {
+    func handleLine(_ line: [UInt8]) throws(Failure) {
       guard let message = try? JSON.parse(line) else { return }
       if let error = message["error"].string { throw Failure(error) }
       try body(message)
@@ -121,15 +121,15 @@ struct MessageStream {
       while let end = pending.firstIndex(of: UInt8(ascii: "\n")) {
         let line = Array(pending[..<end])
         pending.removeSubrange(...end)
-        try take(line)
+        try handleLine(line)
       }
     }
-    try take(pending)
+    try handleLine(pending)
   }
 }
 
 extension Progress {
-  /// A message about a layer, below the thing that it belongs to.
+  /// Shows a layer's progress message beneath the row `parent`.
   func layer(_ message: JSON, of parent: String, _ session: Session) {
     guard let id = message["id"].string, !id.isEmpty, message["progressDetail"].fields != nil else { return }
     let detail = message["progressDetail"]

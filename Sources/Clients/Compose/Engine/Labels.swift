@@ -1,4 +1,4 @@
-/// The labels by which compose knows its own.
+/// The labels that Compose sets to identify its containers, networks and volumes.
 ///
 /// Source: docker/compose `pkg/api/labels.go`.
 enum Label {

@@ -2,9 +2,9 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Follows the output of a project's containers and what becomes of them: attached `up`, and `logs -f`.
+/// Follows the output and lifecycle events of a project's containers, for attached `up` and `logs -f`.
 ///
-/// Several streams are read in turn, each for what is there, so that no container waits for another.
+/// The streams are polled in turn without blocking, so that no container delays another's output.
 /// Source: docker/compose `pkg/compose/monitor.go`, `pkg/compose/attach.go`, `pkg/compose/logs.go`.
 final class LogFollower {
   private struct Source {
@@ -17,19 +17,19 @@ final class LogFollower {
 
   private let call: ComposeCall
   private let project: String
-  /// The services that are followed; all where there is none.
+  /// The services that are followed; empty means all.
   private let services: [String]
   private var printer: LogPrinter
   private var sources: [Source] = []
   private var events: (any EngineStream)?
   private var eventLines = LineBuffer()
-  /// The containers that keep the command going.
+  /// The IDs of containers that have not exited. The command runs until there are none.
   private var alive: Set<String> = []
   private var attached: Set<String> = []
   private var restarting: Set<String> = []
-  /// Whether errors go to standard error: attached they do, in `logs` not.
+  /// Whether the containers' standard error goes to standard error: true for attached `up`, false for `logs`.
   var separatesErrors = false
-  /// Called with the service and the exit code of a container that has ended for good.
+  /// Called with the service name and exit code when a container exits and will not restart.
   var onExit: (String, Int32) -> Void = { _, _ in }
 
   init(_ call: ComposeCall, project: String, services: [String]) {
@@ -41,10 +41,10 @@ final class LogFollower {
 
   private var engine: DaemonClient { call.engine }
 
-  /// Whether no container is left that could say anything.
+  /// Whether all containers have exited and all output streams are closed.
   var isOver: Bool { alive.isEmpty && sources.isEmpty }
 
-  /// Begins to listen for what becomes of containers, before any of them is started.
+  /// Subscribes to the project's container events. Call this before starting the containers.
   func watch() throws(Failure) {
     let known = try engine.replicas(ReplicaQuery(project: project))
     alive = Set(known.filter { services.isEmpty || services.contains($0.service) }.map(\.id))
@@ -52,7 +52,7 @@ final class LogFollower {
     events = try engine.open("GET", "/events", filters.query)
   }
 
-  /// Says whose output follows; docker-compose gave all of them their column at once.
+  /// Prints "Attaching to …". As `docker-compose`, also registers all names at once to fix the prefix width.
   func announce(_ replicas: [Replica]) {
     let isLegacy = call.form == .standalone
     let names = replicas.map { isLegacy ? $0.name : $0.shortName }
@@ -60,7 +60,7 @@ final class LogFollower {
     if isLegacy { for replica in replicas { printer.register(replica.shortName) } }
   }
 
-  /// Attaches to a container that has not started yet: nothing that it says is lost.
+  /// Attaches to a container before it starts, so that none of its output is lost.
   func attach(_ replica: Replica) throws(Failure) {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
     let attachment = Attachment(
@@ -79,7 +79,7 @@ final class LogFollower {
     sources.append(Source(name: name, stream: stream, frames: LogFrames(isFramed: !isTerminal)))
   }
 
-  /// Prints what there is; whether there was anything.
+  /// Prints the available output and events without blocking. Returns whether anything was read.
   @discardableResult
   func step() throws(Failure) -> Bool {
     var hasRead = false
@@ -96,7 +96,7 @@ final class LogFollower {
       if let trouble = source.frames.trouble { throw trouble }
     }
     sources = left
-    // After the output: what a container says comes before the news that it has ended.
+    // Events are read last, so that a container's output is printed before its exit message.
     if let bytes = events?.readNow() {
       for line in eventLines.take(bytes) {
         hasRead = true
@@ -109,14 +109,14 @@ final class LogFollower {
     return hasRead
   }
 
-  /// Follows until nothing is left, or the user has had enough.
+  /// Follows until all containers have exited or the user interrupts.
   func run() throws(Failure) {
     while !isOver, !call.session.host.isInterrupted {
       if try !step() { engine.sleep(.milliseconds(50)) }
     }
   }
 
-  /// Prints what each source has, one after the other to its end: for logs that are not followed.
+  /// Prints each stream to its end, one after another. Used for logs without `--follow`.
   func drain() throws(Failure) {
     for var source in sources {
       while let bytes = source.stream.read() { print(bytes, of: &source) }

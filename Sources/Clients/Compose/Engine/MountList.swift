@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What a container mounts, in the two forms that the engine takes: `source:target:rw` where that says it all, else an
-/// object.
+/// Converts a service's volumes, secrets and configs into `Binds` (`source:target:rw`) where that syntax suffices,
+/// and otherwise into `Mounts`.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`buildContainerVolumes`).
 struct MountList {
   let project: Project
   let service: Service
-  /// Anonymous volumes of the container whose place this one takes.
+  /// Anonymous volumes of the container that is being replaced.
   var inherited: [JSON] = []
 
   func split() throws(Failure) -> (binds: [String], mounts: [JSON]) {
@@ -29,7 +29,7 @@ struct MountList {
     return volume["type"].string == "volume" ? project.volumes[source]?["name"].string ?? source : source
   }
 
-  /// The short form; nil where something would be lost in it.
+  /// Returns the mount as `source:target:options`, or nil if that syntax cannot express it.
   private func bind(_ volume: JSON) -> String? {
     let target = volume["target"].string ?? ""
     var options = [volume["read_only"].bool == true ? "ro" : "rw"]
@@ -71,7 +71,7 @@ struct MountList {
     return mount
   }
 
-  /// Secrets and configs that are files; others are written into the container before it starts.
+  /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
   private func files(_ key: String, _ known: Table<String, JSON>, _ folder: String) throws(Failure) -> [JSON] {
     var result: [JSON] = []
     for reference in service[key].array ?? [] {

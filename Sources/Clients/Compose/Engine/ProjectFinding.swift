@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 extension Project {
-  /// The project that containers, networks and volumes belong to by their labels: what is known of it without a file.
+  /// Reconstructs a project from the labels of its containers, networks and volumes, without a Compose file.
   ///
   /// Source: docker/compose `pkg/compose/compose.go` (`projectFromName`), `down.go` (`getProjectWithResources`).
   init(name: String, from replicas: [Replica], with engine: DaemonClient) throws(Failure) {
@@ -28,7 +28,7 @@ extension Project {
     }
   }
 
-  /// `db:service_healthy:false,job:service_started:false`.
+  /// Parses a `depends_on` label such as `db:service_healthy:false,job:service_started:false`.
   private static func dependencies(_ label: String) -> Table<String, Dependency> {
     Table(
       label.split(separator: ",").map { entry in

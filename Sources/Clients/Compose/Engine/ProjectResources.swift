@@ -3,14 +3,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Makes a project's networks and volumes, or finds them.
+/// Finds or creates a project's networks and volumes.
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`ensureNetwork`, `ensureVolume`).
 struct ProjectResources {
   let call: ComposeCall
   let project: Project
   let progress: Progress
-  /// Whether questions are answered with yes.
+  /// Whether confirmation prompts are answered with yes.
   var assumesYes = false
 
   private var engine: DaemonClient { call.engine }
@@ -26,7 +26,8 @@ struct ProjectResources {
 
   // MARK: Networks
 
-  /// The IDs of the networks by their key. `swarm` stands for one that this node sees only once it is used.
+  /// Ensures that the networks exist and returns their IDs by key. The ID is `swarm` for a swarm network that this
+  /// node cannot see until it uses it.
   func networks() throws(Failure) -> Table<String, String> {
     var result = Table<String, String>()
     for (key, network) in project.networks {
@@ -87,7 +88,7 @@ struct ProjectResources {
     return answer["Id"].string ?? ""
   }
 
-  /// A network that the file now describes otherwise goes, once nothing is on it.
+  /// Stops and disconnects the containers of a network whose configuration changed, removes it, and returns them.
   private func removeChanged(_ key: String, _ name: String) throws(Failure) -> [Replica] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
     let replicas = try engine.replicas(ReplicaQuery(project: project.name)).filter { users.contains($0.service) }
@@ -124,12 +125,12 @@ struct ProjectResources {
     return body
   }
 
-  /// What tells whether a network is still what the file describes.
+  /// Returns the hash used to detect that a network's configuration has changed.
   static func networkHash(_ network: JSON) -> String { SHA256.hex(network.goText) }
 
   // MARK: Volumes
 
-  /// The names of the volumes by their key.
+  /// Ensures that the volumes exist and returns their names by key.
   func volumes() throws(Failure) -> Table<String, String> {
     var result = Table<String, String>()
     for (key, volume) in project.volumes {
@@ -189,7 +190,7 @@ struct ProjectResources {
     try create(key, name, volume)
   }
 
-  /// What tells whether a volume is still what the file describes.
+  /// Returns the hash used to detect that a volume's configuration has changed.
   static func volumeHash(_ volume: JSON) -> String {
     var volume = volume
     if volume["driver"].string == nil {

@@ -2,10 +2,10 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A container of a project, as the engine lists it.
+/// A container of a Compose project, as `GET /containers/json` lists it.
 struct Replica: Sendable {
   let json: JSON
-  /// As listed, or as this command has made it since.
+  /// The container's state as listed, updated when this command changes it.
   var state: String
 
   init(_ json: JSON) {
@@ -19,14 +19,14 @@ struct Replica: Sendable {
   var number: Int { Int(label(Label.number)) ?? 0 }
   var isOneOff: Bool { label(Label.oneOff) == "True" }
 
-  /// Its own name: one with a second slash is a link's.
+  /// The container's name. Names with a second slash are link aliases and are skipped.
   var name: String {
     let names = (json["Names"].array ?? []).compactMap(\.string)
     let own = names.first { $0.lastIndex(of: "/") == $0.startIndex } ?? names.first ?? ""
     return own.hasPrefix("/") ? String(own.dropFirst()) : own
   }
 
-  /// Its name in logs: without the project, unless the file has given it one of its own.
+  /// The container's name in logs: without the project prefix, unless `container_name` sets it.
   var shortName: String {
     let (project, name) = (label(Label.project), name)
     for separator in ["-", "_"] where name == [project, service, label(Label.number)].joined(separator: separator) {
@@ -36,17 +36,17 @@ struct Replica: Sendable {
   }
 }
 
-/// Which containers of a project are meant.
+/// A filter that selects containers of a Compose project.
 struct ReplicaQuery {
   enum OneOffs { case with, without }
 
   var project: String
   var oneOffs = OneOffs.without
-  /// Those that do not run, too.
+  /// Whether stopped containers are included.
   var hasStopped = true
   var services: [String] = []
   var number = 0
-  /// Starting asks without it.
+  /// Whether only containers with a config-hash label match. Compose omits this filter when starting services.
   var hasHash = true
 
   var query: Query {
@@ -62,13 +62,13 @@ struct ReplicaQuery {
 }
 
 extension DaemonClient {
-  /// The containers of a project.
+  /// Lists the containers of a project that match `query`.
   func replicas(_ query: ReplicaQuery) throws(Failure) -> [Replica] {
     let all = (try get("/containers/json", query.query).array ?? []).map { Replica($0) }
     return query.services.count > 1 ? all.filter { query.services.contains($0.service) } : all
   }
 
-  /// The container of a service to talk to: the first by number, those of `run` last.
+  /// Returns a service's running container with the lowest number, preferring regular containers to one-off ones.
   func replica(
     of service: String, in project: String, number: Int = 0, oneOffs: ReplicaQuery.OneOffs = .with
   ) throws(Failure) -> Replica {

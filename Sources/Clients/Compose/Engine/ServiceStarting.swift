@@ -3,18 +3,18 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Starts the containers of a project, each service once what it waits for is there.
+/// Starts a project's containers, each service after its dependencies are ready.
 ///
 /// Source: docker/compose `pkg/compose/start.go`, `pkg/compose/convergence.go` (`startService`), `pkg/compose/secrets.go`.
 struct ServiceStarting {
   let call: ComposeCall
   let project: Project
   let progress: Progress
-  /// Whether the command only ends when everything runs, or is healthy.
+  /// Whether to wait until all services are running or healthy (`--wait`).
   var waitsForAll = false
-  /// How long that may take.
+  /// The time limit of that wait (`--wait-timeout`).
   var patience: Duration?
-  /// Called when time may have passed: who is attached prints what there is.
+  /// Called between steps, so that an attached `up` can print pending container output.
   var meanwhile: () throws(Failure) -> Void = {}
 
   init(call: ComposeCall, project: Project, progress: Progress) {
@@ -26,7 +26,7 @@ struct ServiceStarting {
   func start() throws(Failure) {
     let replicas = try engine.replicas(ReplicaQuery(project: project.name, hasHash: false))
     for wave in project.waves {
-      // Services that need nothing of each other: the trouble of one is told once the others have started.
+      // Services in one group are independent, so a failure is thrown only after the others have started.
       var trouble: Failure?
       for name in wave {
         guard let service = project.services[name], trouble?.status != 130 else { continue }
@@ -65,7 +65,7 @@ struct ServiceStarting {
   }
 }
 
-/// Secrets and configs whose content is no file: they are written into a container before it starts.
+/// Copies secrets and configs defined by `content` or `environment` into a container before it starts.
 struct ContainerFiles {
   let call: ComposeCall
   let project: Project

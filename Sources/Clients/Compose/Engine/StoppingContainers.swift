@@ -2,16 +2,16 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Stops and removes containers, several at the same time, and shows how that goes.
+/// Stops and removes containers concurrently, and shows their progress.
 ///
 /// Source: docker/compose `pkg/compose/down.go`.
 struct StoppingContainers {
   let engine: DaemonClient
   let progress: Progress
-  /// Seconds until a container is killed; nil leaves it to the container.
+  /// Seconds until a container is killed; nil uses the container's own stop timeout.
   var timeout: String?
 
-  /// Stops containers; one that does not run is as good as stopped.
+  /// Stops containers. A container that is not running counts as stopped.
   func stop(_ replicas: [Replica]) throws(Failure) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Stopping")
@@ -19,14 +19,13 @@ struct StoppingContainers {
     try each(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
   }
 
-  /// Removes containers.
   func remove(_ replicas: [Replica], query: Query) throws(Failure) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Removing")
     try each(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
   }
 
-  /// Asks the same of each container, and says what became of it; what is gone already is no trouble.
+  /// Sends the same request for each container and shows the result. A missing container is not an error.
   func each(
     _ replicas: [Replica], _ method: String, _ deed: String, _ query: Query, done: String, failed: String
   ) throws(Failure) {
@@ -45,7 +44,7 @@ struct StoppingContainers {
 }
 
 extension ComposeCall {
-  /// Asks a question; only yes confirms.
+  /// Prompts the user and returns true only if the answer is `y` or `yes`.
   func confirms(_ question: String) -> Bool {
     session.write(session.host.isTerminal(.output) ? "? \(question) (y/N) " : question)
     return ["y", "yes"].contains(session.readLine().trimmed().lowercased())

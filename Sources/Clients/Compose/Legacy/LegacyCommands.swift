@@ -2,9 +2,9 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-// What docker-compose 1.29 printed otherwise than the plugin does, beside its progress.
+// Commands whose output in docker-compose 1.29 differs from the plugin's. `LegacyProgress` has the progress lines.
 
-/// `docker-compose up`: it says first that a swarm is not what it works for.
+/// `docker-compose up`: warns if the engine is in swarm mode, then runs `up`.
 enum LegacyUp {
   private static let swarmNote = """
     The Docker Engine you're using is running in swarm mode.
@@ -21,7 +21,7 @@ enum LegacyUp {
   }
 }
 
-/// `docker-compose push`: the lines of `docker push`.
+/// `docker-compose push`: pushes images and prints the output of `docker push`.
 enum LegacyPush {
   static func run(_ call: ComposeCall) throws(Failure) {
     for (name, service) in try call.project(call.arguments).services where service.hasBuild {
@@ -38,7 +38,7 @@ enum LegacyPush {
   }
 }
 
-/// `docker-compose build`: it names what it does not build.
+/// `docker-compose build`: builds images and also reports the services that it skips.
 enum LegacyBuild {
   static func run(_ call: ComposeCall) throws(Failure) {
     let project = try call.project(call.arguments)
@@ -51,7 +51,7 @@ enum LegacyBuild {
 }
 
 extension ImageSupply {
-  /// How docker-compose pulled: it said what for, then came the lines of `docker pull`.
+  /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
   func pullAloud(_ service: Service) throws(Failure) -> String? {
     let image = service.image ?? ""
     call.session.warn("Pulling \(service.name) (\(image))...")
@@ -61,9 +61,9 @@ extension ImageSupply {
   }
 }
 
-/// `docker-compose ps`: all containers of a project, below centred headers.
+/// `docker-compose ps`: lists all containers of a project under centred headers.
 ///
-/// **Differs from Docker:** a table that is wider than the terminal is not folded.
+/// **Differs from Docker:** a table that is wider than the terminal is not wrapped.
 /// Source: docker/compose 1.29.2 `compose/cli/main.py` (`ps`), `compose/container.py`, `compose/cli/formatter.py`.
 enum LegacyPs {
   static func run(_ call: ComposeCall) throws(Failure) {
@@ -112,7 +112,7 @@ enum LegacyPs {
     return sorted.map { $0.value.joined(separator: ",") }.joined(separator: ", ")
   }
 
-  /// Headers stand in the middle of their column, cells at its left.
+  /// Formats a table with centred headers and left-aligned cells.
   static func table(_ headers: [String], _ rows: [[String]]) -> String {
     let widths = headers.indices.map { column in ([headers] + rows).map { displayWidth($0[column]) }.max() ?? 0 }
     let head = zip(headers, widths).map { title, width in

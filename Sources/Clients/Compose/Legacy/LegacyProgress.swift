@@ -3,7 +3,7 @@ import SimBase
 
 /// Progress in the form of docker-compose 1.29: `Creating shop_web_1 ... done`.
 ///
-/// To make a container and to start it was one step. In a pipe each line comes twice, on a terminal it is written over.
+/// Creating and starting a container are one step. In a pipe each line appears twice; on a terminal it is overwritten.
 /// Source: docker/compose 1.29.2 `compose/parallel.py` (`ParallelStreamWriter`).
 final class LegacyProgress: Progress {
   private struct Line {
@@ -40,7 +40,7 @@ final class LegacyProgress: Progress {
     }
   }
 
-  /// `start` names services, the others containers.
+  /// Returns the name to display: the service's for `start`, the container's for other commands.
   private func shown(_ name: String) -> String {
     guard call.command == "start" else { return name }
     let parts = name.split(separator: "_")
@@ -79,7 +79,7 @@ final class LegacyProgress: Progress {
     call.session.host.write(Array(text.utf8), to: .error)
   }
 
-  /// What was only made is done, too.
+  /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
     for line in lines where !line.isDone { end(line.title.cut(" ")?.after ?? "", "done", "32") }
     super.finish()

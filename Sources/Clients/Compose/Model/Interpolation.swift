@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Puts variables into every value of a compose file, and turns texts into what stands at their place.
+/// Substitutes variables in every value of a Compose file, and casts strings to the type that the field expects.
 ///
 /// Source: compose-spec/compose-go `interpolation/interpolation.go`, `loader/interpolate.go`.
 struct Interpolation {
   let environment: ProjectEnvironment
   let notices: Notices
 
-  /// The value with its variables put in.
+  /// Returns the value with its variables substituted.
   func apply(to value: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
     switch value {
     case .string(let text): return try cast(try replaced(text, path), path)

@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Holds a compose file against the schema and keeps one complaint: the one about the deepest place.
+/// Validates a Compose file against the schema and reports one error: the one with the deepest path.
 ///
 /// Source: compose-spec/compose-go `schema/schema.go` (`getMostSpecificError`); santhosh-tekuri/jsonschema `kind/kind.go`.
 struct ModelCheck {
   private var depth = -1
   private var words = ""
 
-  /// What is wrong with a document; nil where nothing is.
+  /// Returns the most specific schema error in a document, or nil if the document is valid.
   static func complaint(about document: JSON) -> String? {
     var check = ModelCheck()
     check.structure("Project", document, ModelPath())
@@ -30,7 +30,7 @@ struct ModelCheck {
     refuse(others, path)
     let required = ["Dependency": ["condition"], "Mount": ["type"], "Device": ["source"]][name] ?? []
     let missing = required.filter { value[field: $0] == nil }
-    // Where there is a short form, it is that which is missed.
+    // For a field that has a short syntax, compose-go reports the error for the short syntax.
     let words = name == "Dependency" ? "missing property 'condition'" : "must be a string"
     if !missing.isEmpty { complain(path, words) }
     for field in fields {
@@ -49,7 +49,7 @@ struct ModelCheck {
     if kind.hasPrefix("[]") { return list(String(kind.dropFirst(2)), value, path) }
     if kind.hasPrefix("{}") { return mapping(String(kind.dropFirst(2)), value, path) }
     if kind.first?.isUppercase == true {
-      // A build's short form is its context.
+      // The short syntax of `build` is its context path.
       if kind == "Build", value.string != nil { return }
       return structure(kind, value, path)
     }
@@ -140,7 +140,7 @@ struct ModelCheck {
     }
   }
 
-  /// Whether two letters of a name stand somewhere in a text: the pattern is bound to neither end.
+  /// Returns whether `[a-zA-Z0-9][a-zA-Z0-9_.-]+` matches anywhere in `text`; the schema's pattern is not anchored.
   private func hasNamePattern(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     return bytes.indices.dropLast().contains { place in

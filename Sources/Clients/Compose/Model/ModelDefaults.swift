@@ -2,11 +2,11 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What a merged file does not say and compose takes for granted, and the rules that no schema holds.
+/// Fills in Compose's default values, and checks the rules that the schema cannot express.
 ///
 /// Source: compose-spec/compose-go `transform/defaults.go`, `validation/validation.go`.
 enum ModelDefaults {
-  /// The document with what its long forms leave out.
+  /// Returns the document with defaults for build contexts, ports and secret targets.
   static func filled(_ document: JSON) -> JSON {
     var document = document
     guard let services = document[field: "services"]?.fields else { return document }
@@ -43,7 +43,7 @@ enum ModelDefaults {
     return json
   }
 
-  /// Refuses what contradicts itself.
+  /// Rejects conflicting attributes of volumes, configs and secrets, and invalid host addresses in ports.
   static func check(_ document: JSON) throws(Failure) {
     for field in document["volumes"].fields ?? [] where field.value["external"].bool == true {
       for other in field.value.fields ?? []
@@ -72,7 +72,7 @@ enum ModelDefaults {
   }
 }
 
-/// Makes relative paths whole.
+/// Converts the relative paths in a Compose document to absolute paths.
 ///
 /// Source: compose-spec/compose-go `paths/resolve.go`.
 struct ModelPaths {
@@ -90,7 +90,7 @@ struct ModelPaths {
     }
   }
 
-  /// A local volume can be a folder of the host by another name.
+  /// Resolves `device` in a `local` volume that binds a host directory.
   private func volume(_ json: JSON) -> JSON {
     let options = json["driver_opts"]
     guard json["driver"].string == "local", options["o"].string == "bind", options["device"].string != nil else {

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import YAML
 
-/// Compose files on their way to one document: each is read, filled with variables, and merged over those before it.
+/// Merges Compose files into one document: each is parsed, interpolated, and merged over the earlier ones.
 ///
 /// **Differs from Docker:** no files from git or registries.
 /// Source: compose-spec/compose-go `loader/loader.go` (`loadYamlFile`), `loader/extends.go`, `loader/include.go`,
@@ -12,25 +12,25 @@ struct ModelFile {
   let session: Session
   let notices: Notices
   var environment: ProjectEnvironment
-  /// What included files are relative to.
+  /// The directory that `include` paths are relative to.
   let folder: String
   var interpolates = true
-  /// The docker-compose of old knows `version` and does not mind it.
+  /// Whether to behave as docker-compose 1.29, which accepts `version` without a warning.
   var isLegacy = false
-  /// Whether the result is a part of another file: checked there.
+  /// Whether the file is loaded for `extends` in another file, which validates the result.
   var isPart = false
-  /// The files that led here, to notice a circle.
+  /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []
-  /// What the present file takes back of what it extends, or of earlier files.
+  /// The paths that the current file tags with `!reset` or `!override`.
   private var resets: [ModelPath] = []
-  /// The files so far, in long forms.
+  /// The files merged so far, in long syntax.
   private(set) var document = JSON.object([])
 
   init(session: Session, notices: Notices, environment: ProjectEnvironment, folder: String) {
     (self.session, self.notices, self.environment, self.folder) = (session, notices, environment, folder)
   }
 
-  /// Adds a file's documents.
+  /// Parses a file and merges its YAML documents into `document`.
   mutating func add(_ bytes: [UInt8], from path: String) throws(Failure) {
     if including.count > InputLimits.nesting {
       throw Failure("\(path): extends and include are \(InputLimits.tooDeep)")
@@ -56,8 +56,8 @@ struct ModelFile {
     }
   }
 
-  /// The name that a file gives the project: it is looked for before the rest is read, so what is wrong with the whole
-  /// text shows here first.
+  /// Returns the file's top-level `name`. This is read before the file is loaded, so YAML syntax errors are reported
+  /// here first.
   static func ownName(_ bytes: [UInt8], _ path: String) throws(Failure) -> String? {
     do throws(YAMLTrouble) {
       guard let root = try YAMLStream.first(in: bytes) else { return nil }
@@ -67,7 +67,7 @@ struct ModelFile {
       case .scalar(let text, _): throw unfit(root, "!!str `\(text)`")
       }
     } catch {
-      // A key of the file itself is missed at once, one further in only later.
+      // Compose words the error for a duplicate top-level key differently from that for a nested key.
       let lines = SavedText(bytes).lines.map(\.text)
       let line = error.line.flatMap { lines.indices.contains($0 - 1) ? lines[$0 - 1] : nil } ?? ""
       let isInside = error.message.includes("already defined") && line.first?.isWhitespace == true
@@ -80,7 +80,7 @@ struct ModelFile {
     return YAMLTrouble("yaml: unmarshal errors:\n  line \(root.line): \(problem)", problem: problem, line: root.line)
   }
 
-  /// Keys that stand twice, in compose's words: the first of them.
+  /// Returns Compose's error message for the first duplicate key.
   static func repeated(_ trouble: YAMLTrouble, in path: String) -> String {
     let lines = trouble.message.split(separator: "\n").dropFirst()
     return "failed to parse \(path): \((lines.first.map(String.init) ?? trouble.message).trimmed())"
@@ -154,7 +154,7 @@ struct ModelFile {
     return merged
   }
 
-  /// Another file's services, their paths made whole.
+  /// Loads a file that `extends` refers to, and makes its paths absolute.
   private func part(at path: String) throws(Failure) -> JSON {
     var file = ModelFile(session: session, notices: notices, environment: environment, folder: parentFolder(path))
     (file.isPart, file.interpolates, file.including) = (true, interpolates, including + [path])
@@ -210,16 +210,16 @@ struct ModelFile {
   }
 }
 
-/// The folder that a path is in.
+/// Returns the parent directory of an absolute path.
 func parentFolder(_ path: String) -> String { "/" + path.split(separator: "/").dropLast().joined(separator: "/") }
 
-/// What a file takes back of earlier ones: `!reset` removes, `!override` puts its own instead.
+/// Collects a file's merge tags: `!reset` removes a value of earlier files, and `!override` replaces it.
 struct ModelResets {
   private(set) var paths: [ModelPath] = []
-  /// A key that is no text.
+  /// The error message for the first mapping key that is not a string.
   private(set) var trouble: String?
 
-  /// The document without these tags; where they stood is noted.
+  /// Returns the node without `!reset` and `!override` tags, and records their paths.
   mutating func taken(from node: YAMLNode, at path: ModelPath) -> YAMLNode {
     var node = node
     switch node.content {
@@ -245,7 +245,7 @@ struct ModelResets {
     return node
   }
 
-  /// The document without what stands at a place.
+  /// Returns the document without the value at a path.
   static func removing(_ parts: ArraySlice<String>, from json: JSON) -> JSON {
     guard let first = parts.first, let value = json[field: first] else { return json }
     var json = json

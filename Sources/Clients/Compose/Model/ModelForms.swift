@@ -2,11 +2,11 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The short forms of a compose file made long.
+/// Expands the short syntax of a Compose file into long syntax.
 ///
 /// Source: compose-spec/compose-go `transform/`, `format/volume.go`.
 enum ModelForms {
-  /// The document with long forms only; `warn` is told of forms that are going out of use.
+  /// Returns the document in long syntax. `warn` is called for deprecated syntax.
   static func settled(_ document: JSON, warn: (String) -> Void) throws(Failure) -> JSON {
     try document.mapValues { (section, entries) throws(Failure) in
       switch section {
@@ -79,7 +79,7 @@ enum ModelForms {
     ]
   }
 
-  /// `external: {name: x}` is an old way to say `name: x` and `external: true`.
+  /// Converts the deprecated `external: {name: x}` to `name: x` and `external: true`.
   private static func external(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(Failure) -> JSON {
     guard json["external"].fields != nil else { return json }
     var result = json
@@ -103,12 +103,12 @@ enum ModelForms {
     return result
   }
 
-  /// The ports of `[ip:][published[-range]:]target[-range][/protocol]`. A range for one port stays one: the engine
-  /// chooses.
+  /// Parses `[ip:][published[-range]:]target[-range][/protocol]` into ports. A published range with a single target
+  /// stays one entry, and the engine picks a port from the range.
   static func port(_ text: String) throws(Failure) -> [JSON] {
     let mapping: PortMapping
     do throws(FlagTrouble) { mapping = try PortMapping(text) } catch {
-      // The parser of this command has its own capital letters.
+      // Compose capitalises these messages differently from the docker CLI.
       let reason = error.reason
       throw Failure(
         reason.replacing("invalid IP", with: "invalid ip").prefix(1).uppercased()
@@ -130,14 +130,14 @@ enum ModelForms {
 
   // MARK: Volumes
 
-  /// `[source:]target[:options]`; a source that looks like a path is one of the host.
+  /// Parses `[source:]target[:options]`. A source that looks like a path gives a bind mount.
   static func mount(_ json: JSON) throws(Failure) -> JSON {
     guard let text = json.string else { return json }
     if text.isEmpty { throw Failure("invalid empty volume spec") }
     if text.count <= 2 { return ["type": "volume", "target": .string(text)] }
     var parts = [""]
     for character in text {
-      // A single letter before a colon is a drive of Windows.
+      // A single letter before a colon is a Windows drive.
       let isDrive = parts[parts.count - 1].count == 1 && parts[parts.count - 1].first?.isLetter == true
       if character == ":", !isDrive { parts.append("") } else { parts[parts.count - 1].append(character) }
     }

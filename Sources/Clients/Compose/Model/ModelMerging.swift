@@ -2,11 +2,11 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// How a later file changes what an earlier one says: scalars are replaced, mappings joined, lists appended to.
+/// Merges a later Compose file over an earlier one: scalars are replaced, mappings merged and lists appended.
 ///
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ModelMerging {
-  /// The two files as one.
+  /// Returns `new` merged over `old`.
   static func merged(_ old: JSON, _ new: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
     if let special = try special(old, new, path) { return special }
     if new.isNull { return old }
@@ -32,7 +32,7 @@ enum ModelMerging {
   ]
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
-  /// What is merged in a way of its own; nil for all else.
+  /// Merges a field that has its own merge rule. Returns nil for all other fields.
   private static func special(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(Failure) -> JSON? {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
@@ -47,7 +47,7 @@ enum ModelMerging {
       return try joined(mapping(old, path), mapping(new, path), path)
     }
     if path.matches("services.*.logging") {
-      // Options belong to their driver.
+      // Logging options are merged only if the drivers do not differ.
       let (driver, other) = (old[field: "driver"], new[field: "driver"])
       return driver == other || driver == nil || other == nil ? try joined(old, new, path) : new
     }
@@ -67,7 +67,7 @@ enum ModelMerging {
 
   private static func build(_ json: JSON) -> JSON { json.string.map { ["context": .string($0)] } ?? json }
 
-  /// A list of names as the mapping that it is short for.
+  /// Expands a list of names in `depends_on` or `networks` into the equivalent mapping.
   private static func mapping(_ json: JSON, _ path: ModelPath) -> JSON {
     guard let names = json.array else { return json }
     let isDependency = path.parts.last == "depends_on"
@@ -75,7 +75,7 @@ enum ModelMerging {
     return .object(names.map { .init(ComposeForms.scalar($0), value) })
   }
 
-  /// `K: v` as `K=v`, sorted; a list as it is.
+  /// Converts a mapping into a sorted list of `KEY=value` strings. A list is returned unchanged.
   private static func sequence(_ json: JSON) -> [JSON] {
     if json.string != nil { return [json] }
     guard let fields = json.fields else { return json.array ?? [] }
@@ -86,7 +86,7 @@ enum ModelMerging {
     return pairs.sorted().map { .string($0) }
   }
 
-  /// Address pools go by their subnet.
+  /// Merges IPAM address pools, matching them by subnet.
   private static func pools(_ old: JSON, _ new: JSON) -> JSON {
     var result = old.array ?? []
     for pool in new.array ?? [] {
@@ -100,7 +100,7 @@ enum ModelMerging {
   }
 }
 
-/// Lists whose elements have a name: the later one of a name takes the earlier one's place.
+/// Removes duplicates from merged lists: a later element replaces an earlier one with the same key.
 enum ModelUnicity {
   private static let pairs = [
     "networks.*.labels", "services.*.annotations", "services.*.build.args", "services.*.build.additional_contexts",
@@ -110,7 +110,7 @@ enum ModelUnicity {
     "services.*.profiles", "services.*.sysctls", "services.*.tmpfs", "services.*.expose",
   ]
 
-  /// The document with each element once.
+  /// Returns the document with duplicate list elements removed.
   static func enforced(_ value: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
     if value.fields != nil {
       return try value.mapValues { (key, held) throws(Failure) in try enforced(held, at: path.next(key)) }

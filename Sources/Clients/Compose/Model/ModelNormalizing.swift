@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Writes out what follows from other things: names, the default network, what a service depends on without saying so.
+/// Adds what a Compose file implies: resource names, the default network and implicit dependencies.
 ///
 /// Source: compose-spec/compose-go `loader/normalize.go`.
 struct ModelNormalizing {
@@ -65,7 +65,7 @@ struct ModelNormalizing {
     return service
   }
 
-  /// Services that are named elsewhere than in `depends_on`, and whether they restart together.
+  /// Returns the dependencies implied by `links`, shared namespaces and `volumes_from`, each with its `restart` flag.
   private func implied(_ service: JSON) -> [(name: String, restarts: Bool)] {
     var result = service["links"].texts.map { ($0.cut(":")?.before ?? $0, true) }
     for key in ["network_mode", "ipc", "pid", "uts", "cgroup"] {
@@ -77,7 +77,7 @@ struct ModelNormalizing {
     return result
   }
 
-  /// Variables without a value take the caller's.
+  /// Fills variables that have no value from the project's environment.
   private func resolved(_ json: JSON, keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeForms.dictionary(json).fields ?? [] {

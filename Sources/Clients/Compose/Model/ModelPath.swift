@@ -1,13 +1,13 @@
-/// A place in a compose file, and patterns of places: `services.*.ports.[]`.
+/// The path of a value in a Compose file. It can be matched against patterns such as `services.*.ports.[]`.
 struct ModelPath: Sendable, CustomStringConvertible {
   private(set) var parts: [String]
 
   init(_ parts: [String] = []) { self.parts = parts }
 
-  /// The place below this one; `[]` is any element of a list.
+  /// Returns the path with `part` appended; `[]` stands for any element of a list.
   func next(_ part: String) -> ModelPath { ModelPath(parts + [part]) }
 
-  /// Whether a pattern is about this place; `*` stands for any part.
+  /// Returns whether the path matches `pattern`, in which `*` matches any one component.
   func matches(_ pattern: String) -> Bool {
     let wanted = pattern.split(separator: ".")
     return wanted.count == parts.count && zip(wanted, parts).allSatisfy { $0 == "*" || $0 == $1 }

@@ -1,8 +1,8 @@
-/// What a compose file may hold, and how each thing is written out again: one table for both.
+/// The schema of a Compose file, used both to validate files and to write them in canonical form.
 ///
-/// A line without a margin begins a structure; below it stand its fields, in the order in which compose writes them,
-/// with their kind. `?` keeps a value that says nothing (`false`, 0) if somebody wrote it, `!` writes the field in JSON
-/// where there is none. `[]kind` is a list, `{}kind` a mapping, a capital letter begins another structure.
+/// An unindented line begins a structure. Its fields follow with their types, in the order that Compose writes them.
+/// `?` keeps an explicit zero value (`false`, 0), and `!` writes the field in JSON even when it is unset.
+/// `[]kind` is a list, `{}kind` is a mapping, and a capitalised type names another structure.
 ///
 /// Source: compose-spec/compose-go `schema/compose-spec.json`, `types/types.go`.
 struct ModelSchema: Sendable {
@@ -10,9 +10,9 @@ struct ModelSchema: Sendable {
   struct Field: Sendable {
     var name: String
     var kind: String
-    /// A value that says nothing is written all the same.
+    /// Whether an explicit zero value is written instead of omitted.
     var keepsZero = false
-    /// JSON has the field even where the file has not.
+    /// Whether JSON output includes the field even when it is unset.
     var isAlwaysInJSON = false
   }
 
@@ -42,7 +42,7 @@ struct ModelSchema: Sendable {
     }
   }
 
-  /// Format of compose v2.40.
+  /// The file format of Compose v2.40.
   static let compose = ModelSchema(
     """
     Project

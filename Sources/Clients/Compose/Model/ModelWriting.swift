@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Brings what a file holds into the one form that compose writes: fields in their order, each value of its kind.
+/// Converts Compose values to canonical form: fields in schema order, each value in its declared type.
 ///
 /// Source: compose-spec/compose-go `types/` (`DecodeMapstructure`, `MarshalJSON`, `MarshalYAML`).
 struct ModelWriter {
-  /// YAML leaves out what JSON has as `null` or `{}`.
+  /// Whether the output is JSON, which has `null` or `{}` for some fields that YAML omits.
   var isJSON: Bool
 
-  /// The value of a structure; fields that say nothing are left out. Trouble is told with its place.
+  /// Returns the canonical form of a schema structure, omitting empty fields. Errors name the field's path.
   func structure(_ name: String, _ value: JSON, at place: String = "") throws(Failure) -> JSON {
     var result: [JSON.Field] = []
     for field in ModelSchema.compose[name] {
@@ -27,7 +27,7 @@ struct ModelWriter {
     return .object(result)
   }
 
-  /// Go's `omitempty`, but for what points to a value.
+  /// Returns whether Go's `omitempty` keeps the value. A pointer field keeps its zero value.
   private func isWritten(_ value: JSON, _ field: ModelSchema.Field) -> Bool {
     switch value {
     case .null: return false
@@ -37,7 +37,7 @@ struct ModelWriter {
     case .string(let text):
       return !text.isEmpty && !(text == "0" && field.kind == "bytes") && !(text == "0s" && !field.keepsZero)
     case .array(let elements): return !elements.isEmpty || field.kind == "command"
-    // What points to a structure is written if it is there: `volume: {}`.
+    // A pointer to a structure is written even if the structure is empty: `volume: {}`.
     case .object(let fields): return !fields.isEmpty || field.kind.first?.isUppercase == true && !field.isAlwaysInJSON
     }
   }
@@ -63,7 +63,7 @@ struct ModelWriter {
     }
   }
 
-  /// A mapping of fields that are sorted by their bytes, which is JSON's order and not YAML's.
+  /// Returns a mapping of `fields`, which are in byte order as JSON needs, reordering them for YAML.
   private func map(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.map(fields) }
 
   private func plain(_ kind: String, _ value: JSON) throws(Failure) -> JSON {
@@ -92,7 +92,7 @@ struct ModelWriter {
     case "textOrNumber", "text", "name": return .string(ComposeForms.scalar(value))
     case "texts", "textOrTexts", "textsOrNumbers": return texts(ComposeForms.texts(value))
     case "files":
-      // One that must be there is its path alone.
+      // A required file is written as just its path.
       return .array(
         ComposeForms.list(value).map { file in
           file["required"].bool == false ? ["path": file["path"], "required": false] : file[field: "path"] ?? file
@@ -124,7 +124,7 @@ struct ModelWriter {
     }
   }
 
-  /// `name=address`, one for each address.
+  /// Returns `extra_hosts` as `name=address` strings, one for each address.
   private func hosts(_ value: JSON) throws(Failure) -> [String] {
     func bare(_ address: String) -> String {
       address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")

@@ -2,33 +2,33 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What compose files come to: services, and what they share.
+/// A loaded Compose project: its services, networks, volumes, secrets and configs.
 struct Project: Sendable {
   var name: String
-  /// What relative paths are relative to.
+  /// The project directory, against which relative paths are resolved.
   var folder = ""
   /// The files' absolute paths.
   var files: [String] = []
-  /// The files of `--env-file` as they were named.
+  /// The `--env-file` paths as given.
   var environmentFiles: [String] = []
   var services = Table<String, Service>()
-  /// Services whose profile nobody asked for, or that were not named.
+  /// Services whose profile is inactive, or that were not selected on the command line.
   var disabled = Table<String, Service>()
   var profiles: [String] = []
-  /// By their key in the file; each has a `name`.
+  /// The networks by their key in the file; each has a `name`.
   var networks = Table<String, JSON>()
   var volumes = Table<String, JSON>()
   var secrets = Table<String, JSON>()
   var configs = Table<String, JSON>()
-  /// What secrets and configs hold that take it of a variable, by `secrets.NAME` and `configs.NAME`.
+  /// The values of secrets and configs that come from environment variables, by `secrets.NAME` or `configs.NAME`.
   var contents = Table<String, String>()
   var extensions: [JSON.Field] = []
-  /// What stands between the parts of a container's name.
+  /// The separator between the parts of a container's name.
   var separator = "-"
 
   init(name: String) { self.name = name }
 
-  /// The service of this name; one that is disabled is not there.
+  /// Returns the named service. Throws if it is unknown or disabled.
   func service(_ name: String) throws(Failure) -> Service {
     guard let found = services[name] else {
       let isDisabled = disabled.contains(name)
@@ -37,19 +37,19 @@ struct Project: Sendable {
     return found
   }
 
-  /// The image that a service runs: as named, or made of the two names.
+  /// Returns a service's image name: its `image`, or else the project and service names joined.
   func image(of service: Service) -> String { service.image ?? "\(name)\(separator)\(service.name)" }
 
   // MARK: Selection
 
-  /// The project with the profiles of these services on, as naming one asks for it.
+  /// Returns the project with the named services' profiles activated.
   func enabling(_ names: [String]) -> Project {
     var wanted = profiles
     for name in names where !services.contains(name) { wanted += disabled[name]?.profiles ?? [] }
     return names.isEmpty ? self : withProfiles(wanted)
   }
 
-  /// The services that belong to these profiles, or to none.
+  /// Returns the project with only those services enabled that have one of these profiles, or no profile.
   func withProfiles(_ profiles: [String]) -> Project {
     var result = self
     result.profiles = profiles
@@ -63,10 +63,10 @@ struct Project: Sendable {
     return result
   }
 
-  /// How far a selection of services reaches.
+  /// Which related services are added to a selection.
   enum Reach { case dependencies, dependents, none }
 
-  /// The named services and those that they lead to, what they need first; all services where none is named.
+  /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
   func names(from roots: [String], reaching reach: Reach = .dependencies) throws(Failure) -> [String] {
     var seen: Set<String> = []
     var order: [String] = []
@@ -89,14 +89,14 @@ struct Project: Sendable {
     return order
   }
 
-  /// The project with only these services and what they need.
+  /// Returns the project with only `roots` and their related services enabled.
   func selecting(_ roots: [String], reaching reach: Reach = .dependencies) throws(Failure) -> Project {
     if roots.isEmpty { return self }
     let kept = Set(try names(from: roots, reaching: reach))
     return disabling(services.keys.filter { !kept.contains($0) })
   }
 
-  /// The project without these services, which others then no longer wait for.
+  /// Returns the project with the named services disabled and removed from the others' dependencies.
   func disabling(_ names: [String]) -> Project {
     var result = self
     for name in names {
@@ -114,7 +114,7 @@ struct Project: Sendable {
     return result
   }
 
-  /// The project without what no service uses.
+  /// The project without the networks, volumes, secrets and configs that no service uses.
   var withoutUnused: Project {
     var result = self
     func keep(_ table: Table<String, JSON>, _ used: (Service) -> [String]) -> Table<String, JSON> {
@@ -131,8 +131,8 @@ struct Project: Sendable {
 
   // MARK: Order
 
-  /// The services in groups: each needs only services of earlier groups. What real compose does at the same time is a
-  /// group here.
+  /// The services in groups, each depending only on earlier groups. Real Compose handles the services of one group
+  /// concurrently.
   var waves: [[String]] {
     var done: Set<String> = []
     var left = services.keys
@@ -141,7 +141,7 @@ struct Project: Sendable {
       let ready = left.filter { name in
         services[name]?.dependencies.keys.allSatisfy { done.contains($0) || services[$0] == nil } ?? true
       }
-      // A circle was refused when the file was read; one out of labels is taken as it is.
+      // Cycles in a file are rejected on load. A cycle reconstructed from labels becomes one group.
       let wave = ready.isEmpty ? left : ready
       result.append(wave)
       done.formUnion(wave)

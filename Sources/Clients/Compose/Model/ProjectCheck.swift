@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Refuses a project whose parts do not fit together.
+/// Checks a project for consistency: images, references, scale, mount targets and dependency cycles.
 ///
 /// Source: compose-spec/compose-go `loader/validate.go`, `graph/cycle.go`.
 struct ProjectCheck {
@@ -81,15 +81,15 @@ struct ProjectCheck {
 
   private func checkTargets(_ service: Service) throws(Failure) {
     var mounts: [String: String] = [:]
-    func note(_ target: String, _ place: String) throws(Failure) {
+    func recordMount(_ target: String, _ place: String) throws(Failure) {
       if let other = mounts[target] { throw Failure("\(place): target \(target) already mounted as \(other)") }
       mounts[target] = place
     }
     for (place, text) in service["tmpfs"].texts.enumerated() {
-      try note(text.cut(":")?.before ?? text, "services.\(service.name).tmpfs[\(place)]")
+      try recordMount(text.cut(":")?.before ?? text, "services.\(service.name).tmpfs[\(place)]")
     }
     for (place, volume) in (service["volumes"].array ?? []).enumerated() {
-      try note(volume["target"].string ?? "", "services.\(service.name).volumes[\(place)]")
+      try recordMount(volume["target"].string ?? "", "services.\(service.name).volumes[\(place)]")
     }
   }
 
@@ -107,7 +107,7 @@ struct ProjectCheck {
 }
 
 extension Project {
-  /// Refuses two services whose containers would have one name; the words are compose's, slips included.
+  /// Rejects two services with the same `container_name`. The message copies Compose's, including its typos.
   func checkNames() throws(Failure) {
     var names: Set<String> = []
     for (name, service) in services {

@@ -2,20 +2,20 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The variables that a project's files are read with: the caller's own, then those of `.env`.
+/// The variables used to load a project: the process environment first, then `.env`.
 struct ProjectEnvironment {
   let host: any CLIHost
-  /// What files say; the caller's own variables win.
+  /// Variables from env files. The process environment overrides them.
   var fromFiles = Table<String, String>()
-  /// What wins over all: the project's name, once it is known.
+  /// Variables that override all others: the project's name, once it is known.
   var fixed = Table<String, String>()
 
   subscript(name: String) -> String? { fixed[name] ?? host.environment(name) ?? fromFiles[name] }
 
-  /// Whether a switch is on: `1`, `true`, `yes`…
+  /// Returns whether a boolean variable is true (`1`, `true`, `yes` and so on).
   func isOn(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
 
-  /// Reads more files; what is known stays.
+  /// Loads env files and adds their variables to `fromFiles`.
   mutating func read(_ paths: [String]) throws(Failure) {
     for path in paths {
       let whole = host.absolute(path)
@@ -33,7 +33,7 @@ struct ProjectEnvironment {
   }
 }
 
-/// Reads files of variables: `K=V`, quotes, comments, and `$A` in values.
+/// Parses `.env` files: `KEY=value` lines with quotes, comments and `$VAR` references.
 ///
 /// Source: compose-spec/compose-go `dotenv/parser.go`.
 struct DotEnv {
@@ -41,12 +41,12 @@ struct DotEnv {
   private var line = 1
   private let known: (String) -> String?
 
-  /// Reads a file into a table; `known` answers for variables that the file itself has not.
+  /// Parses a file into `values`. `known` looks up variables from outside the file.
   static func read(
     _ path: String, into values: inout Table<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
   ) throws(Failure) {
     let saved = SavedText(try host.contents(of: path))
-    // The real one stumbles over the first character.
+    // Real Compose fails on the first character of a UTF-16 file.
     if saved.encoding.isUTF16 { throw Failure("line 1: unexpected character of UTF-16: save the file as UTF-8") }
     var reader = DotEnv(rest: saved.text[...], known: known)
     try reader.parse(into: &values)
@@ -69,7 +69,7 @@ struct DotEnv {
     }
   }
 
-  /// Passes blank lines and comments over; whether anything is left.
+  /// Skips blank lines and comments. Returns whether any input remains.
   private mutating func skipToStatement() -> Bool {
     while let first = rest.first {
       if first == "#" {
@@ -84,7 +84,7 @@ struct DotEnv {
     return false
   }
 
-  /// The name before `=` or `:`; one that stands alone is the caller's.
+  /// Parses the name before `=` or `:`. A name without a value inherits it from the environment.
   private mutating func name() throws(Failure) -> (String, isInherited: Bool) {
     if rest.hasPrefix("export "), let word = rest.dropFirst(7).first(where: { $0 != " " }), word != "=" {
       rest = rest.dropFirst(6).drop { $0 == " " || $0 == "\t" }

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import YAML
 
-/// Reads compose files and makes a project of them.
+/// Loads Compose files into a `Project`.
 ///
 /// Source: compose-spec/compose-go `loader/loader.go`, `loader/normalize.go`.
 struct ProjectLoader {
@@ -12,7 +12,6 @@ struct ProjectLoader {
   let options: ProjectOptions
   private(set) var place: ProjectPlace
   private var environment: ProjectEnvironment
-  /// The project's name.
   private let name: String
 
   /// Finds the files; throws where there are none.
@@ -28,7 +27,7 @@ struct ProjectLoader {
     environment.fixed["COMPOSE_PROJECT_NAME"] = name
   }
 
-  /// What stands in the files: read once, as the standard input can only be read once.
+  /// The contents of the files by path. They are cached because standard input can be read only once.
   private let contents: [String: [UInt8]]
 
   static func read(_ path: String, _ session: Session) throws(Failure) -> [UInt8] {
@@ -44,7 +43,7 @@ struct ProjectLoader {
         + " underscores as well as start with a letter or number")
   }
 
-  /// As given, else of the environment, else of a file, else of the folder.
+  /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func name(
     _ options: ProjectOptions, _ place: ProjectPlace, _ contents: [String: [UInt8]], _ environment: ProjectEnvironment,
     _ notices: Notices
@@ -66,7 +65,7 @@ struct ProjectLoader {
     return own.isEmpty ? projectName(place.folder.split(separator: "/").last.map(String.init) ?? "") : own
   }
 
-  /// The project.
+  /// Loads, normalizes and validates the project.
   func load() throws(Failure) -> Project {
     var document = try model()
     if document.fields?.isEmpty ?? true { throw Failure("empty compose file") }
@@ -85,7 +84,7 @@ struct ProjectLoader {
     return (environment["COMPOSE_PROFILES"] ?? "").split(separator: ",").map { String($0).trimmed() }
   }
 
-  /// The files as one document in long forms.
+  /// Returns the files merged into one document in long syntax.
   func model() throws(Failure) -> JSON {
     var file = ModelFile(session: session, notices: notices, environment: environment, folder: place.folder)
     (file.interpolates, file.isLegacy) = (options.interpolates, options.isLegacy)
@@ -130,7 +129,7 @@ struct ProjectLoader {
     return project
   }
 
-  /// Reads the services' files of labels; what a service says itself wins.
+  /// Loads each service's `label_file`. The service's own `labels` take precedence.
   private func resolveLabels(_ project: inout Project) throws(Failure) {
     for (key, service) in project.services where !service["label_file"].isNull {
       var labels = Table<String, String>()
@@ -148,7 +147,7 @@ struct ProjectLoader {
     }
   }
 
-  /// Reads the services' own files of variables; what a service says itself wins.
+  /// Loads each service's `env_file`. The service's own `environment` takes precedence.
   private func resolveEnvironment(_ project: inout Project) throws(Failure) {
     for key in project.services.keys {
       guard var service = project.services[key] else { continue }

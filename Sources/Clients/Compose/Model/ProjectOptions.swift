@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// What the flags before a command say of the project, and how its files are to be read.
+/// The global flags that select a project and control how its files are loaded.
 struct ProjectOptions {
   /// `--project-name`.
   var name: String?
@@ -12,12 +12,12 @@ struct ProjectOptions {
   var environmentFiles: [String] = []
   /// `--compatibility`.
   var isCompatible = false
-  /// What no service uses is kept.
+  /// Whether resources that no service uses are kept (`--all-resources`).
   var keepsUnused = false
-  /// The built-in docker-compose of old: it joins names with `_`, and warns of nothing.
+  /// Whether to behave as docker-compose 1.29, which joins names with `_` and accepts `version` without a warning.
   var isLegacy = false
 
-  // What `config` can switch off.
+  // Loading steps that flags of `config` can turn off.
   var interpolates = true
   var resolvesPaths = true
   var normalizes = true
@@ -25,7 +25,7 @@ struct ProjectOptions {
   var resolvesEnvironment = true
 }
 
-/// Finds the files of a project, its folder, its variables and its name.
+/// Finds a project's Compose files, directory and environment variables.
 ///
 /// Source: compose-spec/compose-go `cli/options.go`; docker/compose `cmd/compose/compose.go` (`toProjectOptions`).
 struct ProjectPlace {
@@ -57,7 +57,7 @@ struct ProjectPlace {
     try readVariables(options)
   }
 
-  /// `--project-directory`, else the folder of the first file, else where the user is.
+  /// Returns `--project-directory`, else the directory of the first file, else the working directory.
   private func folder(_ options: ProjectOptions) -> String {
     if let folder = options.folder, !folder.isEmpty { return cleanPath(host.absolute(folder)) }
     guard let first = files.first(where: { $0 != "-" }) else { return cleanPath(host.workingDirectory) }
@@ -72,7 +72,7 @@ struct ProjectPlace {
     if host.fileExists(path), !host.isFolder(path) { try environment.read([path]) }
   }
 
-  /// The first file of a known name here or above, and one that changes it beside it.
+  /// Searches `start` and its parents for a Compose file, and for an override file beside it.
   private mutating func search(from start: String, _ notices: Notices) {
     var parts = start.split(separator: "/")
     func found(_ names: [String], _ title: String) -> [String] {
@@ -95,7 +95,7 @@ struct ProjectPlace {
   }
 }
 
-/// A name as a project can have it: lower-cased, letters that it cannot have left out.
+/// Returns `text` as a valid project name: lower-cased, with invalid characters removed.
 func projectName(_ text: String) -> String {
   let kept = text.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) }
   return String(kept.drop { "_-".contains($0) })

@@ -3,22 +3,22 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A service of a project: its name and what the files say, in long forms.
+/// A Compose service: its name and its definition in long syntax.
 struct Service: Sendable {
   var name: String
-  /// Every field that the service has, as compose writes it in JSON, and `x-` ones.
+  /// The service's fields as Compose writes them in JSON, plus its `x-` extensions.
   var json: JSON
 
-  /// A field; `null` where there is none.
+  /// Returns a field of the service's definition, or `null` if it is unset.
   subscript(key: String) -> JSON { json[key] }
 
-  /// Its image as the file names it; nil where it is only built.
+  /// The service's `image`; nil if it has only a `build` section.
   var image: String? { json["image"].string }
   var hasBuild: Bool { json[field: "build"] != nil }
   var containerName: String? { json["container_name"].string }
   var profiles: [String] { json["profiles"].texts }
 
-  /// How many containers it has.
+  /// The desired number of containers.
   var scale: Int {
     get { Int(json["scale"].int ?? json["deploy"]["replicas"].int ?? 1) }
     set {
@@ -29,13 +29,13 @@ struct Service: Sendable {
     }
   }
 
-  /// What it waits for, by the name of the other service.
+  /// The service's `depends_on` entries, by service name.
   var dependencies: Table<String, Dependency> {
     get { Table((json["depends_on"].fields ?? []).map { ($0.key, Dependency($0.value)) }) }
     set { json[field: "depends_on"] = newValue.isEmpty ? nil : .object(newValue.map { .init($0.key, $0.value.json) }) }
   }
 
-  /// Its networks, the first being the one that leads out.
+  /// The keys of the service's networks, highest priority first.
   var networks: [String] {
     let all = json["networks"].fields ?? []
     return all.sorted { a, b in
@@ -44,12 +44,12 @@ struct Service: Sendable {
     }.map(\.key)
   }
 
-  /// The named volumes that it mounts.
+  /// The named volumes that the service mounts.
   var volumes: [String] {
     (json["volumes"].array ?? []).compactMap { $0["type"].string == "volume" ? $0["source"].string : nil }
   }
 
-  /// Sets a field at its place among the others: the hash goes by their order.
+  /// Sets a field and keeps the fields in schema order, on which `hash` depends.
   mutating func set(_ key: String, _ value: JSON?) {
     json[field: key] = value
     let order = ModelSchema.compose["Service"].map(\.name)
@@ -57,7 +57,7 @@ struct Service: Sendable {
       (json.fields ?? []).sorted { (order.firstIndex(of: $0.key) ?? .max) < (order.firstIndex(of: $1.key) ?? .max) })
   }
 
-  /// What tells whether a container is still what the file describes.
+  /// The configuration hash, used to detect that a container no longer matches its service.
   ///
   /// Source: docker/compose `pkg/compose/hash.go`.
   var hash: String {
@@ -72,11 +72,11 @@ struct Service: Sendable {
   }
 }
 
-/// What a service waits for before it starts.
+/// A `depends_on` entry: the condition that another service must meet before this one starts.
 struct Dependency: Sendable {
   /// `service_started`, `service_healthy` or `service_completed_successfully`.
   var condition: String
-  /// Whether it is stopped and started with the other one.
+  /// Whether the dependent service restarts when its dependency does.
   var restarts = false
   var isRequired = true
 

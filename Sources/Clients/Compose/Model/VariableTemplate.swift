@@ -1,13 +1,13 @@
 import DockerCLI
 import SimBase
 
-/// Why variables could not be put into a text.
+/// An error from substituting variables in a string.
 enum TemplateTrouble: Error, Equatable {
-  /// `${` without a name, or without its end.
+  /// `${` without a name or without a closing brace.
   case malformed(String)
-  /// `${A:?why}` and no `A`.
+  /// `${A:?why}` where `A` is unset or empty.
   case missing(String, why: String)
-  /// Beyond one of `InputLimits`.
+  /// One of `InputLimits` was exceeded.
   case limit(String)
 
   var words: String {
@@ -20,15 +20,15 @@ enum TemplateTrouble: Error, Equatable {
   }
 }
 
-/// A text with its variables put in: `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:+b}`, `${A+b}`, `${A:?why}`, `${A?why}`;
-/// what stands for a value may hold variables itself. `$$` is a dollar, and one before anything else stays.
+/// Substitutes variables in a string: `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:+b}`, `${A+b}`, `${A:?why}`, `${A?why}`.
+/// Default values may contain variables. `$$` is a literal `$`, and so is a `$` before any other character.
 ///
 /// Source: compose-spec/compose-go `template/template.go`.
 struct VariableTemplate {
   private let whole: String
   private let lookUp: (String) -> String?
   private(set) var value = ""
-  /// The variables that nobody has set, and for which nothing stands.
+  /// The referenced variables that are unset and have no default.
   private(set) var unset: [String] = []
 
   init(_ text: String, lookUp: @escaping (String) -> String?) throws(TemplateTrouble) {

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Prints lines of several containers, each with its container's name before it.
+/// Prints the log lines of several containers, each prefixed with its container's name.
 ///
 /// The column of names is as wide as the longest name so far. Source: docker/compose `cmd/formatter/logs.go`.
 struct LogPrinter {
@@ -24,10 +24,10 @@ struct LogPrinter {
     return "\u{1B}[\(Self.colours[place % Self.colours.count])m\(text)\u{1B}[0m"
   }
 
-  /// Gives a container its column and its colour.
+  /// Assigns a container its colour and widens the name column to fit it.
   mutating func register(_ name: String) { if !names.contains(name) { names.append(name) } }
 
-  /// A line that a container has printed.
+  /// Prints one line of a container's output.
   mutating func line(_ text: String, of name: String, to stream: CLIStream = .output) {
     register(name)
     let width = (names.map(\.count).max() ?? 0) + 1
@@ -35,18 +35,18 @@ struct LogPrinter {
     session.host.write(Array((prefix + text + "\n").utf8), to: stream)
   }
 
-  /// What has become of a container.
+  /// Prints a container's status change, such as "exited with code 0".
   mutating func status(_ text: String, of name: String) {
     register(name)
     session.write(coloured("\r\u{1B}[K\(name) \(text)\n", name))
   }
 }
 
-/// Makes lines of bytes that come in pieces.
+/// Splits a byte stream that arrives in chunks into lines.
 struct LineBuffer {
   private var pending: [UInt8] = []
 
-  /// The lines that are whole by now.
+  /// Appends `bytes` and returns the lines that are now complete.
   mutating func take(_ bytes: [UInt8]) -> [String] {
     pending += bytes
     var lines: [String] = []
@@ -59,7 +59,7 @@ struct LineBuffer {
     return lines
   }
 
-  /// What is left without an end; nil where nothing is.
+  /// Removes and returns the unterminated last line, or nil if there is none.
   mutating func rest() -> String? {
     defer { pending = [] }
     return pending.isEmpty ? nil : String(decoding: pending, as: UTF8.self)

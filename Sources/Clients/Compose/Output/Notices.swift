@@ -1,15 +1,14 @@
 import DockerCLI
 
-/// Warnings in the words of compose's logger, for standard error.
+/// Prints warnings to standard error in the format of Compose's logger.
 final class Notices {
   private let session: Session
 
-  /// Whether they are told as docker-compose did: the word `WARNING` on a terminal, the bare text in a pipe.
+  /// Whether to use docker-compose 1.29's format: a `WARNING: ` prefix on a terminal, and no prefix in a pipe.
   private let isLegacy: Bool
 
   init(_ session: Session, isLegacy: Bool = false) { (self.session, self.isLegacy) = (session, isLegacy) }
 
-  /// Prints a warning.
   func warn(_ text: String) {
     if isLegacy { return session.warn((session.host.isTerminal(.error) ? "WARNING: " : "") + text) }
     session.logWarning(text)

@@ -3,7 +3,7 @@ import EngineTypes
 import GoTemplate
 import SimBase
 
-/// Shows how work on several things goes: a line for each event in a pipe, a block that is drawn again on a terminal.
+/// Shows the progress of several resources: one line per event in a pipe, or a redrawn block on a terminal.
 ///
 /// **Differs from Docker:** the block is drawn at each event, not ten times a second.
 /// Source: docker/compose `pkg/progress/plain.go`, `pkg/progress/tty.go`.
@@ -11,7 +11,7 @@ class Progress {
   enum Mode: Sendable {
     case plain, terminal, quiet
 
-    /// What the flags and the environment ask for.
+    /// Selects the mode from the `--ansi` and `--progress` values.
     init(ansi: String, progress: String, isTerminal: Bool) throws(Failure) {
       switch progress {
       case "", "auto": self = ansi == "never" || ansi != "always" && !isTerminal ? .plain : .terminal
@@ -31,7 +31,7 @@ class Progress {
 
   private struct Entry {
     var id: String
-    /// What it is a part of: it stands below that, further in.
+    /// The ID of the parent entry, under which this entry is indented.
     var parent: String?
     var text: String
     var status: String
@@ -44,14 +44,14 @@ class Progress {
   private let mode: Mode
   private let title: String
   private var entries: [Entry] = []
-  /// How many lines stand below the title; nil before the first drawing.
+  /// The number of lines drawn below the title; nil before the first draw.
   private var drawn: Int?
-  /// What is said once the block stands still.
+  /// Lines to print after the final draw.
   private var tail: [String] = []
 
   init(session: Session, mode: Mode, title: String) { (self.session, self.mode, self.title) = (session, mode, title) }
 
-  /// Something has happened to a thing: `Container shop-web-1`, `Started`.
+  /// Shows a new status for a resource, such as `Started` for `Container shop-web-1`.
   func event(_ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil) {
     switch mode {
     case .quiet: return
@@ -71,18 +71,18 @@ class Progress {
     }
   }
 
-  /// The same begins for several containers at once.
+  /// Shows the same initial status for several containers.
   func begin(_ names: [String], _ status: String) { for name in names { event("Container \(name)", status) } }
 
-  /// A line that comes after everything else.
+  /// Prints a message. On a terminal it is deferred until `finish()`.
   func remark(_ line: String) {
     if mode == .terminal { tail.append(line) } else if mode == .plain { session.warn(line) }
   }
 
-  /// Time has passed: what is still at work shows how long.
+  /// Redraws the block to update the elapsed times of unfinished entries.
   func refresh() { if mode == .terminal, entries.contains(where: { $0.state == .working }) { draw() } }
 
-  /// The block stands still from now on.
+  /// Ends the display and prints the deferred messages.
   func finish() {
     for line in tail { session.warn(line) }
     tail = []
@@ -97,7 +97,7 @@ class Progress {
     let head = "[+] \(title) \(done)/\(entries.count)"
     text += "\u{1B}[?25l" + (done == drawn ? coloured(head, "34") : head) + "\n"
     let column = entries.map { displayWidth("\($0.id) \($0.text)") }.max() ?? 0
-    // Parts are left out where the block would not fit.
+    // Child entries are omitted if the block would not fit the terminal.
     let room = (session.host.terminalSize?.rows ?? 24) - 2
     var count = 0
     for entry in entries where entry.parent == nil {
@@ -138,7 +138,7 @@ class Progress {
 }
 
 extension Progress {
-  /// A container's event, by its name.
+  /// Shows a new status for the named container.
   func container(_ name: String, _ status: String, _ state: State = .working) {
     event("Container \(name)", status, state)
   }
