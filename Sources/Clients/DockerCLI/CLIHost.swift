@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// What a command line runs in: its terminal, its files, its environment, and a way to its engine.
+/// The environment that a CLI command runs in: its terminal, files, environment variables and engine connection.
 ///
-/// A process implements it over the real things, a lab over a node's simulated files and virtual time.
+/// A real process implements it with the operating system, and a lab with a node's simulated files and virtual time.
 public protocol CLIHost: AnyObject {
   /// Writes to the standard output or error.
   func write(_ bytes: [UInt8], to stream: CLIStream)
@@ -11,65 +11,65 @@ public protocol CLIHost: AnyObject {
   func readInput() -> [UInt8]?
   /// Whether a stream is a terminal.
   func isTerminal(_ stream: CLIStream) -> Bool
-  /// The terminal's columns and rows; nil where there is none.
+  /// The terminal's size, or nil if there is no terminal.
   var terminalSize: (columns: Int, rows: Int)? { get }
-  /// The bytes of a file; throws why not, in the words of Go's `os` package: `no such file or directory`.
+  /// Reads a file. Errors use the wording of Go's `os` package, such as `no such file or directory`.
   func readFile(_ path: String) throws(FileTrouble) -> [UInt8]
-  /// Replaces a file's bytes, making its folders as needed.
+  /// Writes a file, creating its parent directories as needed.
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble)
-  /// Makes a folder and those above it; one that is there already stays as it is.
+  /// Creates a directory and its parents. An existing directory is left unchanged.
   func makeFolder(_ path: String) throws(FileTrouble)
-  /// The permission bits of a file or folder; nil where there is none.
+  /// Returns the permission bits of a file or directory, or nil if it does not exist.
   func mode(_ path: String) -> UInt16?
   /// Sets a file's or folder's permission bits.
   func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble)
-  /// Whether there is a file or folder of this path.
+  /// Returns whether a file or directory exists at `path`.
   func fileExists(_ path: String) -> Bool
-  /// Whether this path is a folder, or leads to one.
+  /// Returns whether `path` is a directory or a symbolic link to one.
   func isFolder(_ path: String) -> Bool
-  /// Removes a file, or a folder with all that is in it. A host that only writes leaves empty files.
+  /// Removes a file, or a directory recursively. A host that cannot delete truncates the files instead.
   func remove(_ path: String) throws(FileTrouble)
   /// Whether the host has printed a line of its own, which progress bars must not draw over.
   var hasPrintedNotice: Bool { get }
-  /// The names in a folder, sorted; empty where there is none.
+  /// Returns the sorted names in a directory, or an empty array if it does not exist.
   func list(_ folder: String) -> [String]
-  /// Where a path leads once its links are followed.
+  /// Returns `path` with its symbolic links resolved.
   func resolved(_ path: String) -> String
-  /// What a symbolic link says; nil for anything else.
+  /// Returns the target of a symbolic link, or nil if `path` is not one.
   func linkTarget(_ path: String) -> String?
-  /// A variable of the environment; nil where it is unset.
+  /// Returns the value of an environment variable, or nil if it is unset.
   func environment(_ name: String) -> String?
   /// The absolute path of the working directory.
   var workingDirectory: String { get }
-  /// The engine at an address (`unix://…`, `tcp://…`); nil asks for the default one.
+  /// Returns a client for the engine at an address (`unix://…`, `tcp://…`); nil selects the default engine.
   func client(for host: String?) throws(EngineUnreachable) -> any EngineClient
-  /// The engine at an address over TLS, showing these credentials; unless it is verified, any engine will do. Throws what is
-  /// wrong with them, and does not connect yet.
+  /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
+  /// Throws if the credentials are invalid; does not connect yet.
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient
-  /// Joins the terminal with a program that has one of its own, until the program hangs up: keys go one way, what is
-  /// shown the other. A host that does one thing at a time sends all of its input first.
+  /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
+  /// A host that cannot do both concurrently sends all of its input first.
   func converse(with stream: any EngineStream)
-  /// Sends the standard input to its end. A host that can do that beside the command returns at once.
+  /// Copies standard input to `stream` until EOF. A host that can do so in the background returns at once.
   func sendInput(to stream: any EngineStream)
   /// Whether the user has pressed ^C since the command began.
   var isInterrupted: Bool { get }
 }
 
 extension CLIHost {
-  /// The engine at the address: in a lab nobody listens in, and TLS is left out.
+  /// Returns a client without TLS, which a simulated network does not need.
   public func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachable) -> any EngineClient { try client(for: host) }
 
-  /// The path itself, where a write follows links anyway.
+  /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
   public func resolved(_ path: String) -> String { path }
 
-  /// None, where links are not told from what they lead to.
+  /// Returns nil, for hosts that do not distinguish symbolic links from their targets.
   public func linkTarget(_ path: String) -> String? { nil }
 
-  /// The bytes of a file that the user has named; fails in the words of Go's `os.ReadFile`.
+  /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
   package func contents(of path: String) throws(Failure) -> [UInt8] {
     do throws(FileTrouble) { return try readFile(absolute(path)) } catch {
       throw Failure("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
@@ -78,7 +78,7 @@ extension CLIHost {
 
   public var hasPrintedNotice: Bool { false }
 
-  /// Empties a file, or those in a folder: an empty record reads as none.
+  /// Truncates a file, or all files in a directory. Readers treat an empty file as missing.
   public func remove(_ path: String) throws(FileTrouble) {
     if isFolder(path) {
       for name in list(path) { try remove(path + "/" + name) }
@@ -92,14 +92,14 @@ extension CLIHost {
     stream.closeWriting()
   }
 
-  /// Sends all of the input, then shows what comes.
+  /// Sends all of standard input, then prints the stream's output.
   public func converse(with stream: any EngineStream) {
     sendInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }
   }
 }
 
-/// One of a command's three streams.
+/// One of a command's three standard streams.
 public enum CLIStream: Sendable {
   /// Standard input.
   case input
@@ -109,10 +109,9 @@ public enum CLIStream: Sendable {
   case error
 }
 
-/// Why a file cannot be read or written, in the words of the operating system: `no such file or directory`.
+/// An error from reading or writing a file, with the operating system's message.
 public struct FileTrouble: Error, Sendable, Equatable {
-  /// The operating system's words.
+  /// The operating system's message, such as `no such file or directory`.
   public var reason: String
-  /// A trouble with its reason.
   public init(reason: String) { self.reason = reason }
 }

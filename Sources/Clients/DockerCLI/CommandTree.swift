@@ -2,14 +2,14 @@ import SimBase
 
 /// The commands of `docker`.
 enum CommandTree {
-  /// Docker itself: the global flags and every command.
+  /// The root `docker` command, with the global flags and all subcommands.
   static let root = Command(
     use: "docker [OPTIONS] COMMAND [ARG...]", short: "A self-sufficient runtime for containers", options: globalOptions,
     children: common + management + swarmGroups + others)
 
   private static let settings = "/root/.docker"
 
-  /// The global flags, whose defaults tell where this user's settings are, and what the environment says of TLS.
+  /// Returns the global flags, with defaults taken from the user's config directory and the TLS environment variables.
   static func globalOptions(in host: any CLIHost) -> [Option] {
     let folder = Session(host: host, globals: GlobalOptions()).configFolder
     func variable(_ name: String) -> String? { host.environment(name).flatMap { $0.isEmpty ? nil : $0 } }
@@ -65,16 +65,16 @@ enum CommandTree {
     ContainerControl.wait,
   ]
 
-  /// Containers as they are at an instant, frozen to be gone on with: for engines with experimental features.
+  /// `docker checkpoint`, which requires an engine with experimental features.
   private static let checkpoint = Command(
     use: "checkpoint COMMAND", short: "Manage checkpoints", isHidden: true, needsExperimentalEngine: true,
     children: ["create", "ls", "rm"].map { Command(use: $0, short: "") })
 
-  /// `docker --help`: the commands in their sections.
+  /// Returns the text of `docker --help`, with the commands grouped into sections.
   static func rootHelp(in session: Session) -> String {
     let standing = session.engine().standing
     let column = max(11, root.children.map { $0.name.count + 1 }.max() ?? 0)
-    // A star tells that a command is a plugin's.
+    // An asterisk marks a plugin command.
     let plugins = session.plugins.map { Command(use: $0.name + "*", short: $0.summary) }
     func section(_ title: String, _ all: [Command]) -> String {
       let commands = all.filter { $0.isShown(to: standing) }

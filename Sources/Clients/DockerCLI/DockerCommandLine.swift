@@ -1,19 +1,19 @@
 import SimBase
 
-/// The built-in `docker` command: what the real one prints, byte for byte, over any engine.
+/// The built-in `docker` command. Its output matches the real CLI's byte for byte, against any engine.
 ///
-/// A command is data: its use line, flags, arguments and a `run`. The tree is walked as cobra does, flags are read as
-/// pflag does; then the command speaks to the engine through the host's client.
+/// Each command is a `Command` value with a usage line, flags, arity and `run` closure. Subcommands are resolved as in
+/// cobra and flags are parsed as in pflag. The command then calls the engine through the host's client.
 ///
-/// **Differs from Docker:** plugins are those that its caller has, none of the disk; no ssh connections; dates are shown in
-/// UTC.
+/// **Differs from Docker:** plugins are passed in by the caller, not loaded from disk; no SSH connections; dates are
+/// shown in UTC.
 /// Source: docker/cli 28.5 `cmd/docker/docker.go`.
 public enum DockerCommandLine {
-  /// The version that the command says it is.
+  /// The CLI version that the command reports.
   static let version = "28.5.2"
 
-  /// Runs a command line (its words without the program's name) and returns its exit status. Plugins are commands that
-  /// docker does not have itself, such as `compose`.
+  /// Runs a command line, given without the program name, and returns its exit status. `plugins` adds commands such as
+  /// `compose`.
   public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerPlugin] = []) -> Int32 {
     do throws(Failure) {
       try dispatch(arguments, in: host, plugins)
@@ -66,7 +66,7 @@ public enum DockerCommandLine {
     guard let command = root.child(first) ?? plugin.map({ Command(use: $0.name, short: $0.summary) }) else {
       throw Failure("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
     }
-    // A context that is not there is noticed before anything else, but by the commands that manage contexts.
+    // A missing context is reported before anything else, except by `docker context` itself.
     if first != "context", let name = session.missingContext {
       let path = ContextStore(session: session).path(of: name)
       throw Failure(
@@ -78,7 +78,7 @@ public enum DockerCommandLine {
     try run(command, path: "docker \(command.name)", Array(rest.dropFirst()), in: session)
   }
 
-  /// `docker --help`, and `docker --help ps`, which is about `ps`.
+  /// Handles `docker --help`, and `docker --help ps`, which prints the help of `ps`.
   private static func rootHelp(
     _ outcome: CommandParser.Outcome, _ host: any CLIHost, _ plugins: [DockerPlugin]
   ) throws(Failure) {
@@ -139,7 +139,7 @@ public enum DockerCommandLine {
     try body(Invocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
 
-  /// What is said of a command that the engine's features do not allow, whatever is asked of it.
+  /// Reports that a command requires an engine with experimental features, whatever its arguments.
   private static func refuseExperimental(
     _ command: Command, path: String, _ words: [String], in session: Session
   ) throws(Failure) {
@@ -150,7 +150,7 @@ public enum DockerCommandLine {
     throw Failure(text)
   }
 
-  /// `docker help service create`.
+  /// Handles `docker help COMMAND...`.
   private static func help(on words: [String], in session: Session) throws(Failure) {
     var command = CommandTree.root
     var path = "docker"

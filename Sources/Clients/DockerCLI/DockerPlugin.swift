@@ -1,14 +1,14 @@
-/// A command that the built-in docker does not have itself and is given by its caller: `docker compose`.
+/// A command that the caller adds to the built-in `docker`, such as `docker compose`.
 ///
 /// Source: docker/cli `cli-plugins/manager/cobra.go`, `cli-plugins/manager/plugin.go`.
 public struct DockerPlugin: Sendable {
-  /// The word after `docker`.
+  /// The subcommand's name.
   public let name: String
-  /// What `docker --help` says of it.
+  /// The plugin's description in `docker --help`.
   public let summary: String
   /// The version that `docker info` shows.
   public let version: String
-  /// Runs the words after the name and returns the exit status; the session knows docker's own flags.
+  /// Runs the plugin with the arguments after its name and returns the exit status. The session has the global flags.
   package let run: @Sendable ([String], Session) -> Int32
 
   package init(

@@ -4,8 +4,8 @@ import SimBase
 extension CommandTree {
   static let builder = Command.group("builder", "Manage builds", [ImageBuild.command, BuilderPrune.command])
 
-  /// What `build` and `builder` say before anything else, since the builder of today is a plugin that is not here; nil
-  /// for other commands.
+  /// Returns the legacy-builder deprecation warning that `build` and `builder` print when the buildx plugin is missing,
+  /// or nil for other commands.
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
   static func builderNotice(_ words: [String], _ host: any CLIHost) throws(Failure) -> String? {
@@ -32,7 +32,7 @@ extension CommandTree {
   }
 }
 
-/// `docker builder prune`: the room that builds have left behind.
+/// `docker builder prune`: removes the build cache.
 ///
 /// Source: docker/cli `cli/command/builder/prune.go`.
 enum BuilderPrune {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker build`: an image out of a Dockerfile and the files beside it, by the engine's own builder.
+/// `docker build`: builds an image from a Dockerfile with the engine's classic builder.
 ///
 /// **Differs from Docker:** a context is not fetched from a URL by the client.
 /// Source: docker/cli `cli/command/image/build.go`.
@@ -36,7 +36,7 @@ package enum ImageBuild {
         "POST", "/build", query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
       try printer.follow(answer)
     } catch {
-      // A quiet build tells everything once it has gone wrong.
+      // A quiet build prints its buffered output if it fails.
       if isQuiet {
         session.host.write(Array(((sends ? sending : "") + (printer.held ?? "")).utf8), to: .error)
       }
@@ -51,7 +51,7 @@ package enum ImageBuild {
   }
 }
 
-/// The flags of a build, and what they ask of the engine.
+/// The flags of `docker build`, and their conversion into query parameters.
 enum BuildOptions {
   static let all: [Option] = [
     Option("add-host", nil, .list, "Add a custom host-to-IP mapping (\"host:ip\")"),
@@ -113,7 +113,7 @@ enum BuildOptions {
 }
 
 extension Option.Kind {
-  /// The name of an image.
+  /// An image reference.
   static let tag = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
     _ = try ImageReference(flag: text)
   }

@@ -3,14 +3,14 @@ import Crypto
 import EngineTypes
 import SimBase
 
-/// What a build sends to the engine: files as an archive, and which of them is the Dockerfile.
+/// A build context as a tar archive, with the path of the Dockerfile in it.
 ///
 /// Source: docker/cli `cli/command/image/build/context.go`.
 struct PackedContext {
   let bytes: [UInt8]
   let dockerfile: String
 
-  /// What stands on the input: a context, or a Dockerfile alone.
+  /// Reads standard input, which holds either a context archive or just a Dockerfile.
   init(inputOf session: Session, dockerfile named: String) throws(Failure) {
     if named == "-" { throw Failure("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()
@@ -29,7 +29,7 @@ struct PackedContext {
     bytes = archive.bytes
   }
 
-  /// A folder but for what it ignores, with a Dockerfile that is in it, elsewhere, or on the input (`-`).
+  /// Packs a directory, applying `.dockerignore`. The Dockerfile may be inside it, outside it, or standard input (`-`).
   init(folder: String, dockerfile named: String, in session: Session) throws(Failure) {
     let host = session.host
     let root = cleanPath(host.absolute(folder))
@@ -41,7 +41,7 @@ struct PackedContext {
     if file.hasPrefix(root + "/") {
       dockerfile = String(file.dropFirst(root.count + 1))
     } else {
-      // One from outside travels under a name that nobody has, and is ignored so that no `COPY` finds it.
+      // An outside Dockerfile gets a unique name and is added to `.dockerignore`, so that no `COPY` sees it.
       let text = file == "-" ? session.readAllInput() : try host.contents(of: file)
       dockerfile = ".dockerfile." + SHA256.hex(root).prefix(20)
       let extended = Array("\(rules ?? ".dockerignore")\n\(dockerfile)\n".utf8)
@@ -66,7 +66,7 @@ struct PackedContext {
 }
 
 extension TarArchive {
-  /// Packs a path of a context with what is below it, but for what is ignored.
+  /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
   fileprivate mutating func add(
     _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
   ) throws(Failure) {
@@ -80,7 +80,7 @@ extension TarArchive {
       if !isOut { try add(full, as: path, from: host) }
       return
     }
-    // Below an ignored folder there may be exceptions.
+    // `!` patterns may re-include files below an ignored directory.
     if isOut, !(ignored?.hasExceptions ?? false), !kept.contains(where: { $0.hasPrefix(path + "/") }) { return }
     if !isOut { add(Item(path: path, kind: .directory, mode: host.mode(full) ?? 0o755)) }
     for name in host.list(full) {

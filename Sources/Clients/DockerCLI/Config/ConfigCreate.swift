@@ -7,7 +7,7 @@ extension CommandTree {
     [ConfigCreate.command, StoredObjects.configs.inspect, StoredObjects.configs.list, StoredObjects.configs.remove])
 }
 
-/// `docker config create`: a config from a file or the standard input.
+/// `docker config create`: creates a config from a file or standard input.
 ///
 /// Source: docker/cli `cli/command/config/create.go`.
 enum ConfigCreate {

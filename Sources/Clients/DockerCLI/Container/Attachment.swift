@@ -1,8 +1,8 @@
 import EngineTypes
 
-/// A command line's hold on a container while it runs: its streams, and its exit.
+/// Attaches the CLI to a container's standard streams and waits for the container's exit status.
 ///
-/// **Differs from Docker:** without a terminal, input is sent whole before output is read; no detach keys, no resizing.
+/// **Differs from Docker:** without a terminal, all input is sent before output is read; no detach keys, no resizing.
 /// Source: docker/cli `cli/command/container/attach.go`, `hijack.go`, `run.go`.
 package struct Attachment {
   package let id: String
@@ -20,7 +20,7 @@ package struct Attachment {
     (self.hasErrors, self.isTerminal) = (hasErrors, isTerminal)
   }
 
-  /// Attaches, waits, starts by `start`, copies until the container's streams end, and returns the exit status.
+  /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.
   package func run(
     waitingFor condition: String, in session: Session, start: () throws(Failure) -> Void
   ) throws(Failure) -> Int32 {
@@ -59,7 +59,7 @@ package struct Attachment {
     return try Self.status(wait)
   }
 
-  /// The container's streams, hijacked.
+  /// Opens the hijacked connection that carries the container's streams.
   package func open(in session: Session) throws(Failure) -> any EngineStream {
     var query: Query = ["stream": "1"]
     if hasInput { query["stdin"] = "1" }
@@ -78,7 +78,7 @@ package struct Attachment {
     try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
   }
 
-  /// The exit status that a wait ends with.
+  /// Reads the exit status from the response to a container wait request.
   package static func status(_ wait: any EngineStream) throws(Failure) -> Int32 {
     var bytes: [UInt8] = []
     while let more = wait.read() { bytes += more }

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker attach`: a running container's streams.
+/// `docker attach`: attaches to a running container's standard streams.
 ///
 /// Source: docker/cli `cli/command/container/attach.go`.
 package enum ContainerAttach {

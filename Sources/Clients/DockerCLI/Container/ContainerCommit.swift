@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker commit`: an image out of a container.
+/// `docker commit`: creates an image from a container.
 ///
 /// Source: docker/cli `cli/command/container/commit.go`; docker/docker `client/container_commit.go`.
 package enum ContainerCommit {

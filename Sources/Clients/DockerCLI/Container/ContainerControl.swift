@@ -1,14 +1,14 @@
 import EngineTypes
 import SimBase
 
-/// The commands that tell containers to stop, go on, wait: a request for each, the name echoed.
+/// `docker stop`, `restart`, `kill`, `pause`, `unpause`, `wait` and `rename`, which send one request per container.
 ///
 /// Source: docker/cli `cli/command/container` (`stop.go`, `restart.go`, `kill.go`, `pause.go`, `unpause.go`, `wait.go`,
 /// `rename.go`).
 enum ContainerControl {
   private static let signal = Option("signal", "s", "Signal to send to the container")
   private static let timeout = Option("timeout", "t", .int, "Seconds to wait before killing the container")
-  /// The flag's name of old.
+  /// The deprecated name of `--timeout`.
   private static let time = Option("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
     .deprecated("use --timeout instead")
 

@@ -2,10 +2,10 @@ import Archives
 import EngineTypes
 import SimBase
 
-/// `docker cp`: files into a container and out of it.
+/// `docker cp`: copies files to or from a container.
 ///
-/// What arrives under which name depends on whether either end is there, is a folder, and was written with a slash or
-/// `/.` at its end, as with `cp -a`.
+/// As with `cp -a`, the destination path depends on whether the source and target exist, are directories, and end in
+/// `/` or `/.`.
 ///
 /// **Differs from Docker:** links are followed.
 /// Source: docker/cli `cli/command/container/cp.go`; moby/go-archive `copy.go`.
@@ -43,7 +43,7 @@ package enum ContainerCopy {
     }
   }
 
-  /// One end of a copy.
+  /// The source or destination of a copy: a path, optionally in a container.
   private struct Place {
     var container: String?
     var path: String
@@ -56,12 +56,12 @@ package enum ContainerCopy {
     }
   }
 
-  /// What is known of a path before anything is copied to it.
+  /// The state of the destination path before the copy.
   private struct Target {
     var path: String
     var isThere = false
     var isFolder = false
-    /// Whether it was written as a folder: with a slash or `/.` at its end.
+    /// Whether the path ends in `/` or `/.`, and so must be a directory.
     var saysFolder: Bool { path.hasSuffix("/") || path.hasSuffix("/.") }
   }
 
@@ -99,7 +99,7 @@ package enum ContainerCopy {
     report(bytes.count, "to \(place.path)", call)
   }
 
-  /// The path that the source's own name becomes.
+  /// Returns the path that the source file or directory will have after the copy.
   private static func landing(of path: String, isFolder: Bool, at target: Target) throws(Failure) -> String {
     let name = cleanPath("/" + path).split(separator: "/").last.map(String.init) ?? ""
     let bare = cleanPath(target.path)
@@ -111,7 +111,7 @@ package enum ContainerCopy {
     return bare
   }
 
-  /// Writes what was packed to the user's files.
+  /// Extracts one archive item to the local file system.
   package static func put(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(Failure) {
     do throws(FileTrouble) {
       switch item.kind {
@@ -121,7 +121,7 @@ package enum ContainerCopy {
       case .file(let bytes):
         try host.writeFile(path, bytes)
         try host.setMode(path, item.mode)
-      // What a link leads to in the container is not here.
+      // Links are skipped, because their targets are in the container.
       case .link, .hardLink: break
       }
     } catch {
@@ -161,7 +161,7 @@ package enum ContainerCopy {
     if path != "-" { report(bytes.count, "to \(container):\(target)", call) }
   }
 
-  /// A path as its folder and its name are put together, which doubles the root's slash.
+  /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
   ///
   /// Source: moby/go-archive `copy.go` (`CopyInfoSourcePath`).
   private static func lookedFor(_ path: String) -> String {
@@ -176,7 +176,7 @@ package enum ContainerCopy {
 }
 
 extension DaemonClient {
-  /// The mode of a path in a container, in Go's bits.
+  /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
   fileprivate func pathMode(_ resource: String, _ path: String) throws(Failure) -> Int64 {
     let answer = try send("HEAD", resource, ["path": path])
     let stat = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
@@ -185,7 +185,7 @@ extension DaemonClient {
 }
 
 extension TarArchive {
-  /// Packs a file of the host, or a folder with all that is in it.
+  /// Adds a local file, or a directory recursively, to the archive.
   package mutating func add(_ path: String, as name: String, from host: any CLIHost) throws(Failure) {
     if host.isFolder(path) {
       add(Item(path: name, kind: .directory, mode: host.mode(path) ?? 0o755))

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker diff`: what a container has changed in its files.
+/// `docker diff`: lists the changes to a container's file system.
 enum ContainerDiff {
   static let command = Command(
     use: "diff CONTAINER", short: "Inspect changes to files or directories on a container's filesystem",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker exec`: a command in a running container.
+/// `docker exec`: runs a command in a running container.
 ///
 /// Source: docker/cli `cli/command/container/exec.go`.
 package enum ContainerExec {

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker export`: a container's files as an archive.
+/// `docker export`: writes a container's file system as a tar archive.
 ///
 /// Source: docker/cli `cli/command/container/export.go`.
 package enum ContainerExport {
@@ -15,13 +15,13 @@ package enum ContainerExport {
     })
 }
 
-/// Where an archive goes: to a file, or to a standard output that is no terminal.
+/// The destination of a tar archive: a file, or standard output if that is not a terminal.
 struct ArchiveOutput {
   private let session: Session
   private let path: String
   private let refusal: String
 
-  /// The place that `--output` names; refuses a terminal, and a file in a folder that is not there.
+  /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
   init(_ call: Invocation, refusal: String, verb: String) throws(Failure) {
     session = call.session
     path = call.flags.text("output")
@@ -38,7 +38,7 @@ struct ArchiveOutput {
     }
   }
 
-  /// Copies a stream to its end.
+  /// Writes the whole stream to the destination.
   func copy(_ stream: any EngineStream) throws(Failure) {
     defer { stream.close() }
     var bytes: [UInt8] = []
@@ -54,7 +54,7 @@ struct ArchiveOutput {
   }
 }
 
-/// The folder that a path is in, as Go's `filepath.Dir` has it.
+/// Returns the parent directory of a path, as Go's `filepath.Dir` does.
 package func parentFolder(_ path: String) -> String {
   guard let slash = path.lastIndex(of: "/") else { return "." }
   return slash == path.startIndex ? "/" : String(path[..<slash])

@@ -1,7 +1,7 @@
 extension CommandTree {
   static let container = Command.group("container", "Manage containers", containerCommands)
 
-  /// The commands about containers by their short names; most are also had at the top, some under another name there.
+  /// The subcommands of `docker container`. Most are also top-level commands, some under another name.
   private static let containerCommands: [Command] = [
     ContainerAttach.command, ContainerCommit.command, ContainerCopy.command, ContainerRun.create,
     ContainerDiff.command, ContainerExec.command, ContainerExport.command, ContainerInspect.command,

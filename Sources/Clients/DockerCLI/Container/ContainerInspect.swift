@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker container inspect`: all about containers.
+/// `docker container inspect`: prints the details of containers.
 enum ContainerInspect {
   static let command = Command(
     use: "inspect [OPTIONS] CONTAINER [CONTAINER...]",
@@ -19,7 +19,7 @@ enum ContainerInspect {
 }
 
 extension Inspector.Element {
-  /// The engine's document, which templates see in its own order first.
+  /// Wraps an engine response. Templates run first against its typed form, which keeps the field order.
   init(ordered document: [UInt8], named name: String) {
     self.init(typed: (try? JSON.parse(document)).map { Document.value($0, named: name) }, raw: document)
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker ps`: the containers of the node.
+/// `docker ps`: lists the node's containers.
 ///
 /// Source: docker/cli `cli/command/container/list.go`, `cli/command/formatter/container.go`.
 package enum ContainerList {
@@ -59,8 +59,8 @@ package enum ContainerList {
     call.session.write(try listing.text(rows, format: format, quiet: isQuiet))
   }
 
-  /// Whether a template reads the size, which the engine only reckons when asked. The template is run over a row
-  /// without values, so one that cannot run ends the command here.
+  /// Returns whether a template uses the size, which the engine computes only on request. The template is run on an
+  /// empty row, so an invalid template fails here.
   private static func asksForSize(_ format: String) throws(Failure) -> Bool {
     if format.isEmpty { return false }
     let template: Template
@@ -74,11 +74,11 @@ package enum ContainerList {
     } catch {
       throw Failure("failed to execute template: \(error.message)")
     }
-    // A row that is written out whole has its size in it.
+    // A row printed as JSON includes the size.
     return format.includes(".Size") || format.includes("json .}}")
   }
 
-  /// A container as a row; `system df -v` has the same.
+  /// Returns the table row for a container. `system df -v` uses it too.
   package static func row(_ container: JSON, isTruncated: Bool, now: Timestamp) -> TableRow {
     let id = container["Id"].string ?? ""
     let labels = labelTable(container["Labels"])
@@ -112,7 +112,7 @@ package enum ContainerList {
       ], labels: labels)
   }
 
-  /// Pairs sorted as whole texts: `a.b=1` before `a=2`.
+  /// Joins the labels, sorted as whole `key=value` strings, so that `a.b=1` precedes `a=2`.
   private static func listedLabels(_ labels: JSON) -> String {
     (labels.fields ?? []).map { "\($0.key)=\($0.value.string ?? "")" }.sorted().joined(separator: ",")
   }
@@ -128,7 +128,7 @@ package enum ContainerList {
   }
 }
 
-/// A container's ports as lists show them, neighbours merged: `0.0.0.0:80-81->80-81/tcp`.
+/// Formats a container's ports for listings, merging consecutive ports: `0.0.0.0:80-81->80-81/tcp`.
 ///
 /// Source: docker/cli `cli/command/formatter/container.go` (`DisplayablePorts`).
 package enum PortList {

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker logs`: what a container has printed.
+/// `docker logs`: prints a container's output.
 enum ContainerLogs {
   static let command = Command(
     use: "logs [OPTIONS] CONTAINER", short: "Fetch the logs of a container",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker port`: where a container's ports are published.
+/// `docker port`: lists a container's published ports.
 ///
 /// Source: docker/cli `cli/command/container/port.go`.
 enum ContainerPort {

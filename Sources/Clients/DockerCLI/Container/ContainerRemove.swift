@@ -31,7 +31,7 @@ enum ContainerRemove {
         try call.session.engine().delete("/containers/\(pathEscaped(name))", query)
         call.session.print(argument)
       } catch {
-        // With force a container that is gone already is as good as removed.
+        // With `--force`, a missing container is not an error.
         if call.flags.isOn("force"), error.isNotFound {
           call.session.warn(error.message)
         } else {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker run` and `docker create`: a new container, pulled for where its image is missing.
+/// `docker run` and `docker create`: create a container, pulling its image if it is missing.
 ///
 /// Source: docker/cli `cli/command/container/run.go`, `create.go`.
 enum ContainerRun {
@@ -23,7 +23,7 @@ enum ContainerRun {
       do throws(Failure) {
         call.session.print(try make(call, isAttached: true))
       } catch {
-        // What the flags say is told with the command's name, what the engine says as it is.
+        // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
         throw error.status == 125 ? prefixed(error, call) : error
       }
     })
@@ -31,15 +31,15 @@ enum ContainerRun {
   private static let notTerminal = Failure("the input device is not a TTY")
   private static let bothWays = Failure("conflicting options: cannot specify both --attach and --detach")
 
-  /// Trouble before the container's process runs is told with the command's name, and ends with 125 or what a shell
-  /// would say: 127 for a command that is not there, 126 for one that cannot be run.
+  /// Adds the `docker:` prefix and a usage hint to an error from before the container's process starts. The exit
+  /// status is 125, or as in a shell, 127 for a missing command and 126 for one that cannot be executed.
   private static func prefixed(_ failure: Failure, _ call: Invocation) -> Failure {
     if failure.message.isEmpty || failure == notTerminal || failure == bothWays { return failure }
     let text = failure.message
     let isOfFlags = failure.status == 125
     var status: Int32 = 125
     if isOfFlags {
-      // The flags are read before there is a container.
+      // Flag errors occur before the container exists, and keep status 125.
     } else if text.includes("executable file not found") || text.includes("no such file or directory")
       || text.includes("system cannot find the file specified")
     {
@@ -65,7 +65,7 @@ enum ContainerRun {
     if isDetached {
       let wait = try engine.open("POST", "/containers/\(id)/wait", ["condition": condition])
       defer { wait.close() }
-      // The ID comes whether the start succeeds or not.
+      // The ID is printed whether or not the start succeeds.
       session.print(id)
       try engine.post("/containers/\(id)/start")
       return
@@ -90,10 +90,10 @@ enum ContainerRun {
       isAttached: isAttached)
     let body: JSON
     do throws(Failure) { body = try request.body() } catch { throw Failure(error.message, status: 125) }
-    let note = flags.text("cidfile")
-    if !note.isEmpty, session.host.fileExists(session.host.absolute(note)) {
+    let idFile = flags.text("cidfile")
+    if !idFile.isEmpty, session.host.fileExists(session.host.absolute(idFile)) {
       throw Failure(
-        "container ID file found, make sure the other container isn't running or delete \(note)")
+        "container ID file found, make sure the other container isn't running or delete \(idFile)")
     }
     var query = Query()
     if flags.isSet("name") { query["name"] = flags.text("name") }
@@ -108,7 +108,7 @@ enum ContainerRun {
     do throws(Failure) {
       answer = try session.engine().post("/containers/create", query, body: body)
     } catch {
-      // Whatever is not found is taken for the image.
+      // Any 404 is assumed to mean that the image is missing.
       guard error.isNotFound, policy == "missing" else { throw error }
       if !flags.isOn("quiet") {
         var reference = try? ImageReference(image)
@@ -120,17 +120,17 @@ enum ContainerRun {
     }
     for warning in answer["Warnings"].array ?? [] { session.warn("WARNING: \(warning.string ?? "")") }
     let id = answer["Id"].string ?? ""
-    if !note.isEmpty {
+    if !idFile.isEmpty {
       do throws(FileTrouble) {
-        try session.host.writeFile(session.host.absolute(note), Array(id.utf8))
+        try session.host.writeFile(session.host.absolute(idFile), Array(id.utf8))
       } catch {
-        throw Failure("failed to create the container ID file: open \(note): \(error.reason)")
+        throw Failure("failed to create the container ID file: open \(idFile): \(error.reason)")
       }
     }
     return id
   }
 
-  /// A platform of one word is an operating system or an architecture.
+  /// Checks that a platform without a slash names a known operating system or architecture.
   ///
   /// Source: containerd/platforms `platforms.go` (`Parse`), `database.go`.
   private static func checkPlatform(_ text: String) throws(Failure) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker stats`: what containers use.
+/// `docker stats`: shows the resource usage of containers.
 ///
 /// Source: docker/cli `cli/command/container/stats.go`, `stats_helpers.go`, `formatter_stats.go`.
 package enum ContainerStats {
@@ -33,7 +33,7 @@ package enum ContainerStats {
         let query: Query = call.flags.isOn("all") ? ["all": "1"] : [:]
         names = (try engine.get("/containers/json", query).array ?? []).map { truncatedID($0["Id"].string ?? "") }
       }
-      // A reading takes the engine a second or two: all are asked for before any is awaited.
+      // A sample takes the engine a second or two, so all requests are sent before any response is read.
       var streams: [any EngineStream] = []
       for name in names {
         streams.append(try engine.open("GET", "/containers/\(pathEscaped(name))/stats", ["stream": "0"]))
@@ -75,7 +75,7 @@ package enum ContainerStats {
       ])
   }
 
-  /// The share of the processors since the reading before.
+  /// Returns the CPU usage in percent since the previous sample.
   private static func processor(_ stats: JSON) -> Double {
     func total(_ key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
     func system(_ key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
@@ -86,7 +86,7 @@ package enum ContainerStats {
     return own > 0 && whole > 0 ? own / whole * count * 100 : 0
   }
 
-  /// Memory in use without what the page cache could give back, and the limit.
+  /// Returns the memory in use, excluding inactive page cache, and the memory limit.
   private static func memory(_ stats: JSON) -> (used: Double, limit: Double) {
     let memory = stats["memory_stats"]
     let usage = memory["usage"].double ?? 0

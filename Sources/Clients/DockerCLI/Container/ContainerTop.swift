@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker top`: the processes of a container.
+/// `docker top`: lists a container's processes.
 enum ContainerTop {
   static let command = Command(
     use: "top CONTAINER [ps OPTIONS]", short: "Display the running processes of a container",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker update`: other limits and another restart policy for containers.
+/// `docker update`: changes the resource limits and restart policy of containers.
 ///
 /// Source: docker/cli `cli/command/container/update.go`.
 enum ContainerUpdate {
@@ -68,7 +68,7 @@ enum ContainerUpdate {
     return .object(fields + [.init("RestartPolicy", policy.json)])
   }
 
-  /// What a change of a container's limits is made of.
+  /// The `HostConfig` resource fields that an update request contains.
   private static let fields = [
     "CpuShares", "Memory", "NanoCpus", "CgroupParent", "BlkioWeight", "BlkioWeightDevice", "BlkioDeviceReadBps",
     "BlkioDeviceWriteBps", "BlkioDeviceReadIOps", "BlkioDeviceWriteIOps", "CpuPeriod", "CpuQuota",

@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/container/opts.go` (`addFlags`), `run.go`, `create.go`.
 enum RunOptions {
-  /// The flags that both commands have.
+  /// The flags common to `run` and `create`.
   static let shared: [Option] = [
     Option("add-host", nil, .hosts, "Add a custom host-to-IP mapping (host:ip)"),
     Option(
@@ -130,7 +130,7 @@ enum RunOptions {
     Option("workdir", "w", "Working directory inside the container"),
   ]
 
-  /// The flags of `run` alone.
+  /// The flags that only `run` has.
   static let run: [Option] = [
     Option("pull", nil, default: "missing", "Pull image before running (\"always\", \"missing\", \"never\")"),
     Option("detach", "d", .bool, "Run container in background and print container ID"),
@@ -140,7 +140,7 @@ enum RunOptions {
 }
 
 extension RunOptions {
-  /// The flags of `create` alone.
+  /// The flags that only `create` has.
   static let create: [Option] = [
     Option("pull", nil, default: "missing", "Pull image before creating (\"always\", \"|missing\", \"never\")")
   ]
@@ -153,7 +153,7 @@ extension Option.Kind {
     throw FlagTrouble("valid streams are STDIN, STDOUT and STDERR")
   }
 
-  /// GPUs: a number of them, `all`, or fields that the engine checks.
+  /// A GPU request: a count, `all`, or `key=value` fields that the engine validates.
   static let gpus = Option.Kind.custom("gpu-request", .many) { (text, _) throws(FlagTrouble) in
     if text == "all" || text.includes("=") || Int(text) != nil { return }
     throw FlagTrouble("invalid count (\(text)): value must be either \"all\" or an integer: invalid syntax")
@@ -164,7 +164,7 @@ extension Option.Kind {
     if text != "-1" { _ = try parsedSize(text) }
   }
 
-  /// Kernel settings that belong to a container's namespaces.
+  /// A sysctl; only those that are namespaced per container are accepted.
   static let sysctls = Option.Kind.custom("map", .many) { (text, _) throws(FlagTrouble) in
     let known = [
       "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shmall", "kernel.shmmax",

@@ -1,16 +1,16 @@
 import EngineTypes
 import SimBase
 
-/// The request that makes a container, from the flags of `run` and `create`.
+/// Builds the request that creates a container from the flags of `run` and `create`.
 ///
 /// Source: docker/cli `cli/command/container/opts.go` (`parse`). **Differs from Docker:** block I/O limits per device,
-/// `--gpus` and `--use-api-socket` are read and have no effect.
+/// `--gpus` and `--use-api-socket` are accepted but have no effect.
 struct RunRequest {
   let flags: Flags
   let host: any CLIHost
   let image: String
   let command: [String]
-  /// Whether the caller stays with the container.
+  /// Whether the CLI attaches to the container's streams.
   let isAttached: Bool
 
   /// The body of `POST /containers/create`.
@@ -59,7 +59,7 @@ struct RunRequest {
     .map(.any, Table(keys.map { ($0, GoValue.map(.any, Table())) }))
   }
 
-  /// `-v` values that bind something, and those that name only a place in the container.
+  /// Splits the `-v` values into binds, which have a source, and anonymous volumes, which have only a target.
   private func volumes() throws(Failure) -> (binds: [String], anonymous: [String]) {
     var (binds, anonymous): ([String], [String]) = ([], [])
     for text in flags.list("volume") {
@@ -112,7 +112,7 @@ struct RunRequest {
     return (Array(exposed), .map(.slice(type), bindings))
   }
 
-  /// `target=80,published=8080,protocol=udp` as `8080:80/udp`.
+  /// Converts `target=80,published=8080,protocol=udp` to `8080:80/udp`.
   private static func shortForm(_ text: String) throws(FlagTrouble) -> String {
     guard let port = try PublishedPorts.parse(text).first else { return text }
     let published = port["PublishedPort"].integer ?? 0
@@ -161,7 +161,7 @@ struct RunRequest {
     config["Privileged"] = .bool(flags.isOn("privileged"))
     config["PublishAllPorts"] = .bool(flags.isOn("publish-all"))
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
-    // This one is the command line's own word for two settings.
+    // The CLI translates this option into empty `MaskedPaths` and `ReadonlyPaths`.
     let unconfined = "systempaths=unconfined"
     config["SecurityOpt"] = optional(flags.list("security-opt").filter { $0 != unconfined })
     if flags.list("security-opt").contains(unconfined) {
@@ -197,7 +197,7 @@ struct RunRequest {
     return config
   }
 
-  /// A restart policy as `--restart` takes it: `on-failure:3`.
+  /// Parses a `--restart` value such as `on-failure:3`.
   static func restartPolicy(_ text: String) throws(Failure) -> GoValue {
     var policy = GoType.structure(containerStructs["container.RestartPolicy"]).zero
     let (name, count) = text.cut(":") ?? (text, "0")
@@ -210,20 +210,20 @@ struct RunRequest {
     return policy
   }
 
-  /// The lines of `--label-file`.
+  /// Returns the lines of the `--label-file` files.
   private func labelLines() throws(Failure) -> [String] {
     var lines: [String] = []
     for path in flags.list("label-file") { lines += try Environment.read(path, in: host, inherits: false) }
     return lines
   }
 
-  /// What is wrong with values that only make sense together with others, or in a few words.
+  /// Validates the MAC address, devices, namespace modes, security and storage options, and network aliases.
   private func check() throws(Failure) {
     let address = flags.text("mac-address")
     if !address.isEmpty, !Self.isHardwareAddress(address) { throw Failure("\(address) is not a valid mac address") }
     for text in flags.list("device") where !text.hasPrefix("/") {
       let path = text.cut(":")?.before ?? text
-      // A device of the container device interface has a vendor, a class and a name: `vendor.com/gpu=0`.
+      // A Container Device Interface (CDI) device has a vendor, a class and a name: `vendor.com/gpu=0`.
       if !(text.contains("/") && text.contains("=")) { throw Failure("\(path) is not an absolute path") }
     }
     func mode(_ flag: String, _ name: String, _ known: [String]) throws(Failure) {
@@ -262,12 +262,13 @@ struct RunRequest {
         device["PathOnHost"] = .string(parts.first ?? "")
         let isMode = parts.count == 2 && parts[1].allSatisfy { "rwm".contains($0) }
         device["PathInContainer"] = .string(parts.count > 1 && !isMode ? parts[1] : parts.first ?? "")
-        device["CgroupPermissions"] = .string(parts.count > 2 ? parts[2] : isMode ? parts[1] : "rwm")
+        let permissions = isMode ? parts[1] : "rwm"
+        device["CgroupPermissions"] = .string(parts.count > 2 ? parts[2] : permissions)
         return device
       })
   }
 
-  /// The networks that the container is on; what the flags about addresses say is about the first.
+  /// Parses the `--network` values. Address flags such as `--ip` apply to the first network.
   private func networking() throws(Failure) -> [NetworkValue] {
     var networks: [NetworkValue] = []
     for text in flags.list("network") {
@@ -307,7 +308,7 @@ struct RunRequest {
 }
 
 extension PortMapping {
-  /// Where a container's port is published: a number, a range to choose from, or nothing.
+  /// Returns the host port for a container port: a number, a range for the engine to choose from, or an empty string.
   func hostPort(of target: Int) -> String {
     guard let published else { return "" }
     if targets.count == 1, published.count > 1 { return "\(published.lowerBound)-\(published.upperBound)" }
@@ -316,7 +317,7 @@ extension PortMapping {
 }
 
 extension GoValue {
-  /// A document whose objects keep the order of their fields.
+  /// Converts JSON to a Go value whose objects keep their field order.
   init(ordered json: JSON) {
     switch json {
     case .array(let elements): self = .slice(.any, elements.map { GoValue(ordered: $0) })

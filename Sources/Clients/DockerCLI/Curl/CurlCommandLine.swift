@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// The built-in `curl`: asks an engine over its socket, as one does to see the Engine API.
+/// The built-in `curl` for sending Engine API requests to a Docker engine.
 ///
 /// **Differs from curl:** it reaches engines only, `--unix-socket PATH` and `http://HOST:2375`; no progress meter, no
 /// redirects, one URL, the body whole in memory.
-/// Source: curl 8 `man curl`; `src/tool_operate.c` for statuses and words.
+/// Source: curl 8 `man curl`; `src/tool_operate.c` for exit statuses and messages.
 public enum CurlCommandLine {
   private static let options: [Option] = [
     Option("silent", "s", .bool, "Silent mode"), Option("show-error", "S", .bool, "Show error even when -s is used"),
@@ -24,18 +24,18 @@ public enum CurlCommandLine {
     Option("connect-timeout", nil, "Maximum time for connecting"), Option("unix-socket", nil, "Connect through socket"),
   ]
 
-  /// Why a transfer ends: curl's status, and what it says.
+  /// A failed transfer, with curl's exit status and error message.
   private struct Trouble: Error {
     var status: Int32
     var text: String
   }
 
-  /// Whether a command line asks an engine: over its socket, or at its port.
+  /// Returns whether the arguments address an engine, through a Unix socket or port 2375.
   public static func isForEngine(_ arguments: [String]) -> Bool {
     arguments.contains { $0.hasPrefix("--unix-socket") || $0.includes(":2375") }
   }
 
-  /// Runs a command line (its words without the program's name) and returns its exit status.
+  /// Runs a command line, given without the program name, and returns its exit status.
   public static func run(_ arguments: [String], in host: any CLIHost) -> Int32 {
     let parser = CommandParser(options: options, endsAtArgument: false, host: host)
     guard case .parsed(let flags, let urls)? = try? parser.parse(arguments), let url = urls.first else {
@@ -66,7 +66,8 @@ public enum CurlCommandLine {
       target += (target.contains("?") ? "&" : "?") + String(decoding: body, as: UTF8.self)
     }
     let sends = !flags.isOn("get") && flags.isAnySet("data", "data-raw", "data-binary", "data-urlencode", "json")
-    let method = flags.given("request") ?? (flags.isOn("head") ? "HEAD" : sends ? "POST" : "GET")
+    let dataMethod = sends ? "POST" : "GET"
+    let method = flags.given("request") ?? (flags.isOn("head") ? "HEAD" : dataMethod)
     var headers = [HTTPHeader("Host", authority), HTTPHeader("User-Agent", "curl/8.14.1"), HTTPHeader("Accept", "*/*")]
     if sends {
       let type = flags.isSet("json") ? "application/json" : "application/x-www-form-urlencoded"
@@ -118,7 +119,7 @@ public enum CurlCommandLine {
     }
   }
 
-  /// What is sent: the values of all data flags, `&` between them; `@PATH` is a file's contents.
+  /// Returns the request body: the values of all data flags joined by `&`. `@PATH` stands for a file's contents.
   private static func body(_ flags: Flags, _ host: any CLIHost) throws(Trouble) -> [UInt8] {
     var parts: [[UInt8]] = []
     for flag in ["json", "data", "data-binary", "data-raw", "data-urlencode"] {

@@ -1,30 +1,30 @@
 import EngineTypes
 import SimBase
 
-/// Speaks with one engine: versions, JSON bodies, and errors in the CLI's words.
+/// An Engine API client for one engine. It handles version negotiation, JSON bodies and the CLI's error messages.
 ///
-/// Every command begins with `HEAD /_ping`, which settles the version.
+/// Every command begins with `HEAD /_ping`, which negotiates the API version.
 /// Source: docker/docker `client/request.go`, `client/client.go`, `client/ping.go`.
 package final class DaemonClient {
-  /// The newest API that this command line speaks.
+  /// The newest API version that this CLI supports.
   package static let newestVersion = "1.51"
 
   package let address: String?
-  /// Whether it is spoken to over TLS.
-  private let isSecret: Bool
+  /// Whether the connection uses TLS.
+  private let usesTLS: Bool
   private var client: (any EngineClient)?
   private var unreachable: EngineUnreachable?
-  /// The API version that both sides speak.
+  /// The negotiated API version.
   package private(set) var version = DaemonClient.newestVersion
-  /// What the engine says of its part in a swarm; nil where it is silent or cannot be reached.
+  /// The engine's swarm status from the ping; nil if the engine did not report it or is unreachable.
   package private(set) var standing: SwarmStanding?
 
   package init(
-    address: String?, host: any CLIHost, isSecret: Bool = false,
+    address: String?, host: any CLIHost, usesTLS: Bool = false,
     client connected: () throws(EngineUnreachable) -> any EngineClient
   ) {
     self.address = address
-    self.isSecret = isSecret
+    self.usesTLS = usesTLS
     do throws(EngineUnreachable) {
       let client = try connected()
       self.client = client
@@ -36,28 +36,28 @@ package final class DaemonClient {
         version = theirs
       }
     } catch {
-      // The request that the command is about then says so.
+      // The error is reported by the command's first real request.
       unreachable = error
     }
   }
 
-  /// The date by the engine's clock.
+  /// The current time on the engine's clock.
   package var now: Timestamp { client?.now ?? Timestamp(unixNanoseconds: 0) }
 
-  /// Waits.
+  /// Sleeps on the engine's clock, which is virtual in a lab.
   package func sleep(_ span: Duration) { client?.sleep(span) }
 
-  /// Asks for a document.
+  /// Sends a GET request and returns the parsed JSON response.
   package func get(_ path: String, _ query: Query = Query()) throws(Failure) -> JSON {
     try decoded(send("GET", path, query).body)
   }
 
-  /// Asks for a document as the engine wrote it.
+  /// Sends a GET request and returns the unparsed response body.
   package func raw(_ path: String, _ query: Query = Query()) throws(Failure) -> [UInt8] {
     try send("GET", path, query).body
   }
 
-  /// Sends a document and reads the answer's, `.null` where it has none.
+  /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
   package func post(
     _ path: String, _ query: Query = Query(), body: JSON? = nil, headers: [HTTPHeader] = []
@@ -66,14 +66,14 @@ package final class DaemonClient {
     return answer.body.isEmpty ? .null : try decoded(answer.body)
   }
 
-  /// Removes an object.
+  /// Sends a DELETE request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
   package func delete(_ path: String, _ query: Query = Query()) throws(Failure) -> JSON {
     let answer = try send("DELETE", path, query)
     return answer.body.isEmpty ? .null : try decoded(answer.body)
   }
 
-  /// Sends a request and reads the whole answer; an error status throws.
+  /// Sends a request and reads the whole response. Throws for an HTTP error status.
   @discardableResult
   package func send(
     _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
@@ -87,7 +87,7 @@ package final class DaemonClient {
     return answer
   }
 
-  /// Sends requests without a body at the same time; what became of each, in their order.
+  /// Sends requests without bodies concurrently and returns their results in the same order.
   package func send(together requests: [(method: String, path: String, query: Query)]) -> [Result<JSON, Failure>] {
     let all = requests.map { request($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
@@ -102,7 +102,7 @@ package final class DaemonClient {
     }
   }
 
-  /// Opens a stream; an error status throws.
+  /// Sends a request and returns its response as a stream. Throws for an HTTP error status.
   package func open(
     _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
@@ -144,9 +144,9 @@ package final class DaemonClient {
     return client
   }
 
-  /// Nobody answers: the same words whatever the reason, unless it is one of TLS.
+  /// Returns the error for an unreachable engine. Docker's message names the cause only for TLS failures.
   private func lost(_ error: EngineUnreachable, _ request: EngineRequest) -> Failure {
-    if isSecret, let address, !error.reason.hasPrefix("dial ") {
+    if usesTLS, let address, !error.reason.hasPrefix("dial ") {
       let method = request.method.prefix(1) + request.method.dropFirst().lowercased()
       let url = "https" + address.drop { $0 != ":" } + request.target
       return Failure("error during connect: \(method) \(url.goQuoted): \(error.reason)")
@@ -168,7 +168,7 @@ package final class DaemonClient {
 }
 
 extension JSON {
-  /// The document as Go's encoder writes requests: `<`, `>` and `&` escaped.
+  /// The JSON text as Go's encoder writes it, with `<`, `>` and `&` escaped.
   package var goText: String {
     var writer = JSONWriter(escapingHTML: true)
     writer.value(self)
@@ -176,10 +176,10 @@ extension JSON {
   }
 }
 
-/// A URL's query; written in the order of the keys, as Go does.
+/// A URL query, encoded with its keys sorted as Go does.
 package struct Query: ExpressibleByDictionaryLiteral {
   private var fields = Table<String, String>()
-  /// Fields that may be there more than once.
+  /// Parameters that may occur more than once.
   private var repeated = Table<String, [String]>()
 
   package init() {}
@@ -195,7 +195,7 @@ package struct Query: ExpressibleByDictionaryLiteral {
     if !values.isEmpty { repeated[key, default: []] += values }
   }
 
-  /// With its question mark; empty where there is nothing to ask.
+  /// The encoded query with its leading `?`; empty if there are no parameters.
   package var text: String {
     let single = fields.map { (key: $0.key, values: [$0.value]) }
     let all = (single + repeated.map { (key: $0.key, values: $0.value) }).sorted { $0.key < $1.key }
@@ -204,7 +204,7 @@ package struct Query: ExpressibleByDictionaryLiteral {
   }
 }
 
-/// The filters of a listing, in the form in which Go's client sends them.
+/// The filters of a list request, encoded as Docker's Go client sends them.
 package struct Filters {
   private var fields = Table<String, Table<String, Bool>>()
 
@@ -219,14 +219,14 @@ package struct Filters {
   package func values(_ key: String) -> [String] { fields[key]?.keys ?? [] }
   package mutating func remove(_ key: String) { fields.removeValue(key) }
 
-  /// A query that has these filters, or none where there are none.
+  /// A query with the `filters` parameter, or an empty query if there are no filters.
   package var query: Query {
     var query = Query()
     if !isEmpty { query["filters"] = text }
     return query
   }
 
-  /// Every filter, by key and value.
+  /// All filters as key-value pairs.
   package var pairs: [(key: String, value: String)] {
     fields.flatMap { field in field.value.keys.map { (field.key, $0) } }
   }

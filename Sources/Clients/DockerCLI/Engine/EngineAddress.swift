@@ -1,15 +1,15 @@
 import SimBase
 
-/// The address of an engine as people write it, made whole: `:2375` is `tcp://localhost:2375`.
+/// Parses an engine address and fills in defaults: `:2375` becomes `tcp://localhost:2375`.
 ///
 /// Source: docker/cli `opts/hosts.go`.
 package enum EngineAddress {
-  /// Where the engine is if nothing says so.
+  /// The default engine address.
   package static let standard = "unix:///var/run/docker.sock"
-  /// Where it is if only TLS is asked for.
+  /// The default engine address when TLS is enabled.
   static let standardTLS = "tcp://localhost:2376"
 
-  /// The whole address; throws the reason that the command line cannot begin.
+  /// Returns the complete address. Throws Docker's initialization error if `text` is invalid.
   package static func parsed(_ text: String) throws(FlagTrouble) -> String {
     let address = text.trimmed()
     if address.isEmpty { return standard }
@@ -29,12 +29,12 @@ package enum EngineAddress {
 
   private static let unresolved = "unable to resolve docker endpoint: "
 
-  /// Host and port, where each has a default, and perhaps a path.
+  /// Parses `[host][:port][/path]`, with defaults for the host and port.
   private static func tcp(_ text: String) throws(FlagTrouble) -> String {
     if text.isEmpty { return "tcp://localhost:2375" }
     let place = text.prefix { $0 != "/" }
     let path = text.dropFirst(place.count)
-    // The colons of an IPv6 address stand in brackets.
+    // An IPv6 address is enclosed in brackets.
     let name =
       place.hasPrefix("[") ? place.prefix { $0 != "]" } + "]" : place[..<(place.lastIndex(of: ":") ?? place.endIndex)]
     let rest = place.dropFirst(name.count)

@@ -1,67 +1,67 @@
 import EngineTypes
 import SimBase
 
-/// Calls to an engine as `docker` makes them, for command lines of other rooms: versions, JSON, errors in its words.
+/// A simplified `DaemonClient` for CLIs in other modules, with the same version negotiation and error messages.
 package struct EngineCalls {
-  /// What a call asks beside its path.
+  /// The query parameters of a request.
   package typealias Questions = KeyValuePairs<String, String>
 
   private let engine: DaemonClient
 
-  /// Says hello to the engine at an address; nil is the host's default one. Whether it is there, the first call tells.
+  /// Pings the engine at `address` (nil for the host's default). If it is unreachable, the first request throws.
   package init(address: String?, host: any CLIHost) {
     engine = DaemonClient(address: address, host: host) { () throws(EngineUnreachable) in try host.client(for: address)
     }
   }
 
-  /// The date by the engine's clock.
+  /// The current time on the engine's clock.
   package var now: Timestamp { engine.now }
 
-  /// Waits.
+  /// Sleeps on the engine's clock, which is virtual in a lab.
   package func sleep(_ span: Duration) { engine.sleep(span) }
 
-  /// Asks for a document.
-  package func get(_ path: String, _ questions: Questions = [:]) throws(Failure) -> JSON {
-    try engine.get(path, query(questions))
+  /// Sends a GET request and returns the parsed JSON response.
+  package func get(_ path: String, _ parameters: Questions = [:]) throws(Failure) -> JSON {
+    try engine.get(path, query(parameters))
   }
 
-  /// Sends a document and reads the answer's, `.null` where it has none.
+  /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func post(_ path: String, _ questions: Questions = [:], body: JSON? = nil) throws(Failure) -> JSON {
-    try engine.post(path, query(questions), body: body)
+  package func post(_ path: String, _ parameters: Questions = [:], body: JSON? = nil) throws(Failure) -> JSON {
+    try engine.post(path, query(parameters), body: body)
   }
 
-  /// Removes an object.
-  package func delete(_ path: String, _ questions: Questions = [:]) throws(Failure) {
-    try engine.delete(path, query(questions))
+  /// Sends a DELETE request.
+  package func delete(_ path: String, _ parameters: Questions = [:]) throws(Failure) {
+    try engine.delete(path, query(parameters))
   }
 
-  /// The answer to `HEAD`; nil where there is no such thing.
-  package func head(_ path: String, _ questions: Questions) throws(Failure) -> EngineResponse? {
+  /// Sends a HEAD request and returns the response, or nil for a 404.
+  package func head(_ path: String, _ parameters: Questions) throws(Failure) -> EngineResponse? {
     do throws(Failure) {
-      return try engine.send("HEAD", path, query(questions))
+      return try engine.send("HEAD", path, query(parameters))
     } catch {
       if error.isNotFound { return nil }
       throw error
     }
   }
 
-  /// Puts bytes at a path.
-  package func put(_ path: String, _ questions: Questions, bytes: [UInt8]) throws(Failure) {
-    try engine.send("PUT", path, query(questions), bytes: bytes)
+  /// Sends a PUT request with `bytes` as its body.
+  package func put(_ path: String, _ parameters: Questions, bytes: [UInt8]) throws(Failure) {
+    try engine.send("PUT", path, query(parameters), bytes: bytes)
   }
 
-  /// Opens an answer that streams.
-  package func open(_ path: String, _ questions: Questions) throws(Failure) -> any EngineStream {
-    try engine.open("GET", path, query(questions))
+  /// Sends a GET request and returns the response as a stream.
+  package func open(_ path: String, _ parameters: Questions) throws(Failure) -> any EngineStream {
+    try engine.open("GET", path, query(parameters))
   }
 
-  /// The whole body of an answer that streams.
-  package func download(_ path: String, _ questions: Questions) throws(Failure) -> [UInt8] {
-    drained(try open(path, questions))
+  /// Sends a GET request and reads the streamed response to its end.
+  package func download(_ path: String, _ parameters: Questions) throws(Failure) -> [UInt8] {
+    drained(try open(path, parameters))
   }
 
-  /// Pulls an image without a word; throws what went wrong on the way.
+  /// Pulls an image without printing progress. Throws if the progress stream reports an error.
   package func pull(_ image: String, tag: String) throws(Failure) {
     let progress = drained(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
@@ -69,7 +69,7 @@ package struct EngineCalls {
     }
   }
 
-  /// A connection on which both sides speak.
+  /// Sends a POST request and upgrades the connection to a bidirectional stream.
   package func hijack(_ path: String, body: JSON) throws(Failure) -> any EngineStream {
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     return try engine.open("POST", path, body: body, headers: headers)
@@ -82,9 +82,9 @@ package struct EngineCalls {
     return bytes
   }
 
-  private func query(_ questions: Questions) -> Query {
+  private func query(_ parameters: Questions) -> Query {
     var query = Query()
-    for (key, value) in questions { query[key] = value }
+    for (key, value) in parameters { query[key] = value }
     return query
   }
 }

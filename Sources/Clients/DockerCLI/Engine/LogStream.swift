@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The flags that `logs` commands share, and the query they make.
+/// The flags shared by the `logs` commands, and their conversion into query parameters.
 package enum LogOptions {
   package static let options: [Option] = [
     Option("follow", "f", .bool, "Follow log output"),
@@ -25,7 +25,7 @@ package enum LogOptions {
   }
 }
 
-/// A date as flags take it (RFC 3339, seconds since 1970, or a span ago), as the engine does: seconds, nanoseconds.
+/// Converts a time flag (RFC 3339, Unix seconds, or a duration ago) to the API's `seconds.nanoseconds` format.
 ///
 /// Source: docker/docker `api/types/time/timestamp.go`.
 package func engineDate(_ text: String, now: Timestamp, of name: String) throws(Failure) -> String {
@@ -42,21 +42,20 @@ package func engineDate(_ text: String, now: Timestamp, of name: String) throws(
   throw Failure("invalid value for \"\(name)\": failed to parse value as time or duration: \(text.goQuoted)")
 }
 
-/// Reads an engine's output: frames that say which stream they belong to, or plain bytes.
+/// Reads container output from an engine, either multiplexed into stdout and stderr frames or as raw bytes.
 package struct LogStream {
   package let stream: any EngineStream
-  /// Whether the bytes come in frames; a terminal's do not.
+  /// Whether the output is multiplexed into frames. The output of a TTY is not.
   package let isFramed: Bool
 
-  /// A reader of an engine's output.
   package init(stream: any EngineStream, isFramed: Bool) {
     self.stream = stream
     self.isFramed = isFramed
   }
 
-  /// Hands each piece to `body`, with the stream it is for, until that returns false or all is read.
+  /// Calls `body` with each chunk and its target stream, until `body` returns false or the output ends.
   ///
-  /// Throws what the engine has to complain of in the midst of it.
+  /// Throws if the engine sends an error frame.
   package func forEach(_ body: ([UInt8], CLIStream) -> Bool) throws(Failure) {
     var frames = LogFrames(isFramed: isFramed)
     while let more = stream.read() {
@@ -74,16 +73,16 @@ package struct LogStream {
   }
 }
 
-/// Takes an engine's output apart as it comes, in pieces of any size.
+/// Incrementally splits an engine's multiplexed output into stdout and stderr frames.
 package struct LogFrames {
   private let isFramed: Bool
   private var pending: [UInt8] = []
-  /// What the engine complains of in the midst of the output.
+  /// The error from an error frame in the output, if one was received.
   package private(set) var trouble: Failure?
 
   package init(isFramed: Bool) { self.isFramed = isFramed }
 
-  /// The pieces that are whole by now, each with the stream it is for.
+  /// Appends `bytes` and returns the frames that are now complete, each with its target stream.
   package mutating func take(_ bytes: [UInt8]) -> [([UInt8], CLIStream)] {
     guard isFramed else { return bytes.isEmpty ? [] : [(bytes, .output)] }
     pending += bytes
@@ -105,7 +104,7 @@ package struct LogFrames {
   }
 }
 
-/// A text out of a URL's query: `%XX` and `+` undone.
+/// Decodes `%XX` and `+` in a URL query component.
 package func queryUnescaped(_ text: String) -> String {
   var result: [UInt8] = []
   var rest = Array(text.utf8)[...]

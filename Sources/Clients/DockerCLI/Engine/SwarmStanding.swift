@@ -1,11 +1,11 @@
 import SimBase
 
-/// What an engine says of its part in a swarm when it is greeted.
+/// An engine's swarm membership and role, from the `Swarm` header of its ping response.
 ///
-/// The help leaves out what the engine could not do: a worker's `docker --help` has no `service`.
+/// The help omits commands that the engine cannot run: a worker's `docker --help` has no `service`.
 /// Source: docker/docker `client/ping.go`; docker/cli `cmd/docker/docker.go` (`hideUnsupportedFeatures`).
 package struct SwarmStanding: Equatable {
-  /// What a command, or a flag, needs the engine to be.
+  /// The swarm role that a command or flag requires of the engine.
   package enum Need: Sendable {
     case manager
     /// Part of a swarm, in whatever state.
@@ -15,14 +15,14 @@ package struct SwarmStanding: Equatable {
   private let state: String
   private let isManager: Bool
 
-  /// Reads the `Swarm` header: `inactive`, `active/manager`.
+  /// Parses the `Swarm` header, such as `inactive` or `active/manager`.
   package init(header: String) {
     let parts = header.cut("/")
     state = parts?.before ?? header
     isManager = parts?.after == "manager"
   }
 
-  /// Whether the engine is what somebody needs.
+  /// Returns whether the engine has the required swarm role.
   package func meets(_ need: Need) -> Bool {
     switch need {
     case .manager: isManager

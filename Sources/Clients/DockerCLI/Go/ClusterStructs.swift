@@ -1,4 +1,4 @@
-/// The swarm itself, its secrets and its configs.
+/// Go struct declarations for the swarm, secrets and configs.
 ///
 /// Source: docker/docker 28.5 `api/types/swarm` (`swarm.go`, `secret.go`, `config.go`).
 let clusterStructs = """

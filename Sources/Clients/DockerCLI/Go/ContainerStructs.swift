@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The structs of the request that creates a container.
+/// Go struct declarations for the request that creates a container.
 ///
 /// Source: docker/docker 28.5 `api/types/container/config.go`, `hostconfig.go`.
 let containerStructs = GoSchema(

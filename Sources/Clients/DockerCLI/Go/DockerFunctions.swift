@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// The functions that docker adds to Go's own.
+/// The template functions that Docker adds to Go's built-in ones.
 ///
 /// Source: docker/cli `templates/templates.go` (`basicFunctions`, `HeaderFunctions`).
 struct DockerFunctions: TemplateFunctions {
-  /// For a table's header docker's text functions return their first argument unchanged; only `pad` still pads.
+  /// Whether a table header is being rendered. String functions other than `pad` then return their first argument.
   let isForHeaders: Bool
 
   static let rows = DockerFunctions(isForHeaders: false)
@@ -17,7 +17,7 @@ struct DockerFunctions: TemplateFunctions {
     switch call.name {
     case "json":
       let value = try call.one()
-      // A row encodes itself, and then with HTML's characters escaped.
+      // A row has its own `MarshalJSON`, which escapes HTML characters.
       if case .object = value, !isForHeaders { return .string(value.json.goText) }
       return isForHeaders ? value : .string(value.json.text)
     case "lower": return try changed(call) { $0.lowercased() }
@@ -54,18 +54,18 @@ struct DockerFunctions: TemplateFunctions {
 }
 
 extension Template {
-  /// Reads what `--format` was given.
+  /// Parses a `--format` template, with Docker's functions available.
   init(_ text: String, name: String = "") throws(TemplateError) {
     try self.init(text, name: name, functions: DockerFunctions.rows)
   }
 
-  /// What the template prints for a table's headers: functions that change texts leave them alone.
+  /// Renders the template as a table header, for which string functions leave their argument unchanged.
   ///
-  /// An error ends the line where it stands, as the real CLI ignores it.
+  /// An error truncates the line at that point, because the real CLI ignores it.
   func header(on value: GoValue) -> String { prefix(on: value, functions: DockerFunctions.headers) }
 }
 
-/// Each word's first letter in upper case.
+/// Returns `text` with the first letter of each word in upper case.
 private func capitalized(_ text: String) -> String {
   var result = ""
   var atStart = true

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// The structs that the CLI decodes the engine's answers into, and that it encodes requests from.
+/// The Go structs that the CLI uses to decode the engine's responses and encode its requests.
 ///
 /// Source: docker/docker 28.5 `api/types`.
 let engineStructs = GoSchema(
   commonStructs, nodeStructs, serviceStructs, clusterStructs, networkStructs, volumeStructs)
 
-/// What several kinds of objects have, and events.
+/// Go struct declarations shared by several object types, and those for events.
 private let commonStructs = """
   int int64
   uint uint32
@@ -59,9 +59,9 @@ private let commonStructs = """
   """
 
 extension GoValue {
-  /// Reads JSON as the struct of this name.
+  /// Decodes JSON as the Go struct `name`.
   init(_ json: JSON, as name: String) { self.init(json, as: .structure(engineStructs[name])) }
 
-  /// The struct of this name with every field zero.
+  /// Returns the zero value of the Go struct `name`.
   static func zero(_ name: String) -> GoValue { GoType.structure(engineStructs[name]).zero }
 }

@@ -1,13 +1,13 @@
-/// The structs of the Engine API, read from a declaration in text.
+/// Go struct types of the Engine API, parsed from a compact text declaration.
 ///
 /// A line `pkg.Name` begins a struct; an indented line declares fields: names, then the type. `+pkg.Name` embeds,
-/// `Name=key` gives another JSON key, a `?` after the type is `omitempty`. A line `string pkg.A pkg.B` gives names of
-/// their own to a plain type.
+/// `Name=key` gives another JSON key, a `?` after the type is `omitempty`. A line `string pkg.A pkg.B` declares named
+/// types with the underlying type `string`.
 struct GoSchema: Sendable {
   private var structs: [String: GoStruct] = [:]
   private var names: [String: GoType] = [:]
 
-  /// Reads the declarations, one text after the other; a struct is declared before it is used.
+  /// Parses the declarations in order. A struct must be declared before it is used.
   init(_ texts: String...) {
     var name = ""
     var fields: [GoStruct.Field] = []
@@ -38,7 +38,7 @@ struct GoSchema: Sendable {
     structs[name] = GoStruct(name: name, fields: fields)
   }
 
-  /// The struct of this name; it must have been declared.
+  /// Returns the named struct, which must have been declared.
   subscript(name: String) -> GoStruct {
     guard let found = structs[name] else { preconditionFailure("no struct \(name) in the schema") }
     return found

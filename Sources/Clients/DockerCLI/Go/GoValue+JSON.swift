@@ -2,10 +2,10 @@ import EngineTypes
 @_exported import GoTemplate
 import SimBase
 
-// Every command line prints and reads Go's values, so the room has them throughout.
+// Every command uses Go values, so GoTemplate is re-exported for the whole module.
 
 extension GoValue {
-  /// Reads JSON as Go's decoder does: keys in any case, unknown ones skipped, absent ones zero.
+  /// Decodes JSON as Go does: keys are case-insensitive, unknown keys are skipped, and missing fields are zero.
   package init(_ json: JSON, as type: GoType) {
     switch type {
     case .bool: self = .bool(json.bool ?? false)
@@ -29,7 +29,7 @@ extension GoValue {
     }
   }
 
-  /// Reads JSON into maps, slices and scalars: what `map[string]any` holds.
+  /// Decodes JSON into maps, slices and scalars, as Go does for `any`.
   package init(untyped json: JSON) {
     switch json {
     case .null: self = .none
@@ -75,5 +75,5 @@ extension GoValue {
   }
 }
 
-/// A date of an answer; nil for Go's zero time, whose year 1 lies outside what a `Timestamp` can hold.
+/// Parses an RFC 3339 date from a response. Returns nil for Go's zero time, whose year 1 a `Timestamp` cannot hold.
 package func date(_ text: String) -> Timestamp? { text.hasPrefix("0001-") ? nil : Timestamp(rfc3339: text) }

@@ -1,4 +1,4 @@
-/// Networks, and a container's place on one.
+/// Go struct declarations for networks and container endpoints.
 ///
 /// Source: docker/docker 28.5 `api/types/network`.
 let networkStructs = """

@@ -1,4 +1,4 @@
-/// Nodes.
+/// Go struct declarations for swarm nodes.
 ///
 /// Source: docker/docker 28.5 `api/types/swarm/node.go`.
 let nodeStructs = """

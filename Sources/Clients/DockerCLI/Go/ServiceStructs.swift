@@ -1,4 +1,4 @@
-/// Services and tasks, and what their containers are to be.
+/// Go struct declarations for services, tasks and container specs.
 ///
 /// Source: docker/docker 28.5 `api/types/swarm` (`service.go`, `task.go`, `container.go`), `api/types/mount`.
 let serviceStructs = """

@@ -1,4 +1,4 @@
-/// Volumes, those of the cluster among them.
+/// Go struct declarations for volumes, including cluster volumes.
 ///
 /// Source: docker/docker 28.5 `api/types/volume`.
 let volumeStructs = """

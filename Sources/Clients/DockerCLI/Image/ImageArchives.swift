@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker save`, `load` and `import`: images as archives.
+/// `docker save`, `load` and `import`: write images to tar archives and read them back.
 ///
 /// Source: docker/cli `cli/command/image` (`save.go`, `load.go`, `import.go`).
 enum ImageArchives {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker history`: the layers of an image.
+/// `docker history`: lists the layers of an image.
 ///
 /// Source: docker/cli `cli/command/image/history.go`, `formatter_history.go`.
 enum ImageHistory {

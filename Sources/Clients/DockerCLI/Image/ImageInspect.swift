@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker image inspect`: all about images.
+/// `docker image inspect`: prints the details of images.
 enum ImageInspect {
   static let command = Command(
     use: "inspect [OPTIONS] IMAGE [IMAGE...]", short: "Display detailed information on one or more images",

@@ -1,10 +1,10 @@
 import EngineTypes
 import SimBase
 
-/// `docker images`: the images of the node, a row for each name.
+/// `docker images`: lists the node's images, one row per tag.
 ///
 /// Source: docker/cli `cli/command/image/list.go`, `cli/command/formatter/image.go`. **Differs from Docker:** `--tree`
-/// is read and has no effect.
+/// is accepted but has no effect.
 enum ImageList {
   static let command = Command(
     use: "ls [OPTIONS] [REPOSITORY[:TAG]]", short: "List images",
@@ -53,7 +53,7 @@ enum ImageList {
 
   private static func isSubcommand(_ name: String) -> Bool { CommandTree.image.child(name) != nil }
 
-  /// A row for each tag of an image, or one for an image without names.
+  /// Returns a row for each tag of an image. An untagged image has a row per digest, or a single row.
   static func rows(_ image: JSON, isTruncated: Bool, showsDigest: Bool, now: Timestamp) -> [TableRow] {
     func texts(_ key: String) -> [String] { (image[key].array ?? []).compactMap(\.string) }
     let tags = texts("RepoTags").compactMap { $0 == "<none>:<none>" ? nil : try? ImageReference($0) }

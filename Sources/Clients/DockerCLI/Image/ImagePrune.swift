@@ -22,7 +22,7 @@ enum ImagePrune {
     call.session.print(Pruned.total(space))
   }
 
-  /// Prunes; what it says was removed, and how much room that made.
+  /// Prunes images and returns the report to print and the number of bytes reclaimed.
   static func prune(_ filters: Filters, all: Bool, _ engine: DaemonClient) throws(Failure) -> (
     text: String, space: Int64
   ) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker pull`: an image from its registry.
+/// `docker pull`: downloads an image from its registry.
 ///
 /// Source: docker/cli `cli/command/image/pull.go`.
 package enum ImagePull {
@@ -30,7 +30,7 @@ package enum ImagePull {
     call.session.print(reference.canonical)
   }
 
-  /// Pulls an image and shows how; quietly where asked to.
+  /// Pulls an image and prints its progress unless `isQuiet`.
   package static func pull(
     _ reference: ImageReference, platform: String, in session: Session, to stream: CLIStream, isQuiet: Bool
   ) throws(Failure) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker push`: an image to its registry.
+/// `docker push`: uploads an image to its registry.
 ///
 /// Source: docker/cli `cli/command/image/push.go`.
 enum ImagePush {

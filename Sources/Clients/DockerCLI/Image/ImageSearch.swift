@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker search`: images of Docker Hub by a word.
+/// `docker search`: searches Docker Hub for images.
 ///
 /// Source: docker/cli `cli/command/registry/search.go`, `formatter_search.go`.
 enum ImageSearch {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker tag`: another name for an image.
+/// `docker tag`: adds a name to an image.
 enum ImageTag {
   static let command = Command(
     use: "tag SOURCE_IMAGE[:TAG] TARGET_IMAGE[:TAG]",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker login` and `logout`: the credentials for a registry, kept in the user's settings.
+/// `docker login` and `logout`: store and remove registry credentials in the user's `config.json`.
 ///
 /// Source: docker/cli `cli/command/registry/login.go`, `logout.go`. **Differs from Docker:** no credential helpers, no
 /// login by a web browser.
@@ -79,7 +79,7 @@ enum RegistryCommands {
     try save(server, nil, in: call.session)
   }
 
-  /// Puts one registry's credentials into the settings, or takes them out.
+  /// Stores a registry's credentials in `config.json`, or removes them if `entry` is nil.
   private static func save(_ server: String, _ entry: JSON?, in session: Session) throws(Failure) {
     var entries = (session.settings["auths"].fields ?? []).filter { $0.key != server }
     if let entry { entries.append(.init(server, entry)) }

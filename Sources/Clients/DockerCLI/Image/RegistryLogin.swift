@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// What the user's settings know of a registry.
+/// Looks up registry credentials in the user's `config.json`.
 ///
 /// Source: docker/cli `cli/config/configfile/file.go`; docker/docker `registry/auth.go`.
 package struct RegistryLogin {
@@ -9,7 +9,7 @@ package struct RegistryLogin {
 
   package init(session: Session) { self.session = session }
 
-  /// The credentials for an image's registry as requests carry them; an empty object where there are none.
+  /// Returns the `X-Registry-Auth` value for an image's registry. Without credentials it encodes an empty object.
   package func header(for image: String) -> String {
     let host = (try? ImageReference(image))?.name.cut("/")?.before ?? "docker.io"
     let server = host == "docker.io" ? "https://index.docker.io/v1/" : host

@@ -1,17 +1,17 @@
 import EngineTypes
 import SimBase
 
-/// A container or an image as templates see it: the engine's document with its fields in their order.
+/// Converts the engine's JSON for a container or image into a Go value for templates, keeping the field order.
 ///
-/// The engine writes a struct's fields as declared and a map's by key, so a document in its own order prints as the
-/// decoded struct would. What is a map rather than a struct goes by the field's name.
+/// The engine writes struct fields in declaration order and maps sorted by key, so the JSON in its original order
+/// prints as the decoded struct would. Maps are distinguished from structs by field name.
 enum Document {
   /// Fields that hold maps.
   private static let maps: Set<String> = [
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",
     "Tmpfs", "DriverOpts", "Options", "Data", "Details",
   ]
-  /// Fields that hold lists of texts, which they are also while they have none.
+  /// Fields of type `[]string`, which keep that type when they are empty or `null`.
   private static let textLists: Set<String> = [
     "Args", "Cmd", "Entrypoint", "Env", "OnBuild", "Shell", "Test", "ExecIDs", "Binds", "VolumesFrom", "CapAdd",
     "CapDrop",
@@ -24,7 +24,7 @@ enum Document {
     "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
     "SecondaryIPAddresses",
   ]
-  /// Fields that are left out where they are empty, which a template may ask about all the same, and what it is told.
+  /// Fields that the engine omits when empty but a template may still access, with their zero values.
   private static let optional: [String: [(key: String, zero: GoValue)]] = [
     "State": [("Health", nothing)],
     "Config": [
@@ -43,9 +43,9 @@ enum Document {
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .strings([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)
-  /// Structs that are not called after their field, as errors state them.
+  /// Go type names, used in error messages, for structs whose type differs from their field name.
   private static let types = ["Client": "system.clientVersion", "Server": "*types.Version"]
-  /// Fields whose name is spelled otherwise than their key.
+  /// Go field names that differ from their JSON keys.
   private static let names = [
     "Id": "ID", "ApiVersion": "APIVersion", "NanoCpus": "NanoCPUs", "CpuShares": "CPUShares", "CpuPeriod": "CPUPeriod",
     "CpuQuota": "CPUQuota", "CpuRealtimePeriod": "CPURealtimePeriod", "CpuRealtimeRuntime": "CPURealtimeRuntime",
@@ -53,14 +53,14 @@ enum Document {
     "DnsSearch": "DNSSearch",
   ]
 
-  /// The document as a struct of this name.
+  /// Returns the JSON as a Go struct called `name`.
   static func value(_ json: JSON, named name: String) -> GoValue {
     switch json {
     case .null where textLists.contains(name): return .slice(.string, nil)
     case .null where maps.contains(name): return .map(name == "Labels" ? .string : .any, nil)
     case .null: return otherLists.contains(name) ? .slice(.any, nil) : nothing
     case .array(let elements):
-      // An engine's labels are a list.
+      // In `docker info`, `Labels` is a list rather than a map.
       let holdsTexts = elements.first?.string != nil || textLists.contains(name) || name == "Labels"
       return .slice(holdsTexts ? .string : .any, elements.map { value($0, named: "") })
     case .object(let members):

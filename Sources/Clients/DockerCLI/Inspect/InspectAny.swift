@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// `docker inspect`: whatever has this name.
+/// `docker inspect`: prints the details of objects of any type.
 ///
-/// Kinds are tried one after the other; "no such object", and that a name can be none of a kind's, goes on to the next.
+/// Object types are tried in order. A "not found", "not supported" or invalid-reference error skips to the next.
 /// Source: docker/cli `cli/command/system/inspect.go`.
 enum InspectAny {
   static let command = Command(
@@ -14,7 +14,7 @@ enum InspectAny {
       Option("size", "s", .bool, "Display total file sizes if the type is container"),
     ], run: run)
 
-  /// A kind of object: where it is found, what templates see it as, and whether only a manager knows it.
+  /// An object type: its API path, its Go struct for templates, and whether it requires a swarm manager.
   private struct Kind {
     var name: String
     var path: String

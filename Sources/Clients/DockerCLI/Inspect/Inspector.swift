@@ -1,15 +1,15 @@
 import EngineTypes
 import SimBase
 
-/// What `inspect` prints of objects: an array, or a template's text for each.
+/// Prints objects for the `inspect` commands, as a JSON array or through a template.
 ///
 /// Source: docker/cli `cli/command/inspect/inspector.go`.
 struct Inspector {
-  /// An object as an inspect command has it.
+  /// An inspected object, in typed form, raw form or both.
   struct Element {
-    /// Decoded into its struct; nil where templates see the raw document only.
+    /// The object decoded into its Go struct; nil if templates see only the raw JSON.
     var typed: GoValue?
-    /// The engine's bytes; nil where the struct is printed instead.
+    /// The engine's raw JSON; nil if the struct is printed instead.
     var raw: [UInt8]?
   }
 
@@ -22,7 +22,7 @@ struct Inspector {
     Refer to https://docs.docker.com/go/formatting/ for more information about formatting output with templates
     """)
 
-  /// Prints the objects of these names, then throws what went wrong with the others.
+  /// Prints the objects that can be found, then throws the errors for the others.
   static func run(
     _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: Session,
     find: (String) throws(Failure) -> Element
@@ -51,7 +51,7 @@ struct Inspector {
     try failures.raise()
   }
 
-  /// A template's text for one object: over its struct, and where that fails over the raw document.
+  /// Runs a template on an object's Go struct, and falls back to the raw JSON if that fails.
   private static func apply(_ template: Template, to element: Element) throws(Failure) -> String {
     do throws(TemplateError) {
       if let typed = element.typed {
@@ -60,7 +60,7 @@ struct Inspector {
         } catch  where element.raw == nil {
           throw error
         } catch {
-          // The document may have what the struct lacks.
+          // The raw JSON may have fields that the struct lacks.
         }
       }
       let document = (try? JSON.parse(element.raw ?? [])) ?? .null
@@ -81,18 +81,18 @@ struct Inspector {
 }
 
 extension Inspector.Element {
-  /// The engine's document, which templates see as the struct of this name first.
+  /// Wraps an engine response. Templates run first against it decoded as the Go struct `type`.
   init(document: [UInt8], as type: String) {
     self.init(typed: (try? JSON.parse(document)).map { GoValue($0, as: type) }, raw: document)
   }
 }
 
-/// JSON text laid out with four blanks a level, its scalars as they were: Go's `json.Indent`.
+/// Indents JSON text without changing its scalars, as Go's `json.Indent` does.
 package func indentedJSON(_ bytes: [UInt8], by indent: String = "    ") -> String {
   laidOut(bytes, indent: Array(indent.utf8))
 }
 
-/// JSON text without its blanks.
+/// Removes insignificant whitespace from JSON text.
 func compactedJSON(_ bytes: [UInt8]) -> String { laidOut(bytes, indent: nil) }
 
 private func laidOut(_ bytes: [UInt8], indent: [UInt8]?) -> String {

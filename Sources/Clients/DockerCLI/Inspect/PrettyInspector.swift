@@ -1,9 +1,9 @@
-/// `inspect` of what has a form for people, too: nodes, services, secrets and configs.
+/// Runs `inspect` for the object types that support `--pretty`: nodes, services, secrets and configs.
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `cli/command/service/inspect.go`.
 enum PrettyInspector {
-  /// Prints the objects that the arguments name: in that form, one after the other and nothing if one cannot be found,
-  /// where `format` is `pretty`; else as any `inspect` does.
+  /// Prints the named objects. If `format` is `pretty`, prints their human-readable form, or nothing if any is missing.
+  /// Other formats are passed to `Inspector`.
   static func run(
     _ call: Invocation, format: String, find: (String) throws(Failure) -> Inspector.Element,
     pretty: (GoValue) throws(Failure) -> String
@@ -18,7 +18,7 @@ enum PrettyInspector {
 }
 
 extension Invocation {
-  /// `--format`, or `pretty` where that flag is given, which goes before it.
+  /// Returns `pretty` if `--pretty` is set, and otherwise the value of `--format`.
   func prettyOrFormat() throws(Failure) -> String {
     if flags.isOn("pretty") { return "pretty" }
     let format = flags.text("format")

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker network connect` and `disconnect`: a container's place on a network.
+/// `docker network connect` and `disconnect`: add a container to a network or remove it.
 ///
 /// Source: docker/cli `cli/command/network/connect.go`, `disconnect.go`.
 enum NetworkAttach {

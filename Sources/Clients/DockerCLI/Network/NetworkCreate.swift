@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker network create`: a new network, of the swarm where its driver is.
+/// `docker network create`: creates a network, which is swarm-scoped if its driver is.
 ///
 /// Source: docker/cli `cli/command/network/create.go` (`createIPAMConfig`).
 enum NetworkCreate {
@@ -50,7 +50,7 @@ enum NetworkCreate {
     call.session.print(answer["Id"].string ?? "")
   }
 
-  /// Each range, gateway and auxiliary address with the subnet that it lies in.
+  /// Builds the IPAM configs by assigning each range, gateway and auxiliary address to the subnet that contains it.
   private static func addressing(_ flags: Flags) throws(Failure) -> GoValue {
     let (subnets, ranges, gateways) = (flags.list("subnet"), flags.list("ip-range"), flags.list("gateway"))
     if subnets.count < ranges.count || subnets.count < gateways.count {

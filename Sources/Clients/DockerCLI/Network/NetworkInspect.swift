@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker network inspect`: all about networks.
+/// `docker network inspect`: prints the details of networks.
 enum NetworkInspect {
   static let command = Command(
     use: "inspect [OPTIONS] NETWORK [NETWORK...]", short: "Display detailed information on one or more networks",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker network ls`: the networks that the node knows.
+/// `docker network ls`: lists the networks visible to the node.
 ///
 /// Source: docker/cli `cli/command/network/list.go`, `formatter.go`.
 enum NetworkList {
@@ -47,12 +47,12 @@ enum NetworkList {
   }
 }
 
-/// An object's labels.
+/// Converts a JSON object of labels into a sorted map.
 func labelTable(_ json: JSON) -> Table<String, String> {
   Table((json.fields ?? []).map { ($0.key, $0.value.string ?? "") })
 }
 
-/// Labels as lists show them: `a=b,c=d`.
+/// Formats labels for listings: `a=b,c=d`.
 func joinedLabels(_ labels: Table<String, String>) -> String {
   labels.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
 }

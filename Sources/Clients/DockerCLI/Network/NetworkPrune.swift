@@ -17,9 +17,9 @@ enum NetworkPrune {
     })
 }
 
-/// What pruning says it removed.
+/// Formats the output of the `prune` commands.
 enum Pruned {
-  /// A title, the names and an empty line; nothing where nothing was removed.
+  /// Returns the title, the removed names and a blank line, or an empty string if nothing was removed.
   static func list(_ title: String, _ names: JSON) -> String {
     let names = (names.array ?? []).compactMap(\.string)
     return names.isEmpty ? "" : title + "\n" + names.map { $0 + "\n" }.joined() + "\n"

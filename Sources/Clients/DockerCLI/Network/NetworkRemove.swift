@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker network rm`: removes networks; the ingress network only when asked twice.
+/// `docker network rm`: removes networks. Removing the ingress network requires confirmation.
 ///
 /// Source: docker/cli `cli/command/network/remove.go`.
 enum NetworkRemove {

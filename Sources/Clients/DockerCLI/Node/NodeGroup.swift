@@ -9,12 +9,12 @@ extension CommandTree {
     ])
 }
 
-/// The ID that a node's name stands for: `self` is the node that answers.
+/// Resolves `self` to the ID of the connected node. Other names are returned unchanged.
 func nodeReference(_ name: String, _ engine: DaemonClient) throws(Failure) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]
   if let id = swarm["NodeID"].string, !id.isEmpty { return id }
-  // Listing makes the engine say why there is no such node.
+  // Listing nodes makes the engine return the real error, such as that it is not a manager.
   _ = try engine.get("/nodes")
   throw Failure("node ID not found in /info")
 }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker node inspect`: all about nodes.
+/// `docker node inspect`: prints the details of nodes.
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `formatter.go` (`nodeInspectPrettyTemplate`).
 enum NodeInspect {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker node ls`: the nodes of the swarm.
+/// `docker node ls`: lists the swarm's nodes.
 ///
 /// Source: docker/cli `cli/command/node/list.go`, `formatter.go`.
 enum NodeList {
@@ -35,6 +35,7 @@ enum NodeList {
     let reachability = manager["Leader"].bool == true ? "Leader" : prettyWord(manager["Reachability"].string ?? "")
     let (mine, cluster) = (node["Description"]["TLSInfo"], swarm["Cluster"]["TLSInfo"])
     let isUnknown = (mine.fields ?? []).isEmpty || (cluster.fields ?? []).isEmpty
+    let tlsStatus = mine == cluster ? "Ready" : "Needs Rotation"
     return TableRow(
       "node.nodeContext",
       [
@@ -44,7 +45,7 @@ enum NodeList {
         ("Availability", .string(prettyWord(node["Spec"]["Availability"].string ?? ""))),
         ("ManagerStatus", .string(manager.isNull ? "" : reachability)),
         ("EngineVersion", .string(node["Description"]["Engine"]["EngineVersion"].string ?? "")),
-        ("TLSStatus", .string(isUnknown ? "Unknown" : mine == cluster ? "Ready" : "Needs Rotation")),
+        ("TLSStatus", .string(isUnknown ? "Unknown" : tlsStatus)),
       ])
   }
 }

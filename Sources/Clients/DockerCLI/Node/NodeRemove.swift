@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker node rm`: forgets nodes that are gone.
+/// `docker node rm`: removes nodes from the swarm.
 enum NodeRemove {
   static let command = Command(
     use: "rm [OPTIONS] NODE [NODE...]", short: "Remove one or more nodes from the swarm",
@@ -15,7 +15,7 @@ enum NodeRemove {
 }
 
 extension Invocation {
-  /// Does something with each argument; throws what went wrong with any after all are done.
+  /// Calls `body` for each argument, then throws the collected errors, if any.
   func eachArgument(_ body: (String) throws(Failure) -> Void) throws(Failure) {
     var failures = Failures()
     for name in arguments {

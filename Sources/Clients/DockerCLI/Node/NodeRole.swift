@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker node promote` and `demote`: makes managers and workers of nodes.
+/// `docker node promote` and `demote`: change the role of nodes.
 ///
 /// Source: docker/cli `cli/command/node/promote.go`, `demote.go`.
 enum NodeRole {
@@ -16,7 +16,7 @@ enum NodeRole {
       try set("worker", call) { "Manager \($0) demoted in the swarm." }
     })
 
-  private static func set(_ role: String, _ call: Invocation, _ news: (String) -> String) throws(Failure) {
+  private static func set(_ role: String, _ call: Invocation, _ successMessage: (String) -> String) throws(Failure) {
     let engine = call.session.engine()
     for name in call.arguments {
       var node = GoValue(try engine.get("/nodes/\(pathEscaped(name))"), as: "swarm.Node")
@@ -26,7 +26,7 @@ enum NodeRole {
       }
       node["Spec"]["Role"] = .string(role)
       try NodeUpdate.send(node, to: engine)
-      call.session.print(news(name))
+      call.session.print(successMessage(name))
     }
   }
 }

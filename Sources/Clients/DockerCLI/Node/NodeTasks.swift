@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker node ps`: the tasks of nodes, of this one where none is named.
+/// `docker node ps`: lists the tasks on the named nodes, or on the current node by default.
 ///
 /// Source: docker/cli `cli/command/node/ps.go`.
 enum NodeTasks {
@@ -15,7 +15,7 @@ enum NodeTasks {
     let engine = call.session.engine()
     var tasks: [JSON] = []
     var failures = Failures()
-    // The filter grows from node to node, so the tasks of the first are listed once for each: docker's own list does so.
+    // The filter accumulates across nodes, so earlier nodes' tasks are listed repeatedly, as in the real CLI.
     var filters = call.flags.filters()
     for name in call.arguments.isEmpty ? ["self"] : call.arguments {
       do throws(Failure) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker node update`: a node's role, availability and labels.
+/// `docker node update`: changes a node's role, availability and labels.
 ///
 /// Source: docker/cli `cli/command/node/update.go`.
 enum NodeUpdate {
@@ -31,7 +31,7 @@ enum NodeUpdate {
     call.session.print(name)
   }
 
-  /// Writes a node's spec back over the version that was read.
+  /// Updates a node's spec, passing the version at which the node was read.
   static func send(_ node: GoValue, to engine: DaemonClient) throws(Failure) {
     let version = String(node["Version"]["Index"].integer ?? 0)
     try engine.post("/nodes/\(node["ID"].string ?? "")/update", ["version": version], body: node["Spec"].json)

@@ -12,9 +12,9 @@ extension CommandTree {
     ])
 }
 
-/// `docker plugin`: what extends the engine.
+/// `docker plugin`: manages engine plugins.
 ///
-/// **Differs from Docker:** `install` and `upgrade` grant what a plugin asks for without a question.
+/// **Differs from Docker:** `install` and `upgrade` grant a plugin's permissions without prompting.
 /// Source: docker/cli `cli/command/plugin`.
 enum PluginCommands {
   private static let unverified = Option(

@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// Prints progress messages: on a terminal each id owns a line that is drawn over, elsewhere only changes show.
+/// Prints progress messages. On a terminal each ID has a line that is redrawn; elsewhere progress bars are omitted.
 ///
 /// Source: docker/docker `pkg/jsonmessage/jsonmessage.go` (`Display`, `DisplayJSONMessagesStream`).
 package struct ProgressPrinter {
-  /// How far something is.
+  /// The progress of one operation: its current and total amounts.
   package struct Detail {
     package var current: Int64 = 0
     package var total: Int64 = 0
@@ -22,11 +22,11 @@ package struct ProgressPrinter {
   private let stream: CLIStream
   private let isTerminal: Bool
   private let width: Int
-  /// The ID that a build has named last.
+  /// The last image ID that a build reported.
   private(set) var builtID: String?
-  /// What would have been printed, where it is held back until the end is known.
+  /// The buffered output when `holdsBack` is set; otherwise nil.
   private(set) var held: String?
-  /// The line, from the top, of each id since the last message without one.
+  /// The line number of each ID, counted from the last message that had no ID or no progress.
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 
@@ -43,7 +43,7 @@ package struct ProgressPrinter {
     if held == nil { session.host.write(Array(text.utf8), to: stream) } else { held?.append(text) }
   }
 
-  /// A message with an id and perhaps a bar.
+  /// Prints a status for `id`, with a progress bar if amounts are given.
   package mutating func show(
     _ id: String, _ status: String, current: Int = 0, total: Int = 0, units: String = "", hidesCounts: Bool = false
   ) {
@@ -51,10 +51,10 @@ package struct ProgressPrinter {
     show(id: id, status: status, detail: detail)
   }
 
-  /// A line of its own.
+  /// Prints a message on a new line, without progress.
   package mutating func line(_ id: String, _ status: String) { show(id: id, status: status, detail: nil) }
 
-  /// Prints one message. `detail` nil is a message without progress, which ends the lines being drawn over.
+  /// Prints one message. A nil `detail` means no progress, and ends the current block of redrawn lines.
   package mutating func show(id: String, status: String, detail: Detail?) {
     if isQuiet { return }
     if session.host.hasPrintedNotice, !isBelowNotice {
@@ -85,13 +85,13 @@ package struct ProgressPrinter {
     emit(text)
   }
 
-  /// Text as it is, which ends the lines being drawn over.
+  /// Prints text unchanged, and ends the current block of redrawn lines.
   package mutating func raw(_ text: String) {
     lines = [:]
     if !isQuiet { emit(text) }
   }
 
-  /// How far something is, as a bar and in numbers.
+  /// Formats progress as a bar and counts.
   package func bar(_ detail: Detail) -> String {
     if detail.current <= 0 && detail.total <= 0 { return "" }
     func amount(_ value: Int64) -> String {
@@ -117,7 +117,7 @@ package struct ProgressPrinter {
 }
 
 extension ProgressPrinter {
-  /// Prints the messages of an engine's stream, one JSON object per line, until it ends; throws the error it reports.
+  /// Prints an engine's stream of JSON progress messages until it ends. Throws if the stream reports an error.
   package mutating func follow(_ stream: any EngineStream) throws(Failure) {
     var pending: [UInt8] = []
     while let more = stream.read() {

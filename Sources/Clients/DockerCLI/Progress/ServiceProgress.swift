@@ -1,16 +1,16 @@
 import EngineTypes
 import SimBase
 
-/// Waits until a service has what it asks for, and shows how far it is.
+/// Waits until a service has converged, and shows its progress.
 ///
-/// Every 200 ms the service, its up-to-date tasks and the nodes are read. The wait ends when all tasks have run for as
-/// long as updates are monitored, when an update says that it is done or paused, or when the user turns away.
+/// The service, its up-to-date tasks and the nodes are polled every 200 ms. The wait ends when all tasks have run for
+/// the update monitor period, when the update is completed or paused, or when the user interrupts.
 ///
 /// Source: docker/cli `cli/command/service/progress/progress.go`.
 struct ServiceProgress {
   private let session: Session
   private let engine: DaemonClient
-  /// What the user called the service: what the last line names.
+  /// The service's name or ID as the user gave it, which the final message repeats.
   private let service: String
   private var printer: ProgressPrinter
   private var updater: (any TaskProgress)?
@@ -18,8 +18,8 @@ struct ServiceProgress {
   private var convergedAt: Timestamp?
   private var monitor = Duration.seconds(5)
   private var isRollingBack = false
-  /// What is said once a rollback has converged.
-  private var farewell: String?
+  /// The message to print once a rollback has converged.
+  private var rollbackMessage: String?
 
   init(of service: String, in session: Session, isQuiet: Bool) {
     self.service = service
@@ -28,7 +28,7 @@ struct ServiceProgress {
     printer = ProgressPrinter(session: session, isQuiet: isQuiet)
   }
 
-  /// Waits until the service has settled; throws why it will not.
+  /// Waits until the service has converged. Throws if its update or rollback is paused.
   mutating func wait() throws(Failure) {
     while true {
       let path = "/services/\(pathEscaped(service))"
@@ -38,7 +38,7 @@ struct ServiceProgress {
       if try isOver(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
         printer.show("verify", "Service \(service) converged")
-        if let farewell { printer.line("rollback", farewell) }
+        if let rollbackMessage { printer.line("rollback", rollbackMessage) }
         return
       }
       isConverged = try poll(object)
@@ -58,26 +58,26 @@ struct ServiceProgress {
     }
   }
 
-  /// What the state of an update means for the wait; true ends it.
+  /// Handles the service's `UpdateStatus`. Returns true if the wait should end.
   private mutating func isOver(_ status: JSON) throws(Failure) -> Bool {
-    let words = status["Message"].string ?? ""
+    let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {
     case "updating": isRollingBack = false
     case "completed": return !isConverged
-    case "paused": throw Failure("service update paused: \(words)")
+    case "paused": throw Failure("service update paused: \(message)")
     case "rollback_started":
-      if !isRollingBack, !words.isEmpty { printer.show("rollback", words) }
+      if !isRollingBack, !message.isEmpty { printer.show("rollback", message) }
       isRollingBack = true
-    case "rollback_paused": throw Failure("service rollback paused: \(words)")
+    case "rollback_paused": throw Failure("service rollback paused: \(message)")
     case "rollback_completed":
-      if !isConverged { farewell = words }
+      if !isConverged { rollbackMessage = message }
       isRollingBack = true
     default: break
     }
     return false
   }
 
-  /// Reads tasks and nodes, and shows them; whether the service has all that it asks for.
+  /// Fetches tasks and nodes and shows their progress. Returns whether the service has converged.
   private mutating func poll(_ object: JSON) throws(Failure) -> Bool {
     let filters = Filters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
     let tasks = try engine.get("/tasks", filters.query).array ?? []
@@ -89,7 +89,7 @@ struct ServiceProgress {
     return try updater?.update(object, states, activeNodes, isRollingBack, &printer) ?? true
   }
 
-  /// Tells how long the tasks must still hold, or that one of them did not.
+  /// Shows the remaining verification time, or reports that a task failed during verification.
   private mutating func noteConvergence() {
     guard isConverged else {
       if convergedAt != nil { printer.show("verify", "Detected task failure") }
@@ -98,7 +98,7 @@ struct ServiceProgress {
     }
     let since = convergedAt ?? engine.now
     convergedAt = since
-    // A real clock has always moved a little since it was last read: the first line says 5 seconds, not 6.
+    // Subtracts 1 ns, as a real clock always advances between reads, so that the first line says 5 seconds and not 6.
     let left = monitor - (engine.now - since) - .nanoseconds(1)
     if left >= .zero {
       printer.show("verify", "Waiting \(left.seconds + 1) seconds to verify that tasks are stable...")

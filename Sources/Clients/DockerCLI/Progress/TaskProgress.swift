@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Shows how far a service's tasks are, by its mode; says whether it has all that it asks for.
+/// Shows the progress of a service's tasks for one service mode, and reports whether the service has converged.
 ///
 /// Source: docker/cli `cli/command/service/progress/progress.go` (`replicatedProgressUpdater` and its siblings).
 protocol TaskProgress {
@@ -11,7 +11,7 @@ protocol TaskProgress {
   ) throws(Failure) -> Bool
 }
 
-/// The shower for a service's mode.
+/// Returns the progress display for the service's mode.
 func taskProgress(of service: JSON) throws(Failure) -> any TaskProgress {
   let mode = service["Spec"]["Mode"]
   if !mode["Replicated"]["Replicas"].isNull { return ReplicatedProgress() }
@@ -21,7 +21,7 @@ func taskProgress(of service: JSON) throws(Failure) -> any TaskProgress {
   throw Failure("unrecognized service mode")
 }
 
-/// What progress looks at in a task.
+/// The fields of a task that the progress display uses.
 struct ObservedTask {
   var slot: Int64
   var node: String
@@ -39,7 +39,7 @@ struct ObservedTask {
     iteration = task["JobIteration"].isNull ? nil : task["JobIteration"]["Index"].int ?? 0
   }
 
-  /// A task that is not there: the real CLI counts a gap among a job's slots as one.
+  /// Creates a placeholder for an empty job slot, which the real CLI counts as a task.
   init(missingSlot slot: Int64) {
     self.slot = slot
     (node, state, desired, error) = ("", "", "", "")
@@ -50,7 +50,7 @@ struct ObservedTask {
     "shutdown", "failed", "rejected",
   ]
 
-  /// A state's place in a task's life, from 1; 0 is a state that progress ignores.
+  /// Returns a state's position in the task lifecycle, from 1, or 0 for a state that progress ignores.
   static func number(_ state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
 
   var isKnown: Bool { Self.number(state) > 0 && Self.number(desired) > 0 }
@@ -58,13 +58,13 @@ struct ObservedTask {
   var isMeantToEnd: Bool { Self.number(desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
-  /// Whether this one stands for its slot rather than `other`: the lowest desired state, then the lowest state.
+  /// Returns whether this task rather than `other` represents their slot: lowest desired state, then lowest state.
   func supersedes(_ other: ObservedTask) -> Bool {
     let (mine, theirs) = (Self.number(desired), Self.number(other.desired))
     return mine == theirs ? Self.number(state) < Self.number(other.state) : mine < theirs
   }
 
-  /// The error as a bar's place shows it: one line of at most 75 bytes.
+  /// The task's error as shown instead of its progress bar: one line, truncated at 75 bytes.
   var shortError: String {
     let line = Array(error.replacing("\n", with: " ").utf8)
     return line.count > 75 ? String(decoding: line[..<74], as: UTF8.self) + "…" : String(decoding: line, as: UTF8.self)
@@ -77,7 +77,7 @@ struct ObservedTask {
   }
 }
 
-/// Above so many tasks there are no bars.
+/// The maximum number of tasks for which individual progress bars are shown.
 private let barLimit = 20
 
 private func showOverall(_ running: Int, of total: Int, _ isRollingBack: Bool, _ printer: inout ProgressPrinter) {
@@ -85,9 +85,9 @@ private func showOverall(_ running: Int, of total: Int, _ isRollingBack: Bool, _
   printer.show("overall progress", "\(prefix)\(running) out of \(total) tasks")
 }
 
-/// So many replicas, each in a slot.
+/// Shows the progress of a replicated service, with one bar per slot.
 private struct ReplicatedProgress: TaskProgress {
-  /// Each slot's place among the bars, in the order in which slots were first seen.
+  /// The position of each slot's bar, in the order in which the slots were first seen.
   private var places: [Int64: Int] = [:]
   private var isInitialized = false
   private var isDone = false
@@ -129,7 +129,7 @@ private struct ReplicatedProgress: TaskProgress {
   }
 }
 
-/// One task on each node that fits.
+/// Shows the progress of a global service, with one bar per eligible node.
 private struct GlobalProgress: TaskProgress {
   private var isInitialized = false
   private var isDone = false
@@ -144,7 +144,7 @@ private struct GlobalProgress: TaskProgress {
       byNode[task.node] = task
     }
     if !isInitialized {
-      // The orchestrator makes a global service's tasks all at once: until then nobody knows how many nodes fit.
+      // The orchestrator creates a global service's tasks at once; until then the number of eligible nodes is unknown.
       if byNode.isEmpty {
         printer.show("overall progress", "waiting for new tasks")
         return false
@@ -169,7 +169,7 @@ private struct GlobalProgress: TaskProgress {
   }
 }
 
-/// So many completions, so many at a time.
+/// Shows the progress of a replicated job: its completed and active tasks.
 private struct ReplicatedJobProgress: TaskProgress {
   private let concurrent: Int
   private let total: Int
@@ -222,7 +222,7 @@ private struct ReplicatedJobProgress: TaskProgress {
   }
 }
 
-/// One completion on each node that fits.
+/// Shows the progress of a global job, which completes once on each eligible node.
 private struct GlobalJobProgress: TaskProgress {
   private var nodes = Set<String>()
   private var iteration: Int64 = 0

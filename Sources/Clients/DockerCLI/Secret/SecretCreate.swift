@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker secret create`: a secret from a file or the standard input.
+/// `docker secret create`: creates a secret from a file or standard input.
 ///
 /// Source: docker/cli `cli/command/secret/create.go`.
 enum SecretCreate {

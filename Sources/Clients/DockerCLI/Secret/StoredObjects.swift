@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// What secrets and configs have in common: they are listed, inspected and removed alike.
+/// The `ls`, `inspect` and `rm` commands, which are the same for secrets and configs.
 ///
 /// Source: docker/cli `cli/command/secret`, `cli/command/config`.
 struct StoredObjects: Sendable {
   /// `secret` or `config`.
   var kind: String
-  /// The struct that templates see.
+  /// The name of the Go struct that templates see.
   var type: String
 
   static let secrets = StoredObjects(kind: "secret", type: "swarm.Secret")
@@ -42,7 +42,7 @@ struct StoredObjects: Sendable {
       })
   }
 
-  /// The bytes of a file, or of the standard input for `-`.
+  /// Reads a file, or standard input for `-`. Throws if the data is empty.
   static func contents(of path: String, in session: Session) throws(Failure) -> [UInt8] {
     let place = path == "-" ? "STDIN" : path
     let bytes: [UInt8]

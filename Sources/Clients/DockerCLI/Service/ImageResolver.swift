@@ -1,12 +1,12 @@
 import EngineTypes
 import SimBase
 
-/// Pins a service's image: a tag becomes a digest, so that every node runs the same.
+/// Pins a service's image to a digest, so that every node runs the same image.
 ///
 /// Source: docker/docker `client/service_create.go` (`resolveContainerSpecImage`, `digestWarning`).
 enum ImageResolver {
-  /// Tags the image and, where asked to, asks the registry for its digest and platforms; a registry that does not
-  /// answer leaves a warning.
+  /// Adds the default tag and, if `asksRegistry`, sets the digest and platforms from the registry. Returns a warning if
+  /// the registry cannot be queried.
   static func resolve(_ task: inout GoValue, asksRegistry: Bool, authorization: String?, _ engine: DaemonClient)
     -> String?
   {

@@ -1,10 +1,10 @@
 import EngineTypes
 import SimBase
 
-/// What the flags of `service update` do to a spec: each list is read, changed by key, and ordered again.
+/// Applies the flags of `service update` to a service spec.
 ///
-/// Source: docker/cli `cli/command/service/update.go` (`updateService`). **Differs from Docker:** variables keep their
-/// order, which the real CLI loses to a map.
+/// Source: docker/cli `cli/command/service/update.go` (`updateService`). **Differs from Docker:** environment variables
+/// keep their order, which the real CLI loses by storing them in a map.
 struct ServiceChange {
   let flags: Flags
   let session: Session
@@ -35,7 +35,7 @@ struct ServiceChange {
     try ServiceSettings.settleCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
-  /// What a pointer points to; nil for a nil one.
+  /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
   private func present(_ value: GoValue) -> GoValue? {
     if case .pointer(_, let target) = value { target } else { value.isTrue ? value : nil }
   }
@@ -95,7 +95,7 @@ struct ServiceChange {
 
   private func cpus(_ flag: String) -> GoValue { .int((try? parsedCPUs(flags.text(flag))) ?? 0) }
 
-  /// Labels and the like: keys removed, then pairs added.
+  /// Updates a map such as labels: removes the `-rm` keys, then sets the `-add` pairs.
   private func changeMap(_ flag: String, _ field: inout GoValue) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     var entries = field.textMap
@@ -104,7 +104,7 @@ struct ServiceChange {
     field = .strings(entries)
   }
 
-  /// Plain texts: added, removed, sorted. What stands there twice stays so, where Docker lets it.
+  /// Updates a string list: adds, removes, then sorts. Duplicates are kept, as in Docker, unless `eachOnce`.
   private func changeList(_ flag: String, _ field: inout GoValue, eachOnce: Bool = false) {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     let removed = flags.list(flag + "-rm")
@@ -159,7 +159,7 @@ struct ServiceChange {
     spec["Ulimits"].elements = limits.values
   }
 
-  /// Takes names off, or the names of one address, `host:ip`; an address keeps those of its names that stay.
+  /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. An address keeps its names that are not removed.
   private func changeHosts(_ spec: inout GoValue) {
     let removed = flags.list("host-rm").map { $0.cut(":") ?? (before: $0, after: "") }
     var hosts: [String] = []
@@ -192,8 +192,8 @@ struct ServiceChange {
     spec["Healthcheck"] = health
   }
 
-  /// Adding wins over dropping; `RESET` empties a list first. What the other list held only leaves it there: to drop
-  /// what was added, it has to be dropped twice.
+  /// Applies `--cap-add` and `--cap-drop`. Adding wins over dropping, and `RESET` first empties a list. A capability in
+  /// the opposite list is only removed from that list, so an added capability must be dropped twice to be dropped.
   private func changeCapabilities(_ spec: inout GoValue) {
     var (adds, drops) = (Set(spec["CapabilityAdd"].texts), Set(spec["CapabilityDrop"].texts))
     var toAdd = normalizedCapabilities(flags.list("cap-add"))

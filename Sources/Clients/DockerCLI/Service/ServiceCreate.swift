@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service create`: a new service.
+/// `docker service create`: creates a service and waits for it to converge.
 ///
 /// Source: docker/cli `cli/command/service/create.go`.
 enum ServiceCreate {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service inspect`: all about services.
+/// `docker service inspect`: prints the details of services.
 ///
 /// Source: docker/cli `cli/command/service/inspect.go`.
 enum ServiceInspect {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service ls`: the services of the swarm.
+/// `docker service ls`: lists the swarm's services.
 ///
 /// Source: docker/cli `cli/command/service/list.go`, `formatter.go`.
 enum ServiceList {
@@ -28,7 +28,7 @@ enum ServiceList {
     call.session.write(try listing.text(rows, format: call.listFormat(setting: "servicesFormat"), quiet: isQuiet))
   }
 
-  /// A service as a row; `stack services` has the same.
+  /// Returns the table row for a service. `stack services` uses it too.
   static func row(_ service: JSON) -> TableRow {
     let image = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     return TableRow(
@@ -77,7 +77,7 @@ enum ServiceList {
     }
   }
 
-  /// Ingress ports, neighbours merged: `*:9000-9001->90-91/udp`.
+  /// Formats the ingress ports, merging consecutive ones: `*:9000-9001->90-91/udp`.
   private static func ports(_ ports: [JSON]) -> String {
     let sorted = ports.filter { $0["PublishMode"].string == "ingress" }.sorted { a, b in
       let (x, y) = (a["Protocol"].string ?? "", b["Protocol"].string ?? "")
@@ -87,7 +87,7 @@ enum ServiceList {
     for port in sorted {
       let (published, target) = (port["PublishedPort"].int ?? 0, port["TargetPort"].int ?? 0)
       let transport = port["Protocol"].string ?? ""
-      // One target under two ports begins a range, but a range that stands takes no target twice.
+      // Two published ports with the same target can start a range, but an existing target range must advance by one.
       if let last = ranges.last, last.transport == transport, (0...1).contains(published - last.published.upperBound),
         (last.target.count > 1 ? 1...1 : 0...1).contains(target - last.target.upperBound)
       {
@@ -101,7 +101,7 @@ enum ServiceList {
   }
 }
 
-/// An image as lists show it: a tagged one without its digest, any other as it is.
+/// Formats an image for listings: a tagged image without its digest, any other image unchanged.
 func listedImage(_ image: String) -> String {
   guard let reference = try? ImageReference(image), let tag = reference.tag else { return image }
   return reference.familiarName + ":" + tag

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service logs`: what the containers of a service, or of a task, have printed.
+/// `docker service logs`: prints the output of a service's or task's containers.
 ///
 /// Source: docker/cli `cli/command/service/logs.go`.
 enum ServiceLogs {
@@ -58,7 +58,7 @@ enum ServiceLogs {
   }
 }
 
-/// Puts before each line of a service's logs which task printed it.
+/// Prefixes each line of a service's logs with the task that printed it.
 private struct ServiceLogLines {
   let call: Invocation
   let padding: Int
@@ -71,7 +71,7 @@ private struct ServiceLogLines {
     resolver = NameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
   }
 
-  /// One line as it is printed. It comes as `[time ]details text`, where the details name node, service and task.
+  /// Formats one log line. The input is `[time ]details text`, where the details name the node, service and task.
   mutating func line(_ bytes: [UInt8]) throws(Failure) -> [UInt8] {
     let parts = call.flags.isOn("timestamps") ? 3 : 2
     var words: [[UInt8]] = bytes.split(separator: 32, maxSplits: parts - 1, omittingEmptySubsequences: false).map(

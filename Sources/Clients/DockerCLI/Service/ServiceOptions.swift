@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/service/opts.go` (`addServiceFlags`), `create.go`, `update.go`.
 enum ServiceOptions {
-  /// The flags that both commands have. Only `create` states defaults: `update` leaves alone what is not given.
+  /// Returns the flags that both commands have. Only `create` shows defaults, as `update` keeps unspecified values.
   static func shared(statesDefaults: Bool) -> [Option] {
     func text(_ usage: String, _ standard: String) -> String {
       statesDefaults ? "\(usage) (default \(standard))" : usage

@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// A service in its human form.
+/// Formats a service for `docker service inspect --pretty`.
 ///
-/// Source: docker/cli `cli/command/service/formatter.go` (`serviceInspectPrettyTemplate`), blanks and tabs included.
+/// Source: docker/cli `cli/command/service/formatter.go` (`serviceInspectPrettyTemplate`), including its whitespace.
 struct ServicePretty {
   let service: GoValue
   let networks: [String]

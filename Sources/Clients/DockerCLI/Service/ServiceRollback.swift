@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service rollback`: back to the spec before the last change.
+/// `docker service rollback`: reverts a service to its previous spec.
 ///
 /// Source: docker/cli `cli/command/service/rollback.go`.
 enum ServiceRollback {

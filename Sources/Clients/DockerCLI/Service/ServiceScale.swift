@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker service scale`: how many replicas services have.
+/// `docker service scale`: sets the number of replicas of services.
 ///
 /// Source: docker/cli `cli/command/service/scale.go`.
 enum ServiceScale {

@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// Parts of a service's spec that `create` makes and `update` changes by the same flags.
+/// Builds the parts of a service spec that `service create` and `service update` set with the same flags.
 ///
 /// Source: docker/cli `cli/command/service/opts.go`, `parse.go`.
 enum ServiceSettings {
-  /// The restart policy after the flags; nil where none of them was given.
+  /// Returns `current` with the `--restart-*` flags applied, or nil if none of them is set.
   static func restartPolicy(_ flags: Flags, over current: GoValue?) -> GoValue? {
     guard flags.isAnySet("restart-condition", "restart-delay", "restart-max-attempts", "restart-window") else {
       return nil
@@ -23,7 +23,7 @@ enum ServiceSettings {
     return policy
   }
 
-  /// How updates (`prefix` update) or rollbacks go, after the flags; nil where none of them was given.
+  /// Returns `current` with the `--update-*` or `--rollback-*` flags applied, or nil if none of them is set.
   static func updateConfig(_ flags: Flags, prefix: String, over current: GoValue?) -> GoValue? {
     let names = ["parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order"]
     guard names.contains(where: { flags.isSet("\(prefix)-\($0)") }) else { return nil }
@@ -51,7 +51,7 @@ enum ServiceSettings {
     "health-start-interval",
   ]
 
-  /// The health check that the flags ask for; nil where they ask for none.
+  /// Returns the health check that the flags specify, or nil if they specify none.
   static func healthcheck(_ flags: Flags) throws(Failure) -> GoValue? {
     let isGiven = healthFlags.contains { flags.isSet($0) && !["", "0"].contains(flags.text($0)) }
     var health = GoValue.zero("container.HealthConfig")
@@ -70,7 +70,7 @@ enum ServiceSettings {
     return health
   }
 
-  /// Puts the spans and the count that were given into a health check. An update reads no start interval.
+  /// Sets the given durations and retry count in a health check. The start interval is left out, as updates ignore it.
   static func setHealthSpans(_ flags: Flags, _ health: inout GoValue) {
     for (flag, field) in [
       ("health-interval", "Interval"), ("health-timeout", "Timeout"), ("health-start-period", "StartPeriod"),
@@ -78,7 +78,7 @@ enum ServiceSettings {
     if flags.isSet("health-retries") { health["Retries"] = .int(flags.int("health-retries")) }
   }
 
-  /// Whether any flag about health checks was given that an update heeds.
+  /// Returns whether any health check flag that `service update` applies is set.
   static func touchesHealth(_ flags: Flags) -> Bool {
     flags.isSet("no-healthcheck") || healthFlags.contains { $0 != "health-start-interval" && flags.isSet($0) }
   }
@@ -104,7 +104,7 @@ enum ServiceSettings {
     return spec
   }
 
-  /// A credential spec that is kept in a config: named by its ID, and the config among those that the task is given.
+  /// Resolves a `config://` credential spec to the config's ID, and adds that config to the container's configs.
   static func settleCredentialSpec(
     _ flags: Flags, _ container: inout GoValue, in session: Session
   ) throws(Failure) {
@@ -116,7 +116,7 @@ enum ServiceSettings {
     container["Configs"] = referenceList(kept + [reference], kind: "config")
   }
 
-  /// A reference to a config that a task is given without a file; asks the engine.
+  /// Looks up a config on the engine and returns a runtime reference to it, which mounts no file.
   static func runtimeConfig(_ name: String, in session: Session) throws(Failure) -> GoValue {
     var filters = Filters()
     filters.add("name", name)
@@ -133,7 +133,7 @@ enum ServiceSettings {
     return reference
   }
 
-  /// `kind=amount` pairs as the request carries them.
+  /// Parses `kind=amount` pairs into the generic resources of a request.
   static func genericResources(_ texts: [String]) throws(Failure) -> GoValue {
     let type = GoType.structure(engineStructs["swarm.GenericResource"])
     var resources: [GoValue] = []
@@ -163,7 +163,7 @@ enum ServiceSettings {
     return .slice(type, resources.isEmpty ? nil : resources)
   }
 
-  /// A network by its ID; asks the engine.
+  /// Parses a `--network` value into an attachment, looking up the network's ID on the engine.
   static func attachment(_ text: String, in session: Session) throws(Failure) -> GoValue {
     let value: NetworkValue
     do throws(FlagTrouble) { value = try NetworkValue(text) } catch { throw error.failure }
@@ -178,7 +178,7 @@ enum ServiceSettings {
     try session.engine().get("/networks/\(pathEscaped(name))", ["scope": "swarm"])["Id"].string ?? ""
   }
 
-  /// References to secrets or configs (`kind`) by their IDs; asks the engine.
+  /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
   static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(Failure) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for text in texts {
@@ -187,7 +187,7 @@ enum ServiceSettings {
     return try resolve(values, kind: kind, in: session)
   }
 
-  /// The references with the IDs of what they name.
+  /// Looks up the IDs of secrets or configs and returns references to them.
   static func resolve(
     _ values: [FileReferenceValue], kind: String, in session: Session
   ) throws(Failure) -> [GoValue] {
@@ -216,7 +216,7 @@ enum ServiceSettings {
     return references
   }
 
-  /// References as the spec holds them.
+  /// Wraps references in the slice of pointers that a container spec holds.
   static func referenceList(_ references: [GoValue], kind: String) -> GoValue {
     let type = GoType.structure(engineStructs[kind == "secret" ? "swarm.SecretReference" : "swarm.ConfigReference"])
     return .slice(.pointer(type), references.isEmpty ? nil : references.map { .pointer(type, $0.target ?? $0) })

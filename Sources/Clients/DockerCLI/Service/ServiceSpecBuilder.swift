@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Makes the spec that `service create` sends.
+/// Builds the service spec that `service create` sends.
 ///
 /// Source: docker/cli `cli/command/service/opts.go` (`ToService`).
 struct ServiceSpecBuilder {
@@ -10,7 +10,7 @@ struct ServiceSpecBuilder {
   let image: String
   let arguments: [String]
 
-  /// The spec; asks the engine what the names of networks stand for.
+  /// Returns the service spec, looking up network IDs on the engine.
   func spec() throws(Failure) -> GoValue {
     var spec = GoValue.zero("swarm.ServiceSpec")
     spec["Name"] = .string(flags.text("name"))
@@ -109,7 +109,7 @@ struct ServiceSpecBuilder {
     return spec
   }
 
-  /// Variables in order; a second value of a name moves to the end.
+  /// Returns the environment variables in order. A later value for a name replaces the earlier one and goes last.
   private func environment() throws(Failure) -> [String] {
     let given = try Environment.variables(files: flags.list("env-file"), flags: flags.list("env"), in: session.host)
     var result: [String] = []

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker service ps`: the tasks of services.
+/// `docker service ps`: lists the tasks of services.
 ///
 /// Source: docker/cli `cli/command/service/ps.go`.
 enum ServiceTasks {
@@ -45,7 +45,7 @@ enum ServiceTasks {
     try failures.raise()
   }
 
-  /// A service's ID by a full ID, else a name, else the start of an ID; nil where there is none.
+  /// Finds a service's ID by full ID, then by name, then by ID prefix. Returns nil if nothing matches.
   private static func lookUp(_ name: String, byID: [JSON], byName: [JSON]) throws(Failure) -> String? {
     if let exact = byID.first(where: { $0["ID"].string == name }) { return exact["ID"].string }
     if let exact = byName.first(where: { $0["Spec"]["Name"].string == name }) { return exact["ID"].string }

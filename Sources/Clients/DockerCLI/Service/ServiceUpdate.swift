@@ -43,7 +43,7 @@ enum ServiceUpdate {
     try progress.wait()
   }
 
-  /// Writes a service's spec back over the version that was read.
+  /// Updates a service's spec, passing the version at which the service was read.
   @discardableResult
   static func send(
     _ service: GoValue, to engine: DaemonClient, _ query: Query = Query(), headers: [HTTPHeader] = []

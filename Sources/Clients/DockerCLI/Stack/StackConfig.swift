@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker stack config`: what compose files come to, merged and in their long forms.
+/// `docker stack config`: prints the merged Compose files in long syntax.
 ///
 /// Source: docker/cli `cli/command/stack/config.go`.
 enum StackConfig {
@@ -31,7 +31,7 @@ enum StackConfig {
     return .object(fields + inOrder(file.extensions))
   }
 
-  /// A value as docker writes it: keys in their order, and nothing that says nothing.
+  /// Returns a value as Docker prints it: keys in schema order, with empty values omitted.
   private static func written(_ value: JSON, _ shape: ComposeShape) -> JSON {
     switch shape {
     case .text, .truth, .signed, .unsigned, .command, .test, .textOrTexts, .exposed, .hosts, .external: return value

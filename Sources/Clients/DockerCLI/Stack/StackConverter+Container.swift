@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// What the containers of a service are to be.
+/// Conversion of a service's container spec.
 extension StackConverter {
-  /// All but their mounts, health check and privileges.
+  /// Returns a service's container spec, without its mounts, health check and privileges.
   func container(_ service: JSON) throws(Failure) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
     func text(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
@@ -49,7 +49,7 @@ extension StackConverter {
     (json.fields ?? []).map { field in field.value.string.map { "\(field.key)=\($0)" } ?? field.key }.sorted()
   }
 
-  /// The privileges that a credential spec gives; one in a config is named by the config's ID.
+  /// Converts a `credential_spec` into `swarm.Privileges`. A config is referred to by its ID.
   func privileges(_ json: JSON, configs: [GoValue]) throws(Failure) -> GoValue {
     var privileges = GoValue.zero("swarm.Privileges")
     let given = ["Config", "File", "Registry"].filter { !json.field($0).isNull }
@@ -101,7 +101,7 @@ extension StackConverter {
     }
   }
 
-  /// A service's secrets or configs by their IDs; asks the engine.
+  /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
   private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for entry in json.array ?? [] {

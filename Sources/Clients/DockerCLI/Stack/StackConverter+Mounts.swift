@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// What the containers of a service mount.
+/// Conversion of a service's mounts.
 extension StackConverter {
-  /// For each type of mount, the options that it must not have, in the order in which docker looks for them.
+  /// For each mount type, the options that are incompatible with it, in the order in which Docker checks them.
   private static let foreignOptions = [
     "volume": ["tmpfs", "bind"], "bind": ["volume", "tmpfs"], "tmpfs": ["bind", "volume"],
     "npipe": ["volume", "tmpfs"],

@@ -1,8 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// Turns what a compose file says of a stack into the specs that requests carry. Here is what concerns a service as a
-/// whole; `+Container` has its containers, `+Mounts` their mounts.
+/// Converts the services of a stack's Compose file into Engine API specs. This file handles service-level fields,
+/// `+Container` the container spec, and `+Mounts` the mounts.
 ///
 /// Source: docker/cli `cli/compose/convert` (`service.go`, `compose.go`, `volume.go`).
 struct StackConverter {
@@ -10,7 +10,7 @@ struct StackConverter {
   let file: ComposeFile
   let session: Session
 
-  /// A service's spec.
+  /// Returns the `swarm.ServiceSpec` for a service.
   func service(_ name: String, _ service: JSON) throws(Failure) -> GoValue {
     let deploy = service["deploy"]
     var spec = GoValue.zero("swarm.ServiceSpec")
@@ -18,7 +18,7 @@ struct StackConverter {
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
     spec["Name"] = .string(namespace.scoped(name))
     spec["Labels"] = .strings(labels)
-    // What may be refused comes in docker's order.
+    // The steps that can fail run in Docker's order, so that the same error is reported first.
     var container = try container(service)
     spec["Mode"] = try mode(deploy)
     container["Mounts"].elements = try (service["volumes"].array ?? []).map(mount)
@@ -88,7 +88,7 @@ struct StackConverter {
     if !json["reservations"].isNull {
       var reserved = try amounts(json["reservations"], "swarm.Resources")
       reserved["GenericResources"].elements = (json["reservations"]["generic_resources"].array ?? []).map { entry in
-        // Keys are matched whatever their case.
+        // Go's decoder matches keys case-insensitively.
         GoValue(["DiscreteResourceSpec": entry["discrete_resource_spec"]], as: "swarm.GenericResource")
       }
       resources["Reservations"] = reserved
@@ -160,7 +160,7 @@ struct StackConverter {
     return .slice(type, attachments.sorted { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") })
   }
 
-  /// Whether a network is none of those that every engine has.
+  /// Returns whether a network is not one of the engine's predefined networks.
   static func isUserDefined(network name: String) -> Bool { !["host", "none", "bridge", "default"].contains(name) }
 
   private func ports(_ json: JSON) -> [GoValue] {

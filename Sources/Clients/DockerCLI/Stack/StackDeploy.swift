@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// `docker stack deploy`: makes, or brings up to date, all that compose files say.
+/// `docker stack deploy`: creates or updates the objects that Compose files describe.
 ///
-/// Networks first, then secrets and configs, then services, each in the order of the names.
+/// Networks are deployed first, then secrets and configs, then services, each in name order.
 /// Source: docker/cli `cli/command/stack/deploy.go`, `deploy_composefile.go`.
 enum StackDeploy {
   static let composeFile = Option("compose-file", "c", .strings, "Path to a Compose file, or \"-\" to read from stdin")
@@ -71,7 +71,7 @@ enum StackDeploy {
   }
 }
 
-/// One deployment of a stack, step by step.
+/// Runs the steps of one `docker stack deploy`.
 private struct StackDeployment {
   let namespace: StackNamespace
   let file: ComposeFile
@@ -80,7 +80,7 @@ private struct StackDeployment {
 
   private var engine: DaemonClient { session.engine() }
 
-  /// The networks that services are on, `default` where one names none.
+  /// The networks that the services use, including `default` for a service that names none.
   private var usedNetworks: [String] {
     var names = Set<String>()
     for (_, service) in file.services {
@@ -116,7 +116,7 @@ private struct StackDeployment {
   func makeNetworks() throws(Failure) {
     var existing = (try engine.get("/networks", namespace.filters.query).array ?? []).map { $0["Name"].string }
     for name in usedNetworks {
-      // A network that nobody declared is made all the same; the service that names it is then refused.
+      // An undeclared network is created anyway; the service that names it is rejected later.
       let json = file.networks[name] ?? .object([])
       if json["external"].bool == true { continue }
       let full = namespace.name(of: json, name)
@@ -157,7 +157,7 @@ private struct StackDeployment {
     return request.json
   }
 
-  /// Secrets or configs: new ones are made, others are sent again over their version. All files are read first.
+  /// Creates the stack's secrets or configs, or updates those that exist. All files are read first.
   func makeObjects(_ kind: String, _ objects: Table<String, JSON>) throws(Failure) {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
@@ -200,7 +200,7 @@ private struct StackDeployment {
     }
   }
 
-  /// Makes and updates the services; their IDs.
+  /// Creates or updates the stack's services and returns their IDs.
   func makeServices() throws(Failure) -> [String] {
     let converter = StackConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
@@ -249,9 +249,9 @@ private struct StackDeployment {
       service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"], service["Spec"]["TaskTemplate"]["ForceUpdate"]
     )
     service["Spec"] = spec
-    // An image that is not asked about again keeps the digest it was pinned to.
+    // An unchanged image that is not resolved again keeps its pinned digest.
     if !asksRegistry, isSameImage { service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = stored }
-    // Or every deployment would undo a forced update.
+    // Keeps `ForceUpdate`, which every deployment would otherwise reset.
     service["Spec"]["TaskTemplate"]["ForceUpdate"] = forced
     let warning = ImageResolver.resolve(
       &service["Spec"]["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)

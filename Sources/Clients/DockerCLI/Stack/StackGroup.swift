@@ -13,32 +13,32 @@ extension CommandTree {
     ])
 }
 
-/// The objects of one stack: they carry its name as a label, and in their own names.
+/// A stack's name, which its objects carry both as a label and as a name prefix.
 struct StackNamespace {
   var name: String
 
   static let label = "com.docker.stack.namespace"
   static let imageLabel = "com.docker.stack.image"
 
-  /// Refuses a name of blanks and quotes only.
+  /// Throws if the name consists only of whitespace and quotes.
   init(_ name: String) throws(Failure) {
     if name.trimmed().allSatisfy({ "'\" ".contains($0) }) { throw Failure("invalid stack name: \(name.goQuoted)") }
     self.name = name
   }
 
-  /// An object's full name.
+  /// Returns an object's name with the stack's prefix.
   func scoped(_ short: String) -> String { name + "_" + short }
 
-  /// The full name of what a file declares under a key: the one that it is given, if any.
+  /// Returns a declared object's full name: its explicit `name`, or else its key with the stack's prefix.
   func name(of declared: JSON?, _ key: String) -> String { declared?["name"].string ?? scoped(key) }
 
-  /// A full name without the stack's.
+  /// Returns a full name without the stack's prefix.
   func descoped(_ full: String) -> String { full.hasPrefix(name + "_") ? String(full.dropFirst(name.count + 1)) : full }
 
-  /// Filters for what belongs to the stack.
+  /// The filters that match the stack's objects.
   var filters: Filters { Filters(("label", "\(Self.label)=\(name)")) }
 
-  /// Labels and the stack's own.
+  /// Returns the given labels plus the stack's namespace label.
   func labels(_ json: JSON) -> Table<String, String> {
     var labels = json.textTable
     labels[Self.label] = name

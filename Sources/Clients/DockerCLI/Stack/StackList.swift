@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker stack ls`: the stacks of the swarm, known by their services.
+/// `docker stack ls`: lists the swarm's stacks, found by the labels of their services.
 ///
 /// Source: docker/cli `cli/command/stack/list.go`.
 enum StackList {

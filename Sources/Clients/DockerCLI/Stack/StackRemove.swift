@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker stack rm`: removes all that belongs to stacks.
+/// `docker stack rm`: removes the services, secrets, configs and networks of stacks.
 ///
 /// Source: docker/cli `cli/command/stack/remove.go`.
 enum StackRemove {
@@ -25,18 +25,18 @@ enum StackRemove {
         call.session.warn("Nothing found in stack: \(name)")
         continue
       }
-      var isWhole = removeServices(services, call.session)
+      var removedAll = removeServices(services, call.session)
       for (kind, objects) in [("secret", secrets), ("config", configs)] {
         for object in objects {
           let id = object["ID"].string ?? ""
-          if !remove(kind, id, object["Spec"]["Name"].string ?? "", call.session) { isWhole = false }
+          if !remove(kind, id, object["Spec"]["Name"].string ?? "", call.session) { removedAll = false }
         }
       }
       for network in networks {
         let id = network["Id"].string ?? ""
-        if !remove("network", id, network["Name"].string ?? "", call.session) { isWhole = false }
+        if !remove("network", id, network["Name"].string ?? "", call.session) { removedAll = false }
       }
-      if !isWhole {
+      if !removedAll {
         failures.note(Failure("failed to remove some resources from stack: \(name)"))
       } else if !call.flags.isOn("detach") {
         try wait(for: namespace, call.session)
@@ -45,15 +45,15 @@ enum StackRemove {
     try failures.raise()
   }
 
-  /// Removes services in the order of their names; whether all went.
+  /// Removes services in name order. Returns whether all of them were removed.
   static func removeServices(_ services: [JSON], _ session: Session) -> Bool {
     let sorted = services.sorted { ($0["Spec"]["Name"].string ?? "") < ($1["Spec"]["Name"].string ?? "") }
-    var isWhole = true
+    var removedAll = true
     for service in sorted
     where
       !remove("service", service["ID"].string ?? "", service["Spec"]["Name"].string ?? "", session)
-    { isWhole = false }
-    return isWhole
+    { removedAll = false }
+    return removedAll
   }
 
   private static func remove(_ kind: String, _ id: String, _ name: String, _ session: Session) -> Bool {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker stack services`: the services of a stack.
+/// `docker stack services`: lists the services of a stack.
 ///
 /// Source: docker/cli `cli/command/stack/services.go`.
 enum StackServices {

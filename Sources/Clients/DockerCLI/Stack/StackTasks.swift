@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker stack ps`: the tasks of a stack.
+/// `docker stack ps`: lists the tasks of a stack.
 ///
 /// Source: docker/cli `cli/command/stack/ps.go`.
 enum StackTasks {

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// Holds a stack's file against its rules, and picks the one complaint that docker prints.
+/// Validates a stack file against its schema, and picks the one error that Docker prints.
 ///
-/// All faults are gathered; the deepest wins, and among those a value of the wrong kind. Where a value fits none of its
-/// forms, the complaints are those of the form that it comes closest to, by the validator's own points. So one mapping in
-/// a list of variables "must be a string", while a list of three of them "must be a mapping".
+/// All errors are collected; the deepest wins, and among those a type mismatch. If a value matches none of its `oneOf`
+/// alternatives, the errors come from the closest alternative by gojsonschema's score. So one mapping in a list of
+/// variables "must be a string", while a list of three of them "must be a mapping".
 ///
-/// **Differs from Docker:** of equal complaints the first in the file is told, not any one.
+/// **Differs from Docker:** among errors of equal rank, the first in the file is reported, not a random one.
 /// Source: docker/cli `cli/compose/schema/schema.go`; xeipuuv/gojsonschema `validation.go`, `locales.go`.
 struct ComposeCheck {
   private let minor: Int
@@ -16,7 +16,7 @@ struct ComposeCheck {
 
   private static let root = "(root)"
 
-  /// Throws what is wrong with a document of format `3.minor`.
+  /// Validates a document of format `3.minor` and throws its highest-ranked error.
   static func run(_ document: JSON, minor: Int) throws(Failure) {
     var check = ComposeCheck(minor: minor)
     check.hold(document, against: .file, at: root)
@@ -34,14 +34,14 @@ struct ComposeCheck {
       return hold(value, against: minor >= first ? later : earlier, at: path)
     case .duration: if Duration(go: value.string ?? "") == nil { complain(path, "Does not match format 'duration'") }
     case .ports:
-      // A fraction gets by, and is refused when it is decoded.
+      // A non-integer number passes here and is rejected when it is decoded.
       if let text = value.string ?? value.int.map({ String($0) }), (try? PortMapping(text)) == nil {
         complain(path, "Does not match format 'ports'")
       }
     case .notNegative: if value.int ?? 0 < 0 { complain(path, "Must be greater than or equal to 0") }
     case .word(let words):
       if words.contains(value.string ?? "") { break }
-      // The sentence names the place a second time by itself.
+      // gojsonschema's message repeats the path.
       complain(path, "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []

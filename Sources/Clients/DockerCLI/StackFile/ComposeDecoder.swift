@@ -1,19 +1,19 @@
 import EngineTypes
 import SimBase
 
-/// Brings the entries of a checked file into their long forms, so that whoever comes later knows one form of each thing.
+/// Converts the entries of a validated stack file to long syntax, so that later steps see only one form of each field.
 ///
-/// Durations become nanoseconds and sizes bytes. A scalar that says nothing is dropped; an empty list or mapping stays.
-/// Source: docker/cli `cli/compose/loader/loader.go` (`Transform`); go-viper/mapstructure for the complaints.
+/// Durations become nanoseconds and sizes bytes. A zero or empty scalar is dropped; an empty list or mapping stays.
+/// Source: docker/cli `cli/compose/loader/loader.go` (`Transform`); go-viper/mapstructure for the error messages.
 struct ComposeDecoder {
   private let session: Session
-  /// The texts that stand for dates in the file: one is taken as a variable or a label, and nowhere else.
+  /// The scalars that YAML parsed as dates. A date is accepted only as a variable's or label's value.
   private let dates: [String]
   private var complaints: [String] = []
 
   init(session: Session, dates: [String]) { (self.session, self.dates) = (session, dates) }
 
-  /// An entry of a section in its long form. Throws all that cannot be read, each with its place.
+  /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
   func entry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(Failure) -> JSON {
     var decoder = self
     let result = decoder.decode(value, .record(record), at: place)
@@ -86,9 +86,9 @@ struct ComposeDecoder {
     return .object(result + record.extensions(of: value))
   }
 
-  // MARK: Things with a short form
+  // MARK: Short syntax
 
-  /// `name:address` each: a list's entries go by `=` or `:`, and addresses lose their brackets.
+  /// Returns `extra_hosts` as `name:address` strings. List entries split at `=` or `:`; addresses lose their brackets.
   private func hosts(_ value: JSON) -> [String] {
     let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map { "\($0.key):\(ComposeForms.scalar($0.value))" }
     let listed = value.texts.compactMap { $0.cut("=") ?? $0.cut(":") }
@@ -98,7 +98,7 @@ struct ComposeDecoder {
     }
   }
 
-  /// The ports of an entry, one each. Docker sorts those of a range as texts.
+  /// Expands a port entry into one entry per port. Docker sorts the ports of a range as strings.
   private func ports(_ entry: JSON) throws(FlagTrouble) -> [JSON] {
     if entry.fields != nil { return [entry] }
     if case .double = entry { throw FlagTrouble("invalid type float64 for port") }
@@ -136,7 +136,7 @@ struct ComposeDecoder {
     }
   }
 
-  // MARK: Complaints
+  // MARK: Errors
 
   private mutating func refuse(_ trouble: FlagTrouble, at place: String) -> JSON {
     complain("error decoding '\(place)': \(trouble.reason)")

@@ -2,12 +2,12 @@ import EngineTypes
 import SimBase
 import YAML
 
-/// One file of a stack as it is written.
+/// One parsed stack file, before interpolation and validation.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go` (`ParseYAML`).
 struct ComposeDocument {
   let root: JSON
-  /// The texts in it that YAML has made of dates.
+  /// The scalars in the file that YAML parsed as dates.
   private(set) var dates: [String] = []
 
   init(_ bytes: [UInt8]) throws(Failure) {
@@ -20,13 +20,13 @@ struct ComposeDocument {
     try noteScalars(in: node)
   }
 
-  /// The version of its format; none, or 3, is the newest.
+  /// The file format version. A missing version or `3` means the newest, 3.13.
   var version: String {
     let text = root[field: "version"].map { $0.isNull ? "<nil>" : ComposeForms.scalar($0) } ?? ""
     return text.isEmpty || text == "3" ? "3.13" : text
   }
 
-  /// Finds the values that JSON has no kind for.
+  /// Records dates and rejects non-finite numbers, neither of which JSON can represent.
   private mutating func noteScalars(in node: YAMLNode) throws(Failure) {
     switch node.content {
     case .sequence(let elements): for element in elements { try noteScalars(in: element) }

@@ -1,19 +1,19 @@
 import EngineTypes
 import SimBase
 
-/// Settles the entries of one file: services get the variables of their files, external objects their name, and paths
-/// become whole.
+/// Resolves the entries of one stack file: loads services' `env_file`s, names external objects, and makes paths
+/// absolute.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go` (`LoadService`, `LoadNetworks`, `LoadVolumes`, `loadFileObjectConfig`).
 struct ComposeEntries {
-  /// What relative paths are relative to.
+  /// The directory against which relative paths are resolved.
   let folder: String
   /// The file's format is `3.minor`.
   let minor: Int
   let decoder: ComposeDecoder
   let session: Session
 
-  /// A service as it is meant.
+  /// Returns a service in long syntax, with its environment and bind mount paths resolved.
   func service(_ written: JSON) throws(Failure) -> JSON {
     var service = try decoder.entry(written, as: ComposeSchema.service)
     service[field: "environment"] = try environment(of: service)
@@ -21,12 +21,12 @@ struct ComposeEntries {
     return service
   }
 
-  /// A network, volume, secret or config as it is meant.
+  /// Returns a network, volume, secret or config in long syntax, with its name and file path resolved.
   func object(_ entry: JSON.Field, in section: ComposeFile.Section) throws(Failure) -> JSON {
     var object = try decoder.entry(entry.value, as: section.record, at: "[\(entry.key)]")
     let kind = section.kind
     if kind == "network" || kind == "volume", object["external"].isNull {
-      // Docker forgets the extensions of these.
+      // Docker drops the `x-` extensions of networks and volumes that are not external.
       for field in section.record.extensions(of: object) { object[field: field.key] = nil }
     } else if !object["external"].isNull {
       object[field: "name"] = .string(try name(ofExternal: object, kind, entry.key))
@@ -47,14 +47,14 @@ struct ComposeEntries {
     if !object["name"].isNull {
       throw Failure("\(kind) \(key): \(kind).external.name and \(kind).name conflict; only use \(kind).name")
     }
-    // Before `name` came, this was how it is written.
+    // `external.name` is deprecated only from the format version that introduced `name`.
     if minor >= (kind == "volume" ? 4 : 5) {
       session.logWarning("\(kind) \(key): \(kind).external.name is deprecated in favor of \(kind).name")
     }
     return old
   }
 
-  /// Those of files, then the service's own. One without a value, or with an empty one, takes the caller's if that is set.
+  /// Merges `env_file` and then `environment`. A variable with no value or an empty one takes the caller's, if set.
   private func environment(of service: JSON) throws(Failure) -> JSON {
     var variables = Table<String, JSON>()
     for path in service["env_file"].texts {

@@ -1,15 +1,15 @@
 import EngineTypes
 import SimBase
 
-/// The files of a stack as one, with everything in its long form.
+/// The Compose files of a stack, merged and in long syntax.
 ///
-/// All files are read (`ComposeDocument`); then each in turn is filled with variables (`ComposeInterpolation`), checked
-/// (`ComposeCheck`), decoded (`ComposeDecoder`), settled (`ComposeEntries`) and laid over those before it (`ComposeMerge`).
-/// No engine is asked meanwhile, so a file that is refused here has made nothing.
+/// All files are parsed (`ComposeDocument`). Each is then interpolated (`ComposeInterpolation`), validated
+/// (`StackFileValidator`), decoded (`ComposeDecoder`), resolved (`StackEntryResolver`) and merged over the earlier ones
+/// (`ComposeMerge`). The engine is not contacted, so a file that is rejected here has created nothing.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
 struct ComposeFile {
-  /// A part of a file beside its services: `networks:` has the kind `network`.
+  /// A top-level section other than `services`. The section `networks:` has the kind `network`.
   typealias Section = (kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, Table<String, JSON>>)
 
   let version: String
@@ -30,8 +30,8 @@ struct ComposeFile {
     ]
   }
 
-  /// Reads and merges files; `-` is the standard input. A field that swarm services cannot have is explained, or only
-  /// refused.
+  /// Reads and merges files; `-` is standard input. If `explains`, the error for a field that swarm services forbid
+  /// includes advice.
   init(_ paths: [String], in session: Session, interpolates: Bool = true, explains: Bool = true) throws(Failure) {
     if paths.isEmpty { throw Failure("Specify a Compose file (with --compose-file)") }
     var documents: [ComposeDocument] = []
@@ -56,7 +56,7 @@ struct ComposeFile {
     }
   }
 
-  /// Refuses a service without an image, or with one that cannot be.
+  /// Throws if a service has no image or an invalid image reference.
   func checkImages() throws(Failure) {
     for (name, service) in services {
       do throws(FlagTrouble) {
@@ -68,7 +68,7 @@ struct ComposeFile {
     }
   }
 
-  /// Services are merged; anything else takes the place of what had its name.
+  /// Merges a file's services over the earlier ones. Other objects replace any earlier object of the same name.
   private mutating func add(_ root: JSON, _ entries: ComposeEntries) throws(Failure) {
     for entry in root["services"].fields ?? [] {
       let service = try entries.service(entry.value)

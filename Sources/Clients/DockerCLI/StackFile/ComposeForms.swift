@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// The several forms that compose files allow for one thing, made one.
+/// Normalizes values that Compose files allow in several syntaxes.
 package enum ComposeForms {
-  /// `K: v` or `- K=v` as an object; a `- K` without a value holds null.
+  /// Converts `K: v` or `- K=v` to an object. A `- K` without a value becomes null.
   package static func dictionary(_ json: JSON) -> JSON {
     guard let elements = json.array else { return json.fields == nil ? .object([]) : json }
     return .object(
@@ -13,12 +13,12 @@ package enum ComposeForms {
       })
   }
 
-  /// A list, or one thing as a list of it.
+  /// Returns a list's elements, or a single value as a one-element list.
   package static func list(_ json: JSON) -> [JSON] { json.isNull ? [] : json.array ?? [json] }
 
   package static func texts(_ json: JSON) -> [String] { list(json).map(scalar) }
 
-  /// A scalar's text.
+  /// Returns a scalar as a string; null becomes the empty string.
   package static func scalar(_ json: JSON) -> String {
     switch json {
     case .string(let text): text
@@ -28,7 +28,7 @@ package enum ComposeForms {
     }
   }
 
-  /// A map of texts.
+  /// Converts `K: v` or `- K=v` to a map of strings.
   package static func map(_ json: JSON) -> Table<String, String> {
     Table((dictionary(json).fields ?? []).map { ($0.key, scalar($0.value)) })
   }

@@ -3,15 +3,15 @@ import SimBase
 
 /// Replaces variables in the values of a compose file.
 ///
-/// `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:?why}`, `${A?why}`; `$$` is a dollar. What stands for
-/// a missing value ends at the first brace and is taken as it is. Without braces it goes on to the text's end, so
+/// Supports `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:?why}` and `${A?why}`; `$$` is a literal `$`. A default value
+/// ends at the first closing brace and is not interpolated. Without braces it extends to the end of the string, so
 /// `$A-b` is `${A-b}`.
 ///
 /// Source: docker/cli `cli/compose/template/template.go`, `interpolation/interpolation.go`.
 struct ComposeInterpolation {
   let host: any CLIHost
 
-  /// The document with its values replaced.
+  /// Returns the document with the variables in its values substituted.
   func apply(to document: JSON) throws(Failure) -> JSON { try value(document, at: []) }
 
   private func value(_ json: JSON, at path: [String]) throws(Failure) -> JSON {
@@ -40,7 +40,7 @@ struct ComposeInterpolation {
 
   private enum Kind { case integer, number, truth }
 
-  /// Where a variable's text becomes something else; `*` is any key, `[]` any element.
+  /// The paths at which an interpolated string is cast to another type; `*` is any key, `[]` any list element.
   private static let kinds: [(path: [String], kind: Kind)] = {
     let services: [(String, Kind)] = [
       ("configs.[].mode", .integer), ("secrets.[].mode", .integer), ("healthcheck.retries", .integer),
@@ -61,9 +61,9 @@ struct ComposeInterpolation {
     }
   }()
 
-  /// What a variable became, as the schema wants it there.
+  /// Casts an interpolated string to the type that the schema expects at `path`.
   private func cast(_ text: String, at path: [String]) throws(Failure) -> JSON {
-    // A dot in a name counts as a step, so nothing is cast in a service that has one.
+    // A dot in a name counts as a path separator, so nothing is cast in a service whose name has one.
     let path = path.flatMap { $0.pieces(separatedBy: ".") }
     let entry = Self.kinds.first { pattern, _ in
       pattern.count == path.count && zip(pattern, path).allSatisfy { $0 == "*" || $0 == $1 }
@@ -90,11 +90,11 @@ struct ComposeInterpolation {
     }
   }
 
-  /// The text with its variables replaced. Throws the text itself where it is malformed, or why a variable must be set.
+  /// Substitutes the variables in a string. Throws the string itself if it is malformed, or a required-variable error.
   private func substitute(_ text: String) throws(FlagTrouble) -> String {
     var result = ""
     var rest = text[...]
-    // Docker remembers how the last variable fared, and no more.
+    // Docker reports an error only if the last variable in the string fails.
     var trouble: FlagTrouble?
     while let dollar = rest.firstIndex(of: "$") {
       result += rest[..<dollar]
@@ -112,10 +112,10 @@ struct ComposeInterpolation {
     return result + rest
   }
 
-  /// In the order in which they are looked for: a dash in `${A:?no-go}` makes a default of `go`.
+  /// The operators in the order in which they are searched for: the dash in `${A:?no-go}` makes `go` a default.
   private static let marks = [":-", "-", ":?", "?"]
 
-  /// What follows a dollar, without its braces; nil where that is no variable.
+  /// Consumes the expression after a `$` and returns it without braces, or nil if it is not a variable.
   private static func takeExpression(from rest: inout Substring) -> Substring? {
     let isBraced = rest.first == "{"
     let body = rest.dropFirst(isBraced ? 1 : 0)

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// How a later file's service changes an earlier one's, in a stack. Both are in their long forms.
+/// Merges a service from a later stack file over its earlier definition. Both are in long syntax.
 ///
-/// What says nothing changes nothing, plain lists grow, and lists of things with a name have each once, sorted by it.
-/// `docker compose` merges otherwise: it has its own rules.
+/// Empty values change nothing, plain lists are appended, and ports, mounts, secrets and configs are deduplicated and
+/// sorted by their key. `docker compose` has different merge rules.
 /// Source: docker/cli `cli/compose/loader/merge.go`; darccio/mergo `merge.go`.
 enum ComposeMerge {
-  /// The two services as one.
+  /// Returns the service `new` merged over `old`.
   static func services(_ old: JSON, _ new: JSON) -> JSON {
     var service = records(old, new, ComposeSchema.service)
     if let earlier = old[field: "logging"], let later = new[field: "logging"] {
@@ -42,7 +42,7 @@ enum ComposeMerge {
     }
   }
 
-  /// Aliases are always those of the later file, a driver's options those of the earlier one.
+  /// Merges a network attachment: `aliases` always come from the later file, `driver_opts` from the earlier one.
   private static func attachments(_ old: JSON, _ new: JSON) -> JSON {
     if old.isNull || new.isNull { return old.isNull ? new : old }
     var result = joined(old, new) { $1 }
@@ -51,7 +51,7 @@ enum ComposeMerge {
     return result
   }
 
-  /// Options belong to their driver. Docker loses later ones where there were none to add them to.
+  /// Merges `logging`; a different driver replaces it. Docker drops later options if the earlier file had none.
   private static func logging(_ old: JSON, _ new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
     var result = joined(old, new) { $1 }
@@ -59,7 +59,7 @@ enum ComposeMerge {
     return result
   }
 
-  /// Values of no known shape.
+  /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
   private static func extended(_ old: JSON, _ new: JSON) -> JSON {
     if old.fields != nil, new.fields != nil { return joined(old, new, extended) }
     if let elements = old.array, let others = new.array { return .array(elements + others) }

@@ -1,9 +1,9 @@
-/// How a value in a stack's file may be written: as much of JSON Schema as docker's schemas use.
+/// A validation rule for a value in a stack file: the subset of JSON Schema that Docker's schemas use.
 struct ComposeRule: Sendable {
-  /// The kinds of values, by the words of a complaint.
+  /// The JSON Schema types, named as in error messages.
   enum Kind: String { case string, integer, number, boolean, null, list, mapping }
 
-  /// What is asked of a value beyond its kind.
+  /// A constraint on a value in addition to its type.
   indirect enum Demand: Sendable {
     case nothing
     case duration
@@ -12,17 +12,17 @@ struct ComposeRule: Sendable {
     case word([String])
     case elements(ComposeRule, areDistinct: Bool)
     case fields(ComposeRecord)
-    /// Entries with such names go by the rule; others are refused, or passed over.
+    /// Entries whose keys match must satisfy the rule; other entries are rejected or ignored.
     case entries(Names, ComposeRule, refusesOthers: Bool)
     case oneOf([ComposeRule])
-    /// One rule from a minor version of the format on, another before it.
+    /// One rule from the given minor format version onward, and another for earlier versions.
     case since(Int, ComposeRule, before: ComposeRule)
   }
 
-  /// The names that entries may have.
+  /// The pattern that the keys of a mapping must match.
   enum Names {
     case any
-    /// Of letters, digits and `._-`.
+    /// Letters, digits and `._-`.
     case plain
     case smallLetters
 
@@ -35,7 +35,7 @@ struct ComposeRule: Sendable {
     }
   }
 
-  /// What it may be; anything where none is named.
+  /// The allowed types; empty allows any.
   private(set) var kinds: [Kind]
   let demand: Demand
 
@@ -43,7 +43,7 @@ struct ComposeRule: Sendable {
 
   init(_ record: ComposeRecord) { self.init(.mapping, demand: .fields(record)) }
 
-  /// The usual rule of a shape.
+  /// Creates the default rule for a value type.
   init(for shape: ComposeShape) {
     self =
       switch shape {
@@ -72,7 +72,7 @@ struct ComposeRule: Sendable {
       }
   }
 
-  /// A whole file.
+  /// The rule for a whole stack file.
   static let file: ComposeRule = {
     func section(_ key: String, _ entry: ComposeRule, since: Int = 0) -> ComposeField {
       ComposeField(key, since: since, rule: .mapping(.plain, entry, refusesOthers: key != "networks"))
@@ -93,7 +93,7 @@ struct ComposeRule: Sendable {
     ComposeRule(.number, demand: .ports), ComposeRule(.string, demand: .ports), ComposeRule(ComposeSchema.port)
   ).since(2, before: ComposeRule(.string, .number, demand: .ports))
 
-  /// The same, or nothing.
+  /// This rule, extended to also allow `null`.
   var orNull: ComposeRule {
     var rule = self
     rule.kinds.append(.null)

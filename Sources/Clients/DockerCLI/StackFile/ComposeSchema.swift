@@ -1,6 +1,6 @@
-/// All that a stack's file of format 3.0 to 3.13 may say.
+/// The schema of stack files in formats 3.0 to 3.13.
 ///
-/// One table for all versions: what came later says since when.
+/// One table covers all versions; `since` gives the minor version that introduced a field.
 /// Source: docker/cli `cli/compose/schema/data/config_schema_v3.*.json`, `cli/compose/types/types.go`.
 enum ComposeSchema {
   private typealias Key = ComposeField
@@ -102,7 +102,7 @@ enum ComposeSchema {
     Key("constraints", .list(.text)), Key("preferences", .list(closed(Key("spread"))), since: 3),
     Key("max_replicas_per_node", .unsigned, since: 8))
 
-  // MARK: Beside the services
+  // MARK: Networks, volumes, secrets and configs
 
   static let network = ComposeRecord(
     extendsSince: 7,
@@ -140,11 +140,11 @@ enum ComposeSchema {
     Key("block_volume", open(), kept: .always))
   private static let places = ComposeShape.list(open(Key("segments", .labels)))
 
-  // MARK: Words of the table
+  // MARK: Helpers
 
   private static let labels = Key("labels", .labels)
 
-  /// A list of texts of which none stands twice.
+  /// Returns a field that holds a list of unique strings.
   private static func distinct(_ key: String, since: Int = 0) -> Key {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 
-/// What a part of a stack's file is. `ComposeRule` knows how each shape may be written, `ComposeDecoder` brings it into
-/// its one long form, `ComposeMerge` joins two of it, and `StackConfig` writes it out.
+/// The type of a value in a stack file. `ComposeRule` validates each type, `ComposeDecoder` converts it to long syntax,
+/// `ComposeMerge` merges it, and `StackConfig` prints it.
 indirect enum ComposeShape: Sendable {
   case text
   case truth
@@ -11,19 +11,19 @@ indirect enum ComposeShape: Sendable {
   case duration
   /// A number of bytes, written as `50M`.
   case size
-  /// Words, or a line that is split into them.
+  /// A list of arguments, or a string that is split into arguments.
   case command
-  /// Words, or a line for the shell.
+  /// A health check test: a list of arguments, or a shell command line.
   case test
-  /// Texts, or one alone.
+  /// A list of strings, or a single string.
   case textOrTexts
-  /// Texts and numbers, which all become texts.
+  /// A list of strings and numbers, all of which become strings.
   case exposed
   /// `K: v` or `- K=v`.
   case labels
-  /// The same, where a name may have no value.
+  /// `K: v` or `- K=v`, where a name may have no value.
   case variables
-  /// `K: v` alone.
+  /// `K: v` only.
   case options
   /// `name: address`, `- name:address` or `- name=address`.
   case hosts
@@ -44,9 +44,9 @@ indirect enum ComposeShape: Sendable {
 /// A mapping with known keys, in the order in which docker writes them.
 struct ComposeRecord: Sendable {
   let fields: [ComposeField]
-  /// The minor version of the format from which other keys are passed over.
+  /// The minor format version from which unknown keys are ignored.
   let openSince: Int
-  /// The one from which keys that begin with `x-` are allowed, and kept.
+  /// The minor format version from which `x-` keys are allowed and kept.
   let extendsSince: Int
   let required: [String]
 
@@ -56,19 +56,19 @@ struct ComposeRecord: Sendable {
 
   subscript(key: String) -> ComposeField? { fields.first { $0.key == key } }
 
-  /// The `x-` entries of a value of this record.
+  /// Returns the `x-` extension fields of `value`, if this record allows them.
   func extensions(of value: JSON) -> [JSON.Field] {
     extendsSince == .max ? [] : (value.fields ?? []).filter { $0.key.hasPrefix("x-") && self[$0.key] == nil }
   }
 }
 
-/// A key of a record.
+/// A field of a `ComposeRecord`.
 struct ComposeField: Sendable {
-  /// What becomes of its value.
+  /// Whether the field's value is kept after decoding.
   enum Keeping {
-    /// Zero, false and empty are as good as absent.
+    /// Zero, false and empty values count as absent.
     case unlessZero
-    /// They say something: `replicas: 0`.
+    /// Zero values are meaningful, as in `replicas: 0`.
     case always
     /// Docker allows the key and never reads it.
     case never
@@ -77,11 +77,11 @@ struct ComposeField: Sendable {
   let key: String
   let shape: ComposeShape
   let keeping: Keeping
-  /// The minor version of the format that it came with.
+  /// The minor format version that introduced the field.
   let since: Int
-  /// How it may be written, where that is not as its shape says.
+  /// A validation rule that overrides the default rule of the field's type.
   let rule: ComposeRule?
-  /// What docker's decoder calls it in a complaint.
+  /// The field's name in Docker's decoding errors.
   let title: String
 
   init(
@@ -94,7 +94,7 @@ struct ComposeField: Sendable {
 }
 
 extension JSON {
-  /// Whether it is what Go takes for nothing.
+  /// Whether the value is a Go zero value: null, false, 0 or empty.
   var isZero: Bool {
     isNull || string == "" || bool == false || double == 0 || array?.isEmpty == true || fields?.isEmpty == true
   }

@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// What a service mounts, written as `source:target:options`.
+/// Parses a service's mount in the short syntax `source:target:options`.
 ///
 /// Source: docker/cli `internal/volumespec/volumespec.go`, `cli/compose/loader/windows_path.go`.
 enum ComposeVolume {
-  /// The same as a mapping.
+  /// Converts the short syntax of a mount into its long-syntax mapping.
   static func longForm(of text: String) throws(FlagTrouble) -> JSON {
     if text.isEmpty { throw FlagTrouble("invalid empty volume spec") }
     let parts = sections(of: text)
@@ -27,7 +27,7 @@ enum ComposeVolume {
     return mount
   }
 
-  /// Whether it is `C:\data` or `\\host\share`, which lead nowhere from a folder.
+  /// Returns whether `text` is an absolute Windows path, such as `C:\data` or `\\host\share`.
   static func isWindowsPath(_ text: String) -> Bool {
     let letters = Array(text.prefix(3))
     if letters.count == 3, letters[0].isASCII, letters[0].isLetter, letters[1] == ":" {
@@ -36,7 +36,7 @@ enum ComposeVolume {
     return text.hasPrefix("\\\\")
   }
 
-  /// What stands between the colons. One after a single letter belongs to a drive of Windows, on any system.
+  /// Splits `text` at colons. A colon after a single letter is part of a Windows drive, on every platform.
   private static func sections(of text: String) -> [String] {
     var parts: [String] = []
     var part = ""

@@ -2,8 +2,8 @@ import EngineTypes
 import SimBase
 
 extension JSON {
-  /// A field as it stands, nil where there is none: an absent one and one that is `null` mean different things in a
-  /// compose file. To set it keeps its place, to set nil removes it.
+  /// Accesses an object's field, distinguishing an absent field (nil) from `null`, as Compose files do. Setting a field
+  /// keeps its position, and setting nil removes it.
   package subscript(field key: String) -> JSON? {
     get { fields?.first { $0.key == key }?.value }
     set {
@@ -19,7 +19,7 @@ extension JSON {
     }
   }
 
-  /// The object with every value changed; anything else as it is.
+  /// Returns an object with each value transformed. Other JSON values are returned unchanged.
   package func mapValues(_ change: (String, JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
     guard let fields else { return self }
     var result: [Field] = []
@@ -27,7 +27,7 @@ extension JSON {
     return .object(result)
   }
 
-  /// The list with every element changed; anything else as it is.
+  /// Returns an array with each element transformed. Other JSON values are returned unchanged.
   package func mapElements(_ change: (JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
     guard let array else { return self }
     var result: [JSON] = []
@@ -35,12 +35,12 @@ extension JSON {
     return .array(result)
   }
 
-  /// The fields in the order of their keys.
+  /// The object's fields sorted by key.
   package var sortedFields: [Field] { (fields ?? []).sorted { $0.key < $1.key } }
 
-  /// The elements as texts.
+  /// The array's elements as strings.
   package var texts: [String] { (array ?? []).map { ComposeForms.scalar($0) } }
 
-  /// The fields as a table of texts.
+  /// The object's fields as a map of strings.
   package var textTable: Table<String, String> { Table((fields ?? []).map { ($0.key, ComposeForms.scalar($0.value)) }) }
 }

@@ -3,7 +3,7 @@ import SimBase
 import YAML
 
 extension JSON {
-  /// The first document of a file in YAML, as docker reads one; an empty file is `null`.
+  /// Parses the first document of a YAML file, as Docker does. An empty file is `null`.
   public init(yaml bytes: [UInt8]) throws(YAMLTrouble) {
     guard let document = try YAMLStream.first(in: bytes) else {
       self = .null
@@ -12,7 +12,7 @@ extension JSON {
     self = try JSON(document)
   }
 
-  /// A value of a document.
+  /// Converts a YAML node to JSON.
   package init(_ node: YAMLNode) throws(YAMLTrouble) {
     switch node.content {
     case .scalar: self = JSON(try node.scalar() ?? .null)
@@ -37,16 +37,17 @@ extension JSON {
     }
   }
 
-  /// A key is a text: docker cannot write down one that is a number or a truth.
+  /// Returns a mapping key as a string. Throws for other keys, such as numbers and booleans, which Docker rejects.
   private static func key(_ node: YAMLNode) throws(YAMLTrouble) -> String {
     guard let scalar = try node.scalar() else {
-      // Mostly a template's `{{ NAME }}` that nobody has filled in.
+      // This is usually an unrendered template placeholder, such as `{{ NAME }}`.
       let problem = "invalid map key: \(try JSON(node).goSyntax)"
       throw YAMLTrouble("yaml: \(problem)", problem: problem, line: node.line)
     }
     if case .text(let text) = scalar { return text }
     throw YAMLTrouble(
-      "json: unsupported type: map[interface {}]interface {}", problem: "a key is a text; put this one in quotes",
+      "json: unsupported type: map[interface {}]interface {}",
+      problem: "a mapping key must be a string; put it in quotes",
       line: node.line)
   }
 

@@ -1,17 +1,17 @@
 import EngineTypes
 import SimBase
 
-/// What the files of a stack come to, for tools that look at a stack before it is deployed.
+/// The merged Compose files of a stack, for tools that examine the stack before it is deployed.
 package struct StackDescription: Sendable {
   package let name: String
-  /// Entries in their long forms, by the names that they have in the swarm.
+  /// The services in long syntax, keyed by their full names in the swarm, as are the other sections.
   package let services: Table<String, JSON>
   package let networks: Table<String, JSON>
   package let volumes: Table<String, JSON>
   package let secrets: Table<String, JSON>
   package let configs: Table<String, JSON>
 
-  /// Reads the files as `docker stack deploy` does, and refuses them in its words.
+  /// Loads the files as `docker stack deploy` does, and throws the same errors.
   package init(_ name: String, files: [String], in host: any CLIHost) throws(Failure) {
     let namespace = try StackNamespace(name)
     let file = try ComposeFile(files, in: Session(host: host, globals: GlobalOptions()))

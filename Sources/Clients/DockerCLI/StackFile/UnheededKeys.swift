@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// What services of compose may say and those of a stack cannot: some of it is refused, the rest passed over with a word.
+/// Tracks the Compose service keys that stacks do not support. Some are rejected; the rest are ignored with a warning.
 ///
 /// Source: docker/cli `cli/compose/types/types.go`, `cli/command/stack/loader/loader.go`.
 struct UnheededKeys {
@@ -31,7 +31,7 @@ struct UnheededKeys {
       "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
   ]
 
-  /// Looks at the services of one more file. What is forbidden is explained, or only refused.
+  /// Records the service keys of a file. Throws for a forbidden key, with advice if `explains`.
   mutating func note(_ document: JSON, explains: Bool) throws(Failure) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
     guard let found = explained(by: Self.forbidden) else { return }
@@ -40,7 +40,7 @@ struct UnheededKeys {
         ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
   }
 
-  /// The paragraphs for standard error.
+  /// The warnings to print about ignored keys.
   var warnings: [String] {
     let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
     var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]

@@ -1,11 +1,11 @@
 import SimBase
 import YAML
 
-/// How a text is written so that it reads back as that text.
+/// Quotes and escapes strings so that YAML reads them back unchanged.
 ///
 /// Source: go-yaml v3 `encode.go` (`stringv`), `emitterc.go` (`yaml_emitter_analyze_scalar`).
 extension YAMLWriter {
-  /// A text on one line: bare if it can be, else in single quotes, else in double ones.
+  /// Formats a string on one line: unquoted if possible, else in single quotes, else in double quotes.
   static func quoted(_ text: String) -> String {
     guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isOldTruth(text), !isSexagesimal(text),
       text.unicodeScalars.allSatisfy(isPrintable)
@@ -17,7 +17,7 @@ extension YAMLWriter {
     return needsQuotes ? "'" + text.replacing("'", with: "''") + "'" : text
   }
 
-  /// Whether it has several lines that a block can hold: none ends in a blank.
+  /// Returns whether a string can be a block scalar: it has several printable lines, none ending in a space.
   static func isBlock(_ text: String) -> Bool {
     text.contains("\n") && !(text + "\n").includes(" \n")
       && text.unicodeScalars.allSatisfy { isPrintable($0) || $0 == "\n" || $0 == "\t" }
@@ -27,9 +27,10 @@ extension YAMLWriter {
     let margin = String(repeating: " ", count: indent)
     var body = text.pieces(separatedBy: "\n")
     let depth = text.hasPrefix(" ") || text.hasPrefix("\n") ? "2" : ""
-    let ending = !text.hasSuffix("\n") ? "-" : text == "\n" || text.hasSuffix("\n\n") ? "+" : ""
+    let newlineEnding = text == "\n" || text.hasSuffix("\n\n") ? "+" : ""
+    let ending = text.hasSuffix("\n") ? newlineEnding : "-"
     if body.last == "" { body.removeLast() }
-    // Go's writer spends a first empty line on ending the key's.
+    // go-yaml uses a leading empty line to end the key's line.
     if body.first == "" { body.removeFirst() }
     return ["\(key) |\(depth)\(ending)"] + body.map { $0.isEmpty ? "" : margin + $0 }
   }
@@ -38,7 +39,7 @@ extension YAMLWriter {
     ["y", "n", "yes", "no", "on", "off"].contains { [$0, $0.uppercased(), prettyWord($0)].contains(text) }
   }
 
-  /// `22:22`, which YAML 1.1 takes for a number of base 60.
+  /// Returns whether YAML 1.1 would read `text` as a base-60 number, such as `22:22`.
   private static func isSexagesimal(_ text: String) -> Bool {
     let bare = String(text.dropFirst(text.hasPrefix("-") || text.hasPrefix("+") ? 1 : 0))
     let (whole, fraction) = bare.cut(".") ?? (bare, "")
@@ -64,7 +65,8 @@ extension YAMLWriter {
   private static func escaped(_ scalar: Unicode.Scalar) -> String {
     if let letter = escapes[scalar.value] { return "\\" + letter }
     if isPrintable(scalar) { return String(scalar) }
-    let (letter, width) = scalar.value <= 0xFF ? ("x", 2) : scalar.value <= 0xFFFF ? ("u", 4) : ("U", 8)
+    let unicodeEscape = scalar.value <= 0xFFFF ? ("u", 4) : ("U", 8)
+    let (letter, width) = scalar.value <= 0xFF ? ("x", 2) : unicodeEscape
     let digits = String(scalar.value, radix: 16, uppercase: true)
     return "\\\(letter)\(String(repeating: "0", count: width - digits.count))\(digits)"
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Writes a document as go-yaml v3 does: two blanks a level, lists indented below their key.
+/// Writes YAML as go-yaml v3 does: two spaces per level, with lists indented below their key.
 package enum YAMLWriter {
   package static func text(_ json: JSON) -> String { lines(json, indent: 0).map { $0 + "\n" }.joined() }
 
@@ -27,7 +27,7 @@ package enum YAMLWriter {
     }
   }
 
-  /// What fits behind a key; nil for what goes on lines of its own.
+  /// Returns a value that fits on its key's line, or nil if the value needs lines of its own.
   private static func inline(_ json: JSON) -> String? {
     switch json {
     case .object(let fields): fields.isEmpty ? "{}" : nil
@@ -47,16 +47,18 @@ package enum YAMLWriter {
 
   // MARK: The order of keys
 
-  /// A value with the keys of all its mappings in the order in which Go writes those of a map.
+  /// Returns the value with the keys of all its mappings sorted as go-yaml sorts map keys.
   static func inOrder(_ json: JSON) -> JSON {
     if let fields = json.fields { return map(fields.map { .init($0.key, inOrder($0.value)) }) }
     return json.array.map { .array($0.map(inOrder)) } ?? json
   }
 
-  /// A mapping of these fields in that order.
+  /// Returns a mapping of the fields, sorted as go-yaml sorts map keys.
   package static func map(_ fields: [JSON.Field]) -> JSON { .object(fields.sorted { precedes($0.key, $1.key) }) }
 
-  /// Numbers go by value, and letters after all else unless they follow a digit. Source: go-yaml v3 `sorter.go`.
+  /// Compares keys: digit runs numerically, and letters last unless they follow a digit.
+  ///
+  /// Source: go-yaml v3 `sorter.go`.
   private static func precedes(_ one: String, _ other: String) -> Bool {
     let common = zip(one, other).prefix { $0 == $1 }.count
     let (left, right) = (one.dropFirst(common), other.dropFirst(common))

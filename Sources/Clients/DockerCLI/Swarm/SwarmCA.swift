@@ -2,7 +2,7 @@ import Crypto
 import EngineTypes
 import SimBase
 
-/// `docker swarm ca`: shows, or replaces, the certificate authority.
+/// `docker swarm ca`: shows or rotates the swarm's root certificate authority.
 ///
 /// Source: docker/cli `cli/command/swarm/ca.go`, `progress/root_rotation.go`.
 enum SwarmCA {
@@ -94,7 +94,7 @@ enum SwarmCA {
       }
       let trusting = nodes.count { $0["Description"]["TLSInfo"]["TrustRoot"].string == root }
       progress.show(tls, "", current: issued, total: nodes.count, units: "nodes")
-      // Nodes change roots only once all of them have certificates of the new one.
+      // Nodes switch their trust root only after all of them have certificates from the new CA.
       let isIssued = issued == nodes.count && !cluster["RootRotationInProgress"].isTrue
       progress.show(ca, " ", current: isIssued ? trusting : 0, total: nodes.count, units: "nodes")
       isDone = isIssued && trusting == nodes.count

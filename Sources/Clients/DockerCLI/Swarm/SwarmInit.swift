@@ -63,7 +63,7 @@ enum SwarmInit {
     if IPv4Subnet.parse(text) == nil { throw FlagTrouble("invalid string being converted to CIDR: \(text)") }
   }
 
-  /// A pool without its host bits, as Go prints a network.
+  /// Returns an address pool without its host bits, as Go prints a network.
   private static func network(_ pool: String) -> String {
     IPv4Subnet.parse(pool)?.subnet.description ?? pool
   }

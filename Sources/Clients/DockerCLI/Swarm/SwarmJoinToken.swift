@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker swarm join-token`: shows, or renews, what a node needs to join.
+/// `docker swarm join-token`: shows or rotates the token that nodes use to join.
 ///
 /// Source: docker/cli `cli/command/swarm/join_token.go`.
 enum SwarmJoinToken {
@@ -35,11 +35,11 @@ enum SwarmJoinToken {
   }
 }
 
-/// The lines that tell how to join.
+/// Prints the `docker swarm join` instructions.
 enum JoinCommand {
   enum Role: String { case worker, manager }
 
-  /// Prints them for each role; `node` is this manager, whose address the others are to use.
+  /// Prints the join command for each role. `node` is the ID of the manager whose address it shows.
   static func print(node: String, roles: [Role], in session: Session) throws(Failure) {
     let engine = session.engine()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string

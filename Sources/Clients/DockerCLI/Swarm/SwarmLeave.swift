@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// `docker swarm leave`: the node forgets its swarm.
+/// `docker swarm leave`: makes the node leave its swarm.
 enum SwarmLeave {
   static let command = Command(
     use: "leave [OPTIONS]", short: "Leave the swarm",

@@ -31,7 +31,7 @@ enum SwarmOptions {
   static let availability = Option(
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
-  /// Puts what was given into a `swarm.Spec`; external authorities that name no root are for this one.
+  /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `root` as its certificate.
   static func apply(_ flags: Flags, to spec: inout GoValue, root: String = "", in host: any CLIHost) {
     if flags.isSet("task-history-limit") {
       spec["Orchestration"]["TaskHistoryRetentionLimit"] = .int(flags.int("task-history-limit"))
@@ -44,7 +44,7 @@ enum SwarmOptions {
     if flags.isSet("max-snapshots") { spec["Raft"]["KeepOldSnapshots"] = .uint(flags.uint("max-snapshots")) }
   }
 
-  /// The part of `apply` that `swarm ca` also has.
+  /// Applies `--cert-expiry` and `--external-ca`, which `swarm ca` also has.
   static func applyCA(_ flags: Flags, to spec: inout GoValue, root: String, in host: any CLIHost) {
     if flags.isSet("cert-expiry") { spec["CAConfig"]["NodeCertExpiry"] = .duration(flags.duration("cert-expiry")) }
     if flags.isSet("external-ca") {
@@ -54,7 +54,7 @@ enum SwarmOptions {
     }
   }
 
-  /// The availability for a request: checked, lower-cased, empty where none was given.
+  /// Returns the validated, lower-cased `--availability`, or an empty string if it is not set.
   static func availability(_ flags: Flags) throws(Failure) -> String {
     guard let given = flags.given("availability") else { return "" }
     let word = given.lowercased()
@@ -62,7 +62,7 @@ enum SwarmOptions {
     throw Failure("invalid availability \(given.goQuoted), only active, pause and drain are supported")
   }
 
-  /// An address as requests carry it: with all interfaces and swarm's port where it names none.
+  /// Returns `--listen-addr` as `host:port`, defaulting to all interfaces and port 2377.
   static func listenAddress(_ flags: Flags) -> String {
     (try? bindAddress(flags.text("listen-addr"))) ?? "0.0.0.0:2377"
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker swarm unlock`: gives a locked manager its key.
+/// `docker swarm unlock`: sends the unlock key to a locked manager.
 ///
 /// Source: docker/cli `cli/command/swarm/unlock.go`.
 enum SwarmUnlock {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker swarm unlock-key`: shows, or renews, what a locked manager needs.
+/// `docker swarm unlock-key`: shows or rotates the key that unlocks managers.
 ///
 /// Source: docker/cli `cli/command/swarm/unlock_key.go`.
 enum SwarmUnlockKey {
@@ -33,7 +33,7 @@ enum SwarmUnlockKey {
   }
 }
 
-/// The lines that hand out an unlock key.
+/// Prints an unlock key with instructions for using it.
 enum UnlockKeyText {
   static func print(_ key: String, in session: Session) {
     if key.isEmpty { return }

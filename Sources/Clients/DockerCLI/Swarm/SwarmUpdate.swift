@@ -29,7 +29,7 @@ enum SwarmUpdate {
     }
   }
 
-  /// Writes a cluster's spec back over the version that was read.
+  /// Updates the cluster's spec, passing the version at which it was read.
   static func send(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false) throws(Failure) {
     try engine.post(
       "/swarm/update",

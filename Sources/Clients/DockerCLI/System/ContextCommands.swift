@@ -11,7 +11,7 @@ extension CommandTree {
     ])
 }
 
-/// `docker context`: named engines.
+/// `docker context`: manages named engine endpoints.
 ///
 /// Source: docker/cli `cli/command/context`. **Differs from Docker:** no TLS material.
 enum ContextCommands {
@@ -50,7 +50,7 @@ enum ContextCommands {
     use: "inspect [OPTIONS] [CONTEXT] [CONTEXT...]", short: "Display detailed information on one or more contexts",
     arity: .any, options: [Inspector.formatOption], run: runInspect)
 
-  /// The long help of a command that takes an endpoint.
+  /// Returns the long help of a command that takes a `--docker` endpoint.
   static func describing(_ short: String, verb: String) -> String {
     """
     \(short)
@@ -111,7 +111,7 @@ enum ContextCommands {
 
   private static func runUse(_ call: Invocation) throws(Failure) {
     let session = call.session
-    // The one command whose arguments are counted by the library's own words.
+    // This is the only command that reports a wrong argument count in cobra's own wording.
     guard call.arguments.count == 1, let name = call.arguments.first else {
       throw Failure("accepts 1 arg(s), received \(call.arguments.count)")
     }
@@ -126,7 +126,7 @@ enum ContextCommands {
     }
   }
 
-  /// A context's record; throws if there is none.
+  /// Returns a context's metadata. Throws if the context does not exist.
   static func existing(_ name: String, _ session: Session) throws(Failure) -> JSON {
     let store = ContextStore(session: session)
     if let record = store.record(of: name) { return record }
@@ -151,7 +151,7 @@ enum ContextCommands {
     session.warn("Successfully created context \(name.goQuoted)")
   }
 
-  /// Throws if a context cannot have this name.
+  /// Throws if `name` is not a valid context name.
   static func checkName(_ name: String) throws(Failure) {
     if name == "default" { throw Failure("\"default\" is a reserved context name") }
     func isWord(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
@@ -164,7 +164,7 @@ enum ContextCommands {
     }
   }
 
-  /// Throws if a context cannot have this name, or another has it.
+  /// Throws if `name` is not a valid context name or is already in use.
   static func checkNew(_ name: String, _ session: Session) throws(Failure) {
     try checkName(name)
     if ContextStore(session: session).record(of: name) != nil {
@@ -172,12 +172,12 @@ enum ContextCommands {
     }
   }
 
-  /// The engine that `--docker` names.
+  /// Returns the engine address from `--docker`, or the default address.
   static func host(of call: Invocation) -> String {
     keyValues(call.flags.text("docker").split(separator: ",").map(String.init))["host"] ?? call.session.defaultAddress
   }
 
-  /// A context as its file holds it.
+  /// Returns the `meta.json` contents for a new context.
   static func record(of name: String, host: String) -> JSON {
     [
       "Name": .string(name), "Metadata": [:],
@@ -185,8 +185,8 @@ enum ContextCommands {
     ]
   }
 
-  /// Writes a context's file, with another description if one is given. What else the record holds stays: the user's own
-  /// docker may have put it there.
+  /// Writes a context's `meta.json`, replacing its description if one is given. Other fields are preserved, because the
+  /// user's real Docker CLI may have written them.
   static func write(_ record: JSON, as name: String, description: String = "", in session: Session) throws(Failure) {
     var (record, metadata) = (record, JSON.object(record["Metadata"].fields ?? []))
     if !description.isEmpty { metadata[field: "Description"] = .string(description) }

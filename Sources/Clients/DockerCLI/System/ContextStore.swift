@@ -2,29 +2,29 @@ import Crypto
 import EngineTypes
 import SimBase
 
-/// The named addresses of engines that `docker context` keeps under the settings' folder.
+/// The contexts that `docker context` stores under the CLI's config directory.
 ///
 /// Source: docker/cli `cli/context/store`: `contexts/meta/<SHA-256 of the name>/meta.json`.
 struct ContextStore {
   let session: Session
 
-  /// The context that the settings choose; nil is the default one.
+  /// The current context from `DOCKER_CONTEXT` or `config.json`; nil for the default context.
   var chosen: String? {
     if let name = session.host.environment("DOCKER_CONTEXT"), !name.isEmpty { return name == "default" ? nil : name }
     guard let name = session.settings["currentContext"].string, !name.isEmpty, name != "default" else { return nil }
     return name
   }
 
-  /// Where a context's record is.
+  /// Returns the path of a context's `meta.json`.
   func path(of name: String) -> String { session.configFolder + "/contexts/meta/\(SHA256.hex(name))/meta.json" }
 
-  /// A context's record; nil where there is none.
+  /// Returns a context's metadata, or nil if the context does not exist.
   func record(of name: String) -> JSON? {
     guard let bytes = try? session.host.readFile(path(of: name)) else { return nil }
     return try? JSON.parse(bytes)
   }
 
-  /// Every record, in no particular order of names.
+  /// The metadata of all contexts, not sorted by name.
   var records: [JSON] {
     let folder = session.configFolder + "/contexts/meta"
     return session.host.list(folder).compactMap { id in
@@ -32,15 +32,15 @@ struct ContextStore {
     }
   }
 
-  /// Makes a context the one that the settings choose.
+  /// Sets the current context in `config.json`.
   func choose(_ name: String) throws(Failure) {
     var settings = JSON.object(session.settings.fields ?? [])
     settings[field: "currentContext"] = name == "default" ? nil : .string(name)
     do throws(FileTrouble) { try session.save(settings: settings) } catch { throw Failure(error.reason) }
   }
 
-  /// Removes a context with its certificates. The user's own docker reads these files too, so nothing of it may be left,
-  /// in the settings either.
+  /// Removes a context and its certificates. The user's real Docker CLI reads these files too, so no reference to the
+  /// context may remain, including in `config.json`.
   func remove(_ name: String) throws(Failure) {
     if session.settings["currentContext"].string == name { try choose("default") }
     for kind in ["meta", "tls"] {
@@ -51,6 +51,6 @@ struct ContextStore {
     }
   }
 
-  /// The engine's address in a context.
+  /// Returns a context's engine address.
   func endpoint(of name: String) -> String? { record(of: name)?["Endpoints"]["docker"]["Host"].string }
 }

@@ -2,7 +2,7 @@ import Archives
 import EngineTypes
 import SimBase
 
-/// `docker context update`, `export` and `import`: a context changed, and carried as an archive.
+/// `docker context update`, `export` and `import`: change a context, or move it as a tar archive.
 ///
 /// Source: docker/cli `cli/command/context` (`update.go`, `export.go`, `import.go`), `cli/context/store/store.go`.
 enum ContextTransfer {

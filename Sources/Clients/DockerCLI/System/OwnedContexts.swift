@@ -20,7 +20,7 @@ package struct OwnedContexts {
     if isCurrent { try store.choose(name) }
   }
 
-  /// Removes them all. If one is current, Docker goes back to its default context.
+  /// Removes all of the owner's contexts. If one is current, Docker reverts to its default context.
   package func removeAll() throws(Failure) {
     for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.remove(name) }
   }

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker system df`: how much room things take.
+/// `docker system df`: shows the disk usage of images, containers, volumes and the build cache.
 ///
 /// Source: docker/cli `cli/command/system/df.go`, `cli/command/formatter/disk_usage.go`.
 enum SystemDiskUsage {
@@ -87,7 +87,7 @@ enum SystemDiskUsage {
     return row("Build Cache", records.count, records.count { $0["InUse"].bool == true }, size, size - used)
   }
 
-  /// Everything in one JSON object, nothing cut short.
+  /// Prints the verbose usage as one JSON object, without truncation.
   private static func document(_ usage: JSON, _ session: Session) throws(Failure) {
     let now = session.now
     func list(_ name: String, _ rows: [TableRow]) throws(Failure) -> String {
@@ -106,7 +106,7 @@ enum SystemDiskUsage {
     session.print("{\(lists.joined(separator: ","))}")
   }
 
-  /// An image's rows; one without tags goes by no name here, and none tells its digest.
+  /// Returns an image's rows without digests. An untagged image shows `<none>` as its repository.
   private static func rows(_ image: JSON, isTruncated: Bool, _ now: Timestamp) -> [TableRow] {
     ImageList.rows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
       var row = row
@@ -159,7 +159,7 @@ enum SystemDiskUsage {
 }
 
 extension TableRow {
-  /// The row with a field cut before a mark: `0B (virtual 2MB)` as `0B`.
+  /// Returns the row with a field truncated at `mark`: `0B (virtual 2MB)` becomes `0B`.
   fileprivate func replacing(_ name: String, from mark: Character) -> TableRow {
     var row = self
     for place in row.fields.indices where row.fields[place].name == name {

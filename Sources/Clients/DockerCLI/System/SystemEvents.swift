@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker events`: what happens on the engine, as it happens.
+/// `docker events`: streams the engine's events.
 ///
 /// Source: docker/cli `cli/command/system/events.go`.
 enum SystemEvents {

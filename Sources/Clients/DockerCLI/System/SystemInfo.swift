@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker info`: the engine as a whole.
+/// `docker info`: prints system-wide information about the engine.
 ///
 /// Source: docker/cli `cli/command/system/info.go`.
 enum SystemInfo {
@@ -64,7 +64,7 @@ enum SystemInfo {
   }
 }
 
-/// The engine's side of `docker info`, line by line.
+/// Builds the `Server` section of `docker info`.
 private struct InfoText {
   let info: JSON
   private var out = ""

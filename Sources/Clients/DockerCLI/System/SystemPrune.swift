@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker system prune`: removes all that nothing uses.
+/// `docker system prune`: removes unused containers, networks, images, build cache and optionally volumes.
 ///
 /// Source: docker/cli `cli/command/system/prune.go`.
 enum SystemPrune {

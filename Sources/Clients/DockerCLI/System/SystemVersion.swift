@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker version`: both sides' versions.
+/// `docker version`: prints the client's and the server's versions.
 ///
 /// Source: docker/cli `cli/command/system/version.go`.
 enum SystemVersion {
@@ -83,7 +83,7 @@ enum SystemVersion {
     return out
   }
 
-  /// The components' build dates as people read them; the older field beside the components stays as it came.
+  /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
   private static func withReadableDates(_ server: JSON) -> JSON {
     func change(_ json: JSON, _ key: String, _ body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })
@@ -98,7 +98,7 @@ enum SystemVersion {
     }
   }
 
-  /// `2025-09-15T11:02:57.000000000+00:00` as `Mon Sep 15 11:02:57 2025`.
+  /// Formats `2025-09-15T11:02:57.000000000+00:00` as `Mon Sep 15 11:02:57 2025`.
   static func readableDate(_ text: String) -> String {
     guard let date = Timestamp(rfc3339: text) else { return text }
     let c = date.calendar

@@ -45,9 +45,9 @@ struct TaskListing {
       return (date(a.task["CreatedAt"].string ?? "") ?? .distantPast)
         > (date(b.task["CreatedAt"].string ?? "") ?? .distantPast)
     }
-    // The tree's branches are drawn in tables only.
+    // The `\_` history prefix appears only in table formats.
     let drawsTree = format.isEmpty || format.hasPrefix("table")
-    // By ID, as the real CLI has it: a task that is listed twice is a branch both times.
+    // Keyed by ID as in the real CLI, so a task that is listed twice gets the prefix both times.
     var names: [String: String] = [:]
     var previous = ""
     for (name, task) in named {
@@ -59,7 +59,7 @@ struct TaskListing {
     session.write(try Self.listing.text(rows, format: format, quiet: isQuiet))
   }
 
-  /// `web.1`, or `agent.<node>` for a task without a slot.
+  /// Returns a task's name: `web.1`, or `agent.<node>` for a task without a slot.
   private func name(of task: JSON) throws(Failure) -> String {
     let service = try resolver.service(task["ServiceID"].string ?? "")
     let slot = task["Slot"].int ?? 0
@@ -94,11 +94,11 @@ struct TaskListing {
 }
 
 extension Timestamp {
-  /// Before any date that an answer can hold.
+  /// A time earlier than any date in an engine response.
   static let distantPast = Timestamp(unixNanoseconds: .min)
 }
 
-/// Turns IDs of nodes and services into names, asking once for each.
+/// Resolves node and service IDs to names, and caches the results.
 ///
 /// Source: docker/cli `cli/command/idresolver/idresolver.go`.
 final class NameResolver {
@@ -111,14 +111,14 @@ final class NameResolver {
     self.isOff = isOff
   }
 
-  /// The service's name; the ID where there is none.
+  /// Returns a service's name, or its ID if the name cannot be found.
   func service(_ id: String) throws(Failure) -> String {
     try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
       try engine.get("/services/\(pathEscaped(id))", ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
     }
   }
 
-  /// The node's name, or its host's; the ID where there is none.
+  /// Returns a node's name or hostname, or its ID if neither can be found.
   func node(_ id: String) throws(Failure) -> String {
     try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
       let node = try engine.get("/nodes/\(pathEscaped(id))")
@@ -134,7 +134,7 @@ final class NameResolver {
       let answer = try ask(engine)
       if !answer.isEmpty { name = answer }
     } catch {
-      // An object that is gone, or an engine that will not say, leaves the ID.
+      // If the lookup fails, for example because the object was removed, the ID is used.
     }
     names[id] = name
     return name

@@ -30,7 +30,7 @@ package func naturallyPrecedes(_ a: String, _ b: String) -> Bool {
 }
 
 extension Array {
-  /// The elements ordered by a text of theirs; equal ones keep their order.
+  /// Returns the elements in natural order of `key`. The sort is stable.
   package func sorted(naturallyBy key: (Element) -> String) -> [Element] {
     let keyed = enumerated().map { (place: $0.offset, key: key($0.element), element: $0.element) }
     return keyed.sorted { a, b in

@@ -1,4 +1,4 @@
-/// Aligns cells that tabs end: Go's elastic tab stops.
+/// Aligns tab-terminated cells in columns, like Go's elastic tab stops.
 ///
 /// A column is a run of consecutive lines that have a cell there; it is as wide as its widest cell and the padding, at
 /// least `minimum`. What follows a line's last tab is no cell and is not padded.
@@ -10,7 +10,7 @@ package struct TabWriter {
 
   package init(minimum: Int = 10, padding: Int = 3) { (self.minimum, self.padding) = (minimum, padding) }
 
-  /// The text with its tabs turned into blanks.
+  /// Returns the text with its tabs replaced by padding spaces.
   package func aligned(_ text: String) -> String {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
       line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
@@ -45,7 +45,7 @@ package struct TabWriter {
   }
 }
 
-/// How many columns of a terminal a text takes: wide East Asian characters take two.
+/// Returns the width of `text` in terminal columns. Wide East Asian characters count as two.
 package func displayWidth(_ text: String) -> Int { text.unicodeScalars.reduce(0) { $0 + displayWidth($1) } }
 
 private func displayWidth(_ scalar: Unicode.Scalar) -> Int {
@@ -59,7 +59,7 @@ private func displayWidth(_ scalar: Unicode.Scalar) -> Int {
   }
 }
 
-/// The text cut to `columns` columns, the last of them `…` where something was cut.
+/// Truncates `text` to `columns` terminal columns, ending in `…` if anything was removed.
 package func ellipsis(_ text: String, _ columns: Int) -> String {
   if displayWidth(text) <= columns { return text }
   if columns <= 1 { return String(text.prefix(columns)) }

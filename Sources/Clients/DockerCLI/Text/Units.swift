@@ -1,21 +1,21 @@
 import EngineTypes
 import SimBase
 
-// Ages and sizes as docker words them.
+// Formatting of ages and sizes as Docker prints them.
 // Source: docker/go-units `duration.go`, `size.go`.
 
-/// How long ago a date was, in words; Go's zero time is centuries ago.
+/// Returns the time since `date` in Docker's wording, such as `5 minutes`. Nil is Go's zero time, centuries ago.
 package func humanAge(_ date: Timestamp?, now: Timestamp) -> String {
-  // Go's clock cannot span from year 1 to now: the difference is its longest span.
+  // The time since year 1 overflows a Go `Duration`, which saturates at its maximum.
   (date.map { now - $0 } ?? .nanoseconds(.max)).humanText
 }
 
-/// A size to the base 1000: `2.06MB`; `digits` of precision.
+/// Formats a size in decimal units, such as `2.06MB`, with `digits` significant digits.
 package func humanSize(_ bytes: Double, digits: Int = 4) -> String {
   scaled(bytes, 1000, ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"], digits)
 }
 
-/// A size to the base 1024: `23.54GiB`.
+/// Formats a size in binary units, such as `23.54GiB`.
 package func bytesSize(_ bytes: Double) -> String {
   scaled(bytes, 1024, ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB"], 4)
 }
@@ -30,7 +30,7 @@ private func scaled(_ value: Double, _ base: Double, _ units: [String], _ digits
   return goGeneral(rest, digits) + units[unit]
 }
 
-/// `%.Ng`: so many significant digits, trailing zeros cut, an exponent where the number is longer than that.
+/// Formats a number like Go's `%.Ng`: `digits` significant digits, no trailing zeros, and an exponent if needed.
 package func goGeneral(_ value: Double, _ digits: Int) -> String {
   if value == 0 { return "0" }
   let sign = value < 0 ? "-" : ""
@@ -68,13 +68,13 @@ private func withoutZeros(_ text: String) -> String {
   return result
 }
 
-/// Reads a size to the base 1024: `64M`, `1.5gib`, `10 kb`. Throws docker's words.
+/// Parses a size in binary units, such as `64M`, `1.5gib` or `10 kb`. Throws Docker's error messages.
 package func parsedSize(_ text: String) throws(FlagTrouble) -> Int64 {
   let bytes = Array(text.utf8)
   guard let last = bytes.lastIndex(where: { "0123456789. ".utf8.contains($0) }) else {
     throw FlagTrouble("invalid size: '\(text)'")
   }
-  // The number, and one blank after it, end where the last digit, point or blank stands.
+  // The number, with an optional space after it, ends at the last digit, point or space.
   let hasBlank = bytes[last] == UInt8(ascii: " ")
   let number = String(decoding: bytes[..<(hasBlank ? last : last + 1)], as: UTF8.self)
   let suffix = String(decoding: bytes[(last + 1)...], as: UTF8.self).lowercased()
@@ -88,7 +88,7 @@ package func parsedSize(_ text: String) throws(FlagTrouble) -> Int64 {
     else { throw FlagTrouble("invalid suffix: '\(suffix)'") }
     for _ in 0..<power { factor *= 1024 }
   }
-  // More than a file can hold is no size.
+  // A size that would overflow `Int64` is invalid.
   guard value * factor < 9e18 else { throw FlagTrouble("invalid size: '\(text)'") }
   return Int64(value * factor)
 }

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 extension String {
-  /// The parts between the occurrences of a separator, empty ones included.
+  /// Splits the string at each `separator`, keeping empty parts.
   package func pieces(separatedBy separator: String) -> [String] {
     var parts: [String] = []
     var rest = self[...]
@@ -13,31 +13,31 @@ extension String {
     return parts + [String(rest)]
   }
 
-  /// What stands before and after the first separator; nil where there is none.
+  /// Splits the string at the first `separator`, like Go's `strings.Cut`. Returns nil if there is none.
   package func cut(_ separator: Character) -> (before: String, after: String)? {
     guard let index = firstIndex(of: separator) else { return nil }
     return (String(self[..<index]), String(self[self.index(after: index)...]))
   }
 }
 
-/// An ID as lists show it: without its algorithm, twelve characters.
+/// Returns an ID as listings show it: its first twelve characters, without an algorithm prefix.
 package func truncatedID(_ id: String) -> String {
   let bare = id.cut(":")?.after ?? id
   return String(bare.prefix(12))
 }
 
-/// A value as `inspect --pretty` words it: first letter upper, the rest lower.
+/// Capitalizes the first letter and lower-cases the rest, as `inspect --pretty` does.
 package func prettyWord(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst().lowercased() }
 
-/// A date as `inspect --pretty` words it: `2026-11-21 03:05:54.384870186 +0000 utc`.
+/// Formats a date as `inspect --pretty` does: `2026-11-21 03:05:54.384870186 +0000 utc`.
 package func prettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }
 
-/// `a=b` pairs as a map; a word without `=` has an empty value.
+/// Converts `key=value` strings to a map. A string without `=` has an empty value.
 package func keyValues(_ words: [String]) -> Table<String, String> {
   Table(words.map { word in word.cut("=").map { ($0.before, $0.after) } ?? (word, "") })
 }
 
-/// A text for a URL's path: what a path may hold stays, the rest is `%XX`.
+/// Percent-encodes the characters of `text` that a URL path cannot contain.
 package func pathEscaped(_ text: String) -> String {
   var result = ""
   for byte in text.utf8 {
@@ -56,7 +56,7 @@ package func pathEscaped(_ text: String) -> String {
 
 private let base64Digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-/// Bytes in base 64 with padding.
+/// Encodes bytes as padded Base64.
 package func base64Text(_ bytes: [UInt8], urlSafe: Bool = false) -> String {
   var result: [UInt8] = []
   for start in stride(from: 0, to: bytes.count, by: 3) {
@@ -71,7 +71,7 @@ package func base64Text(_ bytes: [UInt8], urlSafe: Bool = false) -> String {
   return urlSafe ? text.replacing("+", with: "-").replacing("/", with: "_") : text
 }
 
-/// The bytes of a base 64 text; what is no digit is skipped.
+/// Decodes Base64, skipping characters outside its alphabet.
 package func decodedBase64(_ text: String) -> [UInt8] {
   var result: [UInt8] = []
   var bits = 0
@@ -88,8 +88,8 @@ package func decodedBase64(_ text: String) -> [UInt8] {
   return result
 }
 
-/// Words split as a shell would: blanks separate, quotes and backslashes protect, `#` begins a comment, though
-/// not for compose. Throws the splitter's complaint.
+/// Splits a command line as a shell would, honouring quotes and backslashes. `#` begins a comment if `hasComments`,
+/// which Compose turns off. Throws shlex's error messages.
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
 package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTrouble) -> [String] {
@@ -124,7 +124,7 @@ package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTro
   return words
 }
 
-/// The fields of one line of comma-separated values; quotes protect commas and a doubled quote is one.
+/// Parses one line of CSV into fields. Quotes protect commas, and a doubled quote is a literal quote.
 ///
 /// Source: Go `encoding/csv`.
 package func csvFields(_ text: String) throws(FlagTrouble) -> [String] {

@@ -1,4 +1,4 @@
-/// A command of the tree, or a group of them.
+/// A CLI command, or a group of subcommands.
 package struct Command: Sendable {
   /// How many arguments a command takes.
   package enum Arity: Sendable {
@@ -12,25 +12,25 @@ package struct Command: Sendable {
 
   package typealias Run = @Sendable (Invocation) throws(Failure) -> Void
 
-  /// `create [OPTIONS] IMAGE [COMMAND] [ARG...]`: the name, then what the use line shows after it.
+  /// The usage line, starting with the command's name: `create [OPTIONS] IMAGE [COMMAND] [ARG...]`.
   package var use: String
   package var short: String
   /// What the help shows instead of `short`.
   package var long: String?
-  /// The full names under which the command can also be had: `docker container ls`.
+  /// The full command names that the help lists as aliases, such as `docker container ls`.
   package var aliases: [String] = []
-  /// Other words for the command in its group.
+  /// Alternative names for the command within its group.
   package var otherNames: [String] = []
   package var arity = Arity.none
   package var options: [Option] = []
-  /// Flags end at the first argument, because the rest is somebody else's command line.
+  /// Whether flag parsing stops at the first argument, because the rest is another program's command line.
   package var endsFlagsAtArgument = false
   package var isHidden = false
-  /// The help says that the command may still change.
+  /// Whether the help marks the command as experimental.
   package var isExperimental = false
-  /// The command, or the group, is only for engines with experimental features, which no engine of a lab has.
+  /// Whether the command requires an engine with experimental features, which no simulated engine has.
   package var needsExperimentalEngine = false
-  /// What the engine must be for the help to show the command.
+  /// The swarm role that the engine must have for the help to show the command.
   package var need: SwarmStanding.Need?
   package var children: [Command] = []
   package var run: Run?
@@ -51,11 +51,11 @@ package struct Command: Sendable {
 
   package var name: String { use.cut(" ")?.before ?? use }
 
-  /// The child of this name or other name.
+  /// Returns the subcommand with this name or alternative name.
   package func child(_ name: String) -> Command? { children.first { $0.name == name || $0.otherNames.contains(name) } }
 
-  /// The command of a group that these words call, and the words that are left for it. It inherits the group's flags,
-  /// which may stand before its name, as `--help` may.
+  /// Returns the subcommand that the arguments select, and the remaining arguments. The subcommand inherits the group's
+  /// flags, which, like `--help`, may precede its name.
   func child(calledBy words: [String]) -> (command: Command, words: [String])? {
     var place = 0
     while place < words.count, words[place].hasPrefix("-") {
@@ -69,27 +69,27 @@ package struct Command: Sendable {
     return (child, words[..<place].map { $0 == "-h" ? "--help" : $0 } + words[(place + 1)...])
   }
 
-  /// Whether the help shows the command for an engine of this standing; nil if the engine did not tell.
+  /// Returns whether the help shows the command for an engine with this swarm status, which is nil if unknown.
   package func isShown(to standing: SwarmStanding?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
 
-  /// The use line after `docker `, as help and errors show it.
+  /// Returns the usage line for the command's full `path`, as help and errors show it.
   package func useLine(_ path: String) -> String {
     let rest = use.cut(" ").map { " " + $0.after } ?? ""
     return path + rest
   }
 }
 
-/// One call of a command: what it was given, and where it runs.
+/// One invocation of a command, with its session, flags and arguments.
 package struct Invocation {
   package var session: Session
   package var flags: Flags
   package var arguments: [String]
   /// The command's full name: `docker service create`.
   package var path: String
-  /// The use line and what stands after it, for errors that show usage.
+  /// The command being run, for errors that show its usage.
   package var command: Command
 
   package init(session: Session, flags: Flags, arguments: [String], path: String, command: Command) {
@@ -99,7 +99,7 @@ package struct Invocation {
 }
 
 extension Command {
-  /// A group: its commands in the order of their names.
+  /// Creates a command group with the given subcommands.
   package static func group(
     _ name: String, _ short: String, otherNames: [String] = [], needs need: SwarmStanding.Need? = nil,
     _ children: [Command]

@@ -1,13 +1,13 @@
 import SimBase
 
-/// Reads flags and arguments as `spf13/pflag` does.
+/// Parses flags and arguments as `spf13/pflag` does.
 ///
-/// Source: spf13/pflag `flag.go` (`parseArgs`, `parseLongArg`, `parseSingleShortArg`) for order and words.
+/// Source: spf13/pflag `flag.go` (`parseArgs`, `parseLongArg`, `parseSingleShortArg`) for order and error messages.
 package struct CommandParser {
-  /// What a command line came to.
+  /// The result of parsing a command line.
   package enum Outcome {
     case parsed(Flags, arguments: [String])
-    /// Help is asked for, perhaps by `-h`, which is going out of use.
+    /// Help was requested, possibly with the deprecated `-h`.
     case help(byShorthand: Bool, arguments: [String])
   }
 
@@ -42,14 +42,14 @@ package struct CommandParser {
         }
       }
     }
-    // Help is a flag like others: what is wrong with a later one is said instead.
+    // Help is returned only after all flags are parsed, so an error in a later flag takes precedence.
     if let help { return .help(byShorthand: help == .byShorthand, arguments: arguments) }
     return .parsed(flags, arguments: arguments)
   }
 
   private enum Help { case byName, byShorthand }
 
-  /// `--name`, `--name=value`, `--name value`; whether help is asked for, nil for any other flag.
+  /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
   private func long(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagTrouble) -> Bool?
   {
     if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagTrouble("bad flag syntax: --\(text)") }
@@ -76,7 +76,7 @@ package struct CommandParser {
     return nil
   }
 
-  /// `-f value`, `-fvalue`, `-f=value`, `-qf value`; true asks for help.
+  /// Parses `-f value`, `-fvalue`, `-f=value` or `-qf value`. Returns true if `-h` requests help.
   private func cluster(
     _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout Flags
   ) throws(FlagTrouble) -> Bool {
@@ -121,9 +121,9 @@ package struct CommandParser {
 }
 
 extension Command.Arity {
-  /// The complaint about a wrong number of arguments, and the word before the `--help` hint; nil where it is right.
+  /// Returns the error for a wrong argument count and the first word of its `--help` hint, or nil if it is valid.
   ///
-  /// Source: docker/cli `cli/required.go`; the odd words (`See`, `SRun`) are its own.
+  /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
   package func complaint(_ count: Int) -> (text: String, hint: String)? {
     func arguments(_ n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {

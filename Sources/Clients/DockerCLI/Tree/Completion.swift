@@ -1,13 +1,13 @@
 import SimBase
 
-/// What may follow the words of a docker command line, as its tree and its use lines say.
+/// The shell completions for a partial `docker` command line, derived from the command tree and usage lines.
 package enum Completion: Equatable {
   /// Commands or flags.
   case words([String])
-  /// Something that has a name, as use lines call it: `SERVICE`, `NODE`, `FILE`.
+  /// The names of objects of a type from a usage line, such as `SERVICE`, `NODE` or `FILE`.
   case names(of: String)
 
-  /// What follows these words after `docker`. `plugins` are commands beside docker's own.
+  /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.
   package init(after words: [String], wantsFlag: Bool, plugins: [Command]) {
     var command = CommandTree.root
     command.children += plugins
@@ -16,7 +16,7 @@ package enum Completion: Equatable {
       if word.hasPrefix("-") {
         let option = command.options.first { word == "--" + $0.name || word == $0.short.map { "-\($0)" } }
         guard let option, !option.word.isEmpty, rest.popFirst() == nil else { continue }
-        // `--network`, `--secret-add` and `--compose-file` say what they take.
+        // The names of `--network`, `--secret-add` and `--compose-file` give the type of their value.
         let parts = option.name.split(separator: "-").filter { $0 != "add" && $0 != "rm" }
         self = .names(of: parts.last?.uppercased() ?? "")
         return

@@ -1,10 +1,10 @@
-/// What ends a command: the text for standard error, and the exit status.
+/// An error that ends a CLI command, with its message for standard error and its exit status.
 package struct Failure: Error, Sendable, Equatable {
-  /// Nothing is printed where it is empty.
+  /// The message to print; nothing is printed if it is empty.
   package var message: String
   /// The exit status.
   package var status: Int32 = 1
-  /// The HTTP status of the engine's answer, where one was the reason.
+  /// The HTTP status of the engine's response, if that caused the error.
   package var httpStatus: Int?
 
   package init(_ message: String, status: Int32 = 1, httpStatus: Int? = nil) {
@@ -13,26 +13,26 @@ package struct Failure: Error, Sendable, Equatable {
     self.httpStatus = httpStatus
   }
 
-  /// Whether the engine knows no such object.
+  /// Whether the engine responded with 404 Not Found.
   package var isNotFound: Bool { httpStatus == 404 }
 }
 
-/// Why a flag's value will not do: the end of `invalid argument "V" for "--x" flag: REASON`.
+/// The reason that a flag's value is invalid, as in `invalid argument "V" for "--x" flag: REASON`.
 package struct FlagTrouble: Error, Sendable, Equatable {
   package var reason: String
   package init(_ reason: String) { self.reason = reason }
 
-  /// The same reason where it ends a command by itself.
+  /// The reason as an error that ends the command, without the `invalid argument` prefix.
   package var failure: Failure { Failure(reason) }
 }
 
-/// The first failures of several, each on its line: what commands over many objects end with.
+/// Collects the errors of a command that acts on several objects, to report them together, one per line.
 package struct Failures {
   private(set) var all: [Failure] = []
 
   package mutating func note(_ failure: Failure) { all.append(failure) }
 
-  /// Throws if anything was noted.
+  /// Throws the recorded errors as one, with the first error's exit status. Does nothing if there are none.
   package func raise() throws(Failure) {
     guard let first = all.first else { return }
     throw Failure(all.map(\.message).joined(separator: "\n"), status: first.status)

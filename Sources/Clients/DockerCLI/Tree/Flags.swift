@@ -1,14 +1,14 @@
 import EngineTypes
 import SimBase
 
-/// The flags of one command line: what was given, over what was declared.
+/// The parsed flags of a command line. A flag that was not given has its declared default.
 package struct Flags: Sendable {
   private let options: [Option]
   private var given: [String: [String]] = [:]
 
   package init(_ options: [Option]) { self.options = options }
 
-  /// Notes a value that has been checked.
+  /// Records a validated value for a flag.
   package mutating func add(_ text: String, to option: Option) {
     let name = option.target ?? option.name
     if option.isRepeatable { given[name, default: []].append(text) } else { given[name] = [text] }
@@ -17,37 +17,37 @@ package struct Flags: Sendable {
   /// Whether the flag was given, whatever its value.
   package func isSet(_ name: String) -> Bool { given[declared(name).name] != nil }
 
-  /// Whether any of these flags was given.
+  /// Returns whether any of the named flags was given.
   package func isAnySet(_ names: String...) -> Bool { names.contains { isSet($0) } }
 
-  /// The flags that were given, by name.
+  /// The names of the flags that were given, sorted.
   package var names: [String] { given.keys.sorted() }
 
-  /// The last value as text.
+  /// Returns a flag's last value as a string, or its default.
   package func text(_ name: String) -> String { given[name]?.last ?? declared(name).initial }
 
-  /// The last value as text, or nil where none was given.
+  /// Returns a flag's last value as a string, or nil if the flag was not given.
   package func given(_ name: String) -> String? { given[declared(name).name]?.last }
 
-  /// Whether a switch is on.
+  /// Returns the value of a boolean flag.
   package func isOn(_ name: String) -> Bool { (try? goBool(text(name))) ?? false }
 
-  /// A whole number; zero where there is none.
+  /// Returns a flag's value as an integer, or zero if it has none.
   package func int(_ name: String) -> Int64 { (try? goInteger(text(name))) ?? 0 }
 
-  /// A whole number of at least zero.
+  /// Returns a flag's value as an unsigned integer, or zero if it has none.
   package func uint(_ name: String) -> UInt64 { (try? goUnsigned(text(name), bits: 64)) ?? 0 }
 
-  /// A fraction; zero where there is none.
+  /// Returns a flag's value as a floating-point number, or zero if it has none.
   package func float(_ name: String) -> Double { Double(text(name)) ?? 0 }
 
-  /// A span; none where there is none.
+  /// Returns a flag's value as a duration, or zero if it has none.
   package func duration(_ name: String) -> Duration { Duration(go: text(name)) ?? .zero }
 
-  /// A size in bytes.
+  /// Returns a flag's value as a size in bytes.
   package func size(_ name: String) -> Int64 { (try? parsedSize(text(name))) ?? 0 }
 
-  /// Every value in order; comma-separated ones apart.
+  /// Returns all values of a repeatable flag in order. The values of a `.strings` flag are split at commas.
   package func list(_ name: String) -> [String] {
     let option = declared(name)
     guard let values = given[name] else { return option.initial.isEmpty ? [] : [option.initial] }
@@ -55,10 +55,10 @@ package struct Flags: Sendable {
     return values
   }
 
-  /// `key=value` pairs; a later one of a key replaces an earlier one.
+  /// Returns a flag's `key=value` pairs as a map. A later value for a key replaces an earlier one.
   package func map(_ name: String) -> Table<String, String> { keyValues(list(name)) }
 
-  /// The filters, for a request.
+  /// Returns the `--filter` values as filters for an API request.
   package func filters(_ name: String = "filter") -> Filters {
     var filters = Filters()
     for text in list(name) {

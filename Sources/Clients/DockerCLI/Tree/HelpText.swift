@@ -1,15 +1,15 @@
 import SimBase
 
-/// What `--help` prints.
+/// Formats the `--help` text of a command.
 ///
 /// Source: docker/cli `cli/cobra.go` (the template); spf13/pflag `flag.go` (`FlagUsagesWrapped`, `wrap`).
 package struct HelpText {
   /// The command's full name: `docker service create`.
   package let path: String
   package let command: Command
-  /// What the engine says of its part in a swarm; nil if it did not tell.
+  /// The engine's swarm status, or nil if it is unknown.
   package var standing: SwarmStanding?
-  /// The columns that the flags' texts wrap at.
+  /// The column at which flag descriptions wrap.
   package var width = 79
 
   package var text: String {
@@ -44,7 +44,7 @@ package struct HelpText {
     """
   }
 
-  /// The flags, a line or more each, without the last newline.
+  /// Formats the list of flags and their descriptions, without a trailing newline.
   package static func list(_ options: [Option], width: Int) -> String {
     let sorted = options.sorted { $0.name < $1.name }
     let heads = sorted.map { option in
@@ -58,13 +58,13 @@ package struct HelpText {
     return lines.joined(separator: "\n")
   }
 
-  /// Text in a column, its further lines indented to it.
+  /// Wraps text to `width`, indenting continuation lines to `column`.
   private static func wrapped(_ text: String, column: Int, width: Int) -> String {
     var column = column
     var room = width - column
     var result = ""
     if room < 24 {
-      // Too narrow a column: the text goes below, at 16.
+      // If the column is too narrow, the text starts on the next line, indented by 16.
       column = 16
       room = width - column
       result = "\n" + String(repeating: " ", count: column)
@@ -80,7 +80,7 @@ package struct HelpText {
     return result
   }
 
-  /// A line's worth of text, and the rest; up to `slop` more where all of it then fits.
+  /// Splits text into one line and the rest. The line may exceed `room` by `slop` if all of the text then fits.
   private static func split(_ text: String, room: Int, slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)

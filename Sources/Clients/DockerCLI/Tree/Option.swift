@@ -1,9 +1,9 @@
 import EngineTypes
 import SimBase
 
-/// A flag of a command, declared once: help, parsing and reading all go by it.
+/// The declaration of a command-line flag, used for help, parsing and reading its value.
 package struct Option: Sendable {
-  /// What a flag's values are: the word in the help, and the check when one is given.
+  /// The type of a flag's value, which determines its name in the help and its validation.
   package enum Kind: Sendable {
     case bool
     case string
@@ -19,7 +19,7 @@ package struct Option: Sendable {
     case list
     /// Repeatable and split at commas.
     case strings
-    /// A value of its own syntax; the word is the help's. Some name files, which are read when the flag is.
+    /// A value with its own syntax and type name for the help. `check` may read files that the value names.
     case custom(String, Repeats, check: @Sendable (String, any CLIHost) throws(FlagTrouble) -> Void)
 
     package enum Repeats: Sendable { case once, many }
@@ -29,16 +29,16 @@ package struct Option: Sendable {
   package var short: Character?
   package var kind: Kind
   package var usage: String
-  /// The value where the flag is not given.
+  /// The default value, used when the flag is not given.
   package var initial: String
-  /// What the help states as the default; nil leaves it to `initial`.
+  /// The default as shown in the help; nil shows `initial`.
   package var shownDefault: String?
   package var isHidden: Bool
-  /// The flag that it is an older word for.
+  /// The name of the flag that this flag is an alias for.
   package var target: String?
-  /// What the engine must be for the help to show the flag.
+  /// The swarm role that the engine must have for the help to show the flag.
   package var need: SwarmStanding.Need?
-  /// What is said of a flag that is going out of use, whenever it is given.
+  /// The deprecation notice to print whenever the flag is given.
   package var deprecation: String?
 
   package init(
@@ -54,41 +54,41 @@ package struct Option: Sendable {
     self.isHidden = isHidden
   }
 
-  /// A flag whose values are any text.
+  /// Creates a flag that takes any string.
   package init(
     _ name: String, _ short: Character?, default initial: String = "", hidden isHidden: Bool = false, _ usage: String
   ) {
     self.init(name, short, .string, default: initial, hidden: isHidden, usage)
   }
 
-  /// The flag, whose values are another's.
+  /// Returns the flag as an alias whose values are stored under the flag `name`.
   package func standing(for name: String) -> Option {
     var option = self
     option.target = name
     return option
   }
 
-  /// The flag, going out of use.
+  /// Returns the flag marked as deprecated, with `advice` in its notice.
   func deprecated(_ advice: String) -> Option {
     var option = self
     option.deprecation = "Flag --\(name) has been deprecated, \(advice)"
     return option
   }
 
-  /// The flag, shown by the help only where the engine is what it needs.
+  /// Returns the flag, shown in the help only if the engine has the required swarm role.
   package func needing(_ need: SwarmStanding.Need) -> Option {
     var option = self
     option.need = need
     return option
   }
 
-  /// Whether the help shows the flag for an engine of this standing; nil if the engine did not tell.
+  /// Returns whether the help shows the flag for an engine with this swarm status, which is nil if unknown.
   package func isShown(to standing: SwarmStanding?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
 
-  /// The type's word in the help; empty for a switch.
+  /// The name of the value's type in the help; empty for a boolean flag.
   package var word: String {
     switch kind {
     case .bool: ""
@@ -105,7 +105,7 @@ package struct Option: Sendable {
     }
   }
 
-  /// Whether a second value joins the first; otherwise it takes its place.
+  /// Whether repeated values accumulate. Otherwise the last value wins.
   package var isRepeatable: Bool {
     switch kind {
     case .list, .strings, .custom(_, .many, _): true
@@ -113,10 +113,10 @@ package struct Option: Sendable {
     }
   }
 
-  /// `-p, --publish` or `--publish`: how errors name the flag.
+  /// The flag's name as error messages show it: `-p, --publish` or `--publish`.
   package var title: String { (short.map { "-\($0), " } ?? "") + "--" + name }
 
-  /// What the help adds to the usage.
+  /// The ` (default …)` suffix that the help appends to the flag's description, if any.
   package var defaultNote: String {
     if let shownDefault { return shownDefault.isEmpty ? "" : " (default \(shownDefault))" }
     if ["", "false", "0", "0s", "[]"].contains(initial) { return "" }
@@ -124,7 +124,7 @@ package struct Option: Sendable {
     return " (default \(initial))"
   }
 
-  /// Checks a value when it is given; throws Go's complaint.
+  /// Validates a value of the flag. Throws Go's error message if it is invalid.
   package func check(_ text: String, in host: any CLIHost) throws(FlagTrouble) {
     switch kind {
     case .bool: _ = try goBool(text)

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// What the global flags say.
+/// The values of the global flags of `docker`.
 package struct GlobalOptions: Sendable {
   package var host: String?
   package var context: String?
   package var configFolder: String?
   package var isDebug = false
-  /// The files for TLS, where that is asked for.
+  /// The TLS settings, or nil if TLS is off.
   package var tls: TLSOptions?
 
   package init(
@@ -19,11 +19,11 @@ package struct GlobalOptions: Sendable {
   }
 }
 
-/// One run of the command line: its host, its engine, and how it prints.
+/// The state of one run of the CLI: its host, engine connection, configuration and output.
 package final class Session {
   package let host: any CLIHost
   package let globals: GlobalOptions
-  /// Commands that docker does not have itself.
+  /// Additional commands, such as `compose`.
   package let plugins: [DockerPlugin]
   private var connected: DaemonClient?
   private var firstLogged: Timestamp?
@@ -35,7 +35,7 @@ package final class Session {
     self.plugins = plugins
   }
 
-  /// Runs one of docker's own commands with these words: a tool that builds on docker need not say it again.
+  /// Parses the arguments and runs a built-in `docker` command, so that tools such as Compose can reuse it.
   package func run(_ command: Command, path: String, _ words: [String]) throws(Failure) {
     let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
     let outcome: CommandParser.Outcome
@@ -45,18 +45,18 @@ package final class Session {
       Invocation(session: self, flags: flags, arguments: arguments, path: path, command: command))
   }
 
-  /// Writes text to standard output as it is.
+  /// Writes text to standard output without adding a newline.
   package func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
   /// Writes a line to standard output.
   package func print(_ line: String) { write(line + "\n") }
   /// Writes a line to standard error.
   package func warn(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
-  /// Prints a warning of the logger: a line of fields in a pipe, a coloured word on a terminal.
+  /// Prints a warning in logrus format: `key=value` fields in a pipe, or a coloured `WARN` on a terminal.
   ///
   /// Source: sirupsen/logrus `text_formatter.go`.
   package func logWarning(_ text: String) {
-    // A file can be read where no engine answers: the date comes of the client alone, which asks nobody for it.
+    // Files can be read without an engine, so the time comes from the client's clock without sending a request.
     let now = (try? host.client(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
     guard host.isTerminal(.error) else {
       return warn("time=\"\(now.dateAndTime("T"))Z\" level=warning msg=\(text.goQuoted)")
@@ -67,21 +67,21 @@ package final class Session {
     warn("\u{1B}[33mWARN\u{1B}[0m[\(String(repeating: "0", count: max(0, 4 - seconds.count)) + seconds)] \(text) ")
   }
 
-  /// The engine that the command line is about; the first call says hello to it.
+  /// Returns the client for the session's engine. The first call pings the engine.
   package func engine() -> DaemonClient {
     if let connected { return connected }
-    let engine = DaemonClient(address: engineAddress, host: host, isSecret: credentials != nil, client: client)
+    let engine = DaemonClient(address: engineAddress, host: host, usesTLS: credentials != nil, client: client)
     connected = engine
     return engine
   }
 
-  /// A way to the engine, over TLS where that is asked for.
+  /// Returns a transport client for the engine, using TLS if that is enabled.
   private func client() throws(EngineUnreachable) -> any EngineClient {
     guard let credentials else { return try host.client(for: engineAddress) }
     return try host.client(for: engineAddress, credentials, verifying: globals.tls?.isVerifying == true)
   }
 
-  /// Where the engine is as somebody wrote it: `-H`, then the environment, then the context; nil if nobody did.
+  /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
   private var writtenAddress: String? {
     if let address = globals.host { return address }
     let name = contextName
@@ -89,24 +89,24 @@ package final class Session {
     return host.environment("DOCKER_HOST").flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  /// Where the engine is; nil is the default socket, which is none for TLS.
+  /// The engine's address. Nil means the default Unix socket; with TLS the default is a TCP address.
   package var engineAddress: String? {
     if let written = writtenAddress, !written.trimmed().isEmpty { return try? EngineAddress.parsed(written) }
     return speaksTLS ? EngineAddress.standardTLS : nil
   }
 
-  /// Whether flags and environment ask for TLS; another context than theirs knows better.
+  /// Whether flags or environment variables enable TLS. They apply only to the default context.
   private var speaksTLS: Bool { globals.tls != nil && contextName == "default" }
 
-  /// The columns that help is laid out in.
+  /// The width of the help text, in columns.
   package var helpWidth: Int { host.isTerminal(.input) ? (host.terminalSize?.columns ?? 80) - 1 : 79 }
 
-  /// What `--help` prints of a command: what the engine cannot do is left out.
+  /// Returns a command's `--help` text, omitting what the engine does not support.
   package func help(on command: Command, path: String) -> String {
     HelpText(path: path, command: command, standing: engine().standing, width: helpWidth).text
   }
 
-  /// What keeps the command line from beginning: an address that is none, or certificates that are not there.
+  /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
   package func checkEndpoint() throws(Failure) {
     do throws(FlagTrouble) {
       if let written = writtenAddress { _ = try EngineAddress.parsed(written) }
@@ -118,43 +118,43 @@ package final class Session {
     do throws(EngineUnreachable) { _ = try client() } catch { throw Failure("Failed to initialize: \(error.reason)") }
   }
 
-  /// The context in use by its name.
+  /// The name of the context in use.
   package var contextName: String {
     if let name = globals.context, !name.isEmpty { return name }
     if globals.host != nil || host.environment("DOCKER_HOST")?.isEmpty == false { return "default" }
     return ContextStore(session: self).chosen ?? "default"
   }
 
-  /// The context in use where there is no record of it.
+  /// The name of the context in use if that context does not exist; otherwise nil.
   package var missingContext: String? {
     let name = contextName
     if name == "default" || globals.host != nil { return nil }
     return ContextStore(session: self).record(of: name) == nil ? name : nil
   }
 
-  /// Where the engine of the default context is.
+  /// The engine address of the default context.
   package var defaultAddress: String {
     let written = globals.host ?? host.environment("DOCKER_HOST") ?? ""
     return (try? EngineAddress.parsed(written)) ?? written
   }
 
-  /// The date that ages are reckoned from.
+  /// The current time on the engine's clock, from which ages are computed.
   package var now: Timestamp { engine().now }
 
-  /// The folder of the user's settings.
+  /// The CLI's config directory, by default `~/.docker`.
   package var configFolder: String {
     if let folder = globals.configFolder { return folder }
     if let folder = host.environment("DOCKER_CONFIG"), !folder.isEmpty { return folder }
     return (host.environment("HOME") ?? "/root") + "/.docker"
   }
 
-  /// The user's settings file; empty where there is none.
+  /// The contents of `config.json`, or an empty object if it is missing or invalid.
   package lazy var settings: JSON = {
     guard let bytes = try? host.readFile(configFolder + "/config.json") else { return .object([]) }
     return (try? JSON.parse(Array(SavedText(bytes).text.utf8))) ?? .object([])
   }()
 
-  /// Replaces the user's settings. The file keeps its mode, and stays a link if it is one.
+  /// Writes `config.json`. The file keeps its permissions, and stays a symbolic link if it is one.
   func save(settings: JSON) throws(FileTrouble) {
     let path = host.resolved(configFolder + "/config.json")
     let mode = host.mode(path)
@@ -163,14 +163,14 @@ package final class Session {
     self.settings = settings
   }
 
-  /// All of standard input.
+  /// Reads standard input to its end.
   package func readAllInput() -> [UInt8] {
     var bytes: [UInt8] = []
     while let more = host.readInput() { bytes += more }
     return bytes
   }
 
-  /// One line of standard input, without its end.
+  /// Reads one line of standard input, without its newline.
   package func readLine() -> String {
     var bytes: [UInt8] = []
     while !bytes.contains(UInt8(ascii: "\n")), let more = host.readInput() { bytes += more }
@@ -178,7 +178,7 @@ package final class Session {
     return String(decoding: line, as: UTF8.self)
   }
 
-  /// Asks a question; only `y` or `Y` confirms.
+  /// Prompts the user and returns true only if the answer is `y` or `Y`.
   package func confirms(_ question: String) -> Bool {
     write(question + " [y/N] ")
     let answer = readLine().trimmed().lowercased()
@@ -187,7 +187,7 @@ package final class Session {
 }
 
 extension CLIHost {
-  /// A path as files are asked for: absolute.
+  /// Returns `path` as an absolute path, resolved against the working directory.
   package func absolute(_ path: String) -> String {
     path.hasPrefix("/") ? path : workingDirectory + (workingDirectory.hasSuffix("/") ? "" : "/") + path
   }

@@ -23,7 +23,7 @@ package enum SharedOptions {
 }
 
 extension Invocation {
-  /// The layout of a listing: as typed, else as the user's settings have it.
+  /// Returns a listing's format: `--format`, or else (without `--quiet`) the key `setting` of `config.json`.
   package func listFormat(setting: String) -> String {
     let given = flags.text("format")
     if !given.isEmpty || flags.isOn("quiet") { return given }

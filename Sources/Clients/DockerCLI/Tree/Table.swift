@@ -1,19 +1,19 @@
 import EngineTypes
 import SimBase
 
-/// A row of a listing as templates see it: what each field prints.
+/// A row of a listing, with the fields that `--format` templates can access.
 package struct TableRow: GoObject {
   package struct Field: Sendable {
     package var name: String
     package var value: GoValue
   }
 
-  /// The type's name, for errors: `service.serviceContext`.
+  /// The Go type name that template errors show, such as `service.serviceContext`.
   package var typeName: String
   package var fields: [Field]
-  /// What `.Label "key"` looks in; nil where rows have no labels.
+  /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
   package var labels: Table<String, String>?
-  /// The header answers `.Label` with the last part of the key, and any unknown field with no value.
+  /// Whether this is the header row, in which `.Label` gives the key's last part and unknown fields have no value.
   package var isHeader = false
 
   package init(_ type: String, _ fields: [(String, GoValue)], labels: Table<String, String>? = nil) {
@@ -22,7 +22,7 @@ package struct TableRow: GoObject {
     self.labels = labels
   }
 
-  /// A field's value, or nil for one that the row lacks.
+  /// Returns a field's value, or nil if the row has no such field.
   package func member(_ name: String, _ arguments: [GoValue]) -> GoValue? {
     if name == "Label", let key = arguments.first?.string {
       if isHeader {
@@ -34,11 +34,11 @@ package struct TableRow: GoObject {
     return fields.first { $0.name == name }?.value ?? (isHeader ? GoValue.none : nil)
   }
 
-  /// The fields as `{{json .}}` lists them: by name.
+  /// The fields sorted by name, as `{{json .}}` prints them.
   package var jsonFields: [Field] { fields.sorted { $0.name < $1.name } }
 }
 
-/// A listing: rows, their headers, and the layouts that `--format` chooses between.
+/// Formats the rows of a list command, with its column headers and the layouts that `--format` selects.
 ///
 /// Source: docker/cli `cli/command/formatter/formatter.go`.
 package struct Listing {
@@ -46,7 +46,7 @@ package struct Listing {
   package var headers: [(field: String, header: String)]
   /// The layout of `--format table`, and the default.
   package var table: String
-  /// What `-q` prints of each row.
+  /// The template that `-q` uses for each row.
   package var quiet = "{{.ID}}"
   /// The layout of `--format raw`, where there is one.
   package var raw: String?
@@ -61,7 +61,7 @@ package struct Listing {
     (self.table, self.quiet, self.raw, self.rawQuiet) = (table, quiet, raw, rawQuiet)
   }
 
-  /// The text of the listing. `format` is as typed; empty means the default.
+  /// Returns the formatted listing. `format` is the value of `--format`; empty means the default table.
   package func text(_ rows: [TableRow], format: String, quiet isQuiet: Bool) throws(Failure) -> String {
     var layout = format.isEmpty ? "table" : format
     switch layout {
@@ -88,7 +88,7 @@ package struct Listing {
   }
 }
 
-/// The text without the blanks at its ends; tabs stay.
+/// Returns the text without leading and trailing spaces. Tabs are kept.
 private func trimmedBlanks(_ text: String) -> String {
   var rest = text[...]
   while rest.first == " " { rest.removeFirst() }

@@ -22,10 +22,10 @@ extension CommandTree {
     ])
 }
 
-/// `docker manifest`: the manifests of images at their registries, which the command line itself asks.
+/// `docker manifest`: manages image manifests, which the real CLI fetches from registries directly.
 ///
-/// **Differs from Docker:** the registries of a lab are inside it, where only its engines reach them: the command line
-/// finds no manifest anywhere.
+/// **Differs from Docker:** a lab's registries are reachable only by its simulated engines, so the CLI never finds a
+/// manifest.
 /// Source: docker/cli `cli/command/manifest`.
 enum ManifestCommands {
   private static let insecure = Option(

@@ -12,9 +12,9 @@ extension CommandTree {
     ])
 }
 
-/// `docker trust`: signatures of images.
+/// `docker trust`: manages image signatures.
 ///
-/// **Differs from Docker:** there is no notary server that would hold signatures: no image is signed, and nothing can be.
+/// **Differs from Docker:** there is no Notary server, so no image is signed or can be signed.
 /// Source: docker/cli `cli/command/trust`.
 enum TrustCommands {
   static let inspect = Command(
@@ -49,7 +49,7 @@ enum TrustCommands {
     Command(
       use: use, short: short, arity: arity, options: options,
       run: { (call: Invocation) throws(Failure) in
-        throw Failure("\(call.path): the lab has no notary server, so that images cannot be signed there")
+        throw Failure("\(call.path): the lab has no notary server, so images cannot be signed")
       })
   }
 }

@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// The variables that `--env-file` and `--env` give a container.
+/// Reads a container's environment variables from `--env-file` and `--env`.
 ///
 /// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
 package enum Environment {
-  /// Files first, then flags, each in the order given; a name without a value takes the caller's.
+  /// Returns the variables from the files and then the flags, in order. A name without a value inherits the caller's.
   package static func variables(files: [String], flags: [String], in host: any CLIHost) throws(Failure) -> [String] {
     var result: [String] = []
     for path in files { result += try read(path, in: host) }
@@ -19,7 +19,7 @@ package enum Environment {
     return result
   }
 
-  /// The lines of a file: `K=V`, or `K` for the caller's own value, which labels do not inherit; `#` begins a comment.
+  /// Reads a file of `K=V` lines and `#` comments. A bare `K` takes the caller's value if `inherits` (not for labels).
   package static func read(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(Failure) -> [String] {
     func refusal(_ reason: String) -> Failure { Failure("invalid env file (\(path)): \(reason)") }
     if host.isFolder(host.absolute(path)) { throw refusal("read \(path): is a directory") }
@@ -47,7 +47,7 @@ package enum Environment {
   }
 }
 
-/// Capabilities in the kernel's spelling, sorted, each once: `net_admin` is `CAP_NET_ADMIN`.
+/// Returns capability names in the kernel's spelling, sorted and unique: `net_admin` becomes `CAP_NET_ADMIN`.
 ///
 /// Source: docker/cli `opts/capabilities.go`.
 package func normalizedCapabilities(_ names: [String]) -> [String] {
@@ -58,7 +58,7 @@ package func normalizedCapabilities(_ names: [String]) -> [String] {
   return Set(full).sorted()
 }
 
-/// What is added and what is dropped once both lists are settled: `ALL` swallows the rest, an added one is not dropped.
+/// Returns the effective capabilities: `ALL` replaces the rest of its list, and an added capability is not dropped.
 package func settledCapabilities(add: [String], drop: [String]) -> (add: [String], drop: [String]) {
   var (adds, drops) = (normalizedCapabilities(add), normalizedCapabilities(drop))
   if drops.contains("ALL") { drops = ["ALL"] }

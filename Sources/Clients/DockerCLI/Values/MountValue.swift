@@ -1,17 +1,17 @@
 import EngineTypes
 import SimBase
 
-/// The values of `--mount`: `type=volume,source=data,target=/data,readonly`.
+/// Parses `--mount` values, such as `type=volume,source=data,target=/data,readonly`.
 ///
 /// Source: docker/cli `opts/mount.go`.
 enum MountValue {
   static let kind = Option.Kind.custom("mount", .many) { (text, host) throws(FlagTrouble) in _ = try parse(text, host) }
 
-  /// A `mount.Mount`. A source that begins with a point is made absolute.
+  /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
   static func parse(_ text: String, _ host: any CLIHost) throws(FlagTrouble) -> GoValue {
     var mount = GoValue.zero("mount.Mount")
     mount["Type"] = "volume"
-    // Any option about volumes brings an empty driver along.
+    // Any `volume-*` option also adds an empty driver config.
     if text.lowercased().includes("volume-") { mount["VolumeOptions"]["DriverConfig"] = .zero("swarm.Driver") }
     var families = Set<String>()
     for field in try csvFields(text) {
@@ -103,7 +103,7 @@ enum MountValue {
   }
 }
 
-/// A path without `.`, `..` and doubled slashes.
+/// Returns the path with `.`, `..` and repeated slashes resolved.
 package func cleanPath(_ path: String) -> String {
   var parts: [Substring] = []
   for part in path.split(separator: "/") where part != "." {

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// The values of `--publish`: `8080:80`, `8000-8002:80-82/udp`, `target=80,published=8080,mode=host`.
+/// Parses `--publish` values: `8080:80`, `8000-8002:80-82/udp`, `target=80,published=8080,mode=host`.
 ///
 /// Source: docker/cli `opts/swarmopts/port.go`; docker/go-connections `nat/nat.go`.
 enum PublishedPorts {
   static let kind = Option.Kind.custom("port", .many) { (text, _) throws(FlagTrouble) in _ = try parse(text) }
 
-  /// The port configurations of one value.
+  /// Parses one `--publish` value into its port configurations.
   static func parse(_ text: String) throws(FlagTrouble) -> [GoValue] {
     let isLong = text.firstIndex(of: "=").map { place in
       let before = text[..<place].last
@@ -66,7 +66,7 @@ enum PublishedPorts {
     }
   }
 
-  /// `[ip:][published[-range]:]target[-range][/protocol]`.
+  /// Parses `[ip:][published[-range]:]target[-range][/protocol]`.
   private static func short(_ text: String) throws(FlagTrouble) -> [GoValue] {
     let mapping = try PortMapping(text)
     if !mapping.address.isEmpty { throw FlagTrouble("hostip is not supported") }
@@ -76,12 +76,12 @@ enum PublishedPorts {
   }
 }
 
-/// A port mapping as `run -p` and `--publish` take it.
+/// A port mapping in the short syntax of `run -p` and `--publish`.
 package struct PortMapping {
   package var address = ""
   package var transport: String
   package var targets: ClosedRange<Int>
-  /// Empty for a port that is published wherever there is room.
+  /// The published ports, or nil if the engine picks them.
   package var published: ClosedRange<Int>?
 
   package init(_ text: String) throws(FlagTrouble) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-// Smaller syntaxes of the flags of `service create`, `service update` and `run`.
+// Parsers for the smaller flag syntaxes of `service create`, `service update` and `run`.
 
 /// `--network`: a name, or `name=N,alias=A,driver-opt=k=v`.
 ///
@@ -50,7 +50,7 @@ struct FileReferenceValue {
   var gid = "0"
   var mode: UInt64 = 0o444
 
-  /// A reference in parts; what is not given is as docker has it.
+  /// Creates a reference with Docker's default owner and mode.
   init(source: String) { self.source = source }
 
   static let secret = Option.Kind.custom("secret", .many) { (text, _) throws(FlagTrouble) in
@@ -101,19 +101,19 @@ extension Option.Kind {
     }
   }
 
-  /// A number of processors: `0.5`, `1/2`.
+  /// A number of CPUs, such as `0.5` or `1/2`.
   static let cpus = Option.Kind.custom("decimal", .once) { (text, _) throws(FlagTrouble) in _ = try parsedCPUs(text) }
 
-  /// `name=soft:hard`.
+  /// A ulimit as `name=soft:hard`.
   static let ulimit = Option.Kind.custom("ulimit", .many) { (text, _) throws(FlagTrouble) in _ = try parsedUlimit(text)
   }
 
-  /// A command line in one word.
+  /// A command line in a single string.
   static let commandLine = Option.Kind.custom("command", .once) { (text, _) throws(FlagTrouble) in
     _ = try shellWords(text)
   }
 
-  /// Where a credential spec of Windows is.
+  /// The location of a Windows credential spec.
   static let credentialSpec = Option.Kind.custom("credential-spec", .once) { (text, _) throws(FlagTrouble) in
     if text.isEmpty || ["config://", "file://", "registry://"].contains(where: text.hasPrefix) { return }
     throw FlagTrouble(
@@ -127,7 +127,7 @@ extension Option.Kind {
     if key.contains(where: \.isWhitespace) { throw FlagTrouble("label '\(key)' contains whitespaces") }
   }
 
-  /// Variables: `key=value`, or `key` for the caller's own.
+  /// An environment variable: `key=value`, or `key` to inherit the caller's value.
   static let variables = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
     if (text.cut("=")?.before ?? text).isEmpty { throw FlagTrouble("invalid environment variable: \(text)") }
   }
@@ -147,14 +147,14 @@ extension Option.Kind {
     if NetworkAddress(text.trimmed()) == nil { throw FlagTrouble("IP address is not correctly formatted: \(text)") }
   }
 
-  /// Amounts of what nodes say they have: `gpu=2`.
+  /// An amount of a generic resource that nodes advertise, such as `gpu=2`.
   static let genericResources = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
     guard let (kind, amount) = text.cut("="), !kind.isEmpty, !amount.isEmpty else {
       throw FlagTrouble("invalid generic-resource format `\(text)` expected `name=value`")
     }
   }
 
-  /// Domains that names are looked for in; a single dot stands for none.
+  /// A DNS search domain; a single dot means none.
   ///
   /// Source: docker/cli `opts/opts.go` (`ValidateDNSSearch`, `validateDomain`).
   static let searchDomains = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
@@ -175,7 +175,7 @@ extension Option.Kind {
   }
 }
 
-/// `host:address`, where the address may have colons of its own or stand in brackets, or `host=address`.
+/// Parses `host:address` or `host=address`. The address may contain colons or be enclosed in brackets.
 func hostAddress(_ text: String) -> (name: String, address: String)? {
   guard let place = text.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return nil }
   var address = String(text[text.index(after: place)...])
@@ -183,12 +183,12 @@ func hostAddress(_ text: String) -> (name: String, address: String)? {
   return (String(text[..<place]), address)
 }
 
-/// Processors in billionths.
+/// Parses a number of CPUs into nano-CPUs.
 func parsedCPUs(_ text: String) throws(FlagTrouble) -> Int64 {
   let unreadable = FlagTrouble("failed to parse \(text) as a rational number")
   let sign: Int64 = text.hasPrefix("-") ? -1 : 1
   let size = sign < 0 ? String(text.dropFirst()) : text
-  /// What still fits once it is in billionths.
+  /// The largest CPU count whose nano-CPUs fit in an `Int64`.
   let most: UInt64 = 9_000_000_000
   if let (top, bottom) = size.cut("/") {
     guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < most else { throw unreadable }
@@ -204,7 +204,7 @@ func parsedCPUs(_ text: String) throws(FlagTrouble) -> Int64 {
   return sign * (number * 1_000_000_000 + (Int64(padded) ?? 0))
 }
 
-/// A limit of a process as the request carries it.
+/// Parses `name=soft[:hard]` into a `units.Ulimit`.
 ///
 /// Source: docker/go-units `ulimit.go`.
 func parsedUlimit(_ text: String) throws(FlagTrouble) -> GoValue {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker volume create`: a new volume on the node, or with a flag about cluster volumes one of the swarm.
+/// `docker volume create`: creates a local volume, or a cluster volume if a cluster volume flag is set.
 ///
 /// Source: docker/cli `cli/command/volume/create.go`.
 enum VolumeCreate {
@@ -44,7 +44,7 @@ enum VolumeCreate {
     texts("Labels", flags.map("label"))
     let name = call.arguments.first ?? flags.text("name")
     if !name.isEmpty { request.append(.init("Name", .string(name))) }
-    // `--secret` and the topologies alone make no cluster volume.
+    // `--secret` and the topology flags alone do not make it a cluster volume.
     let clusterFlags = ["group", "scope", "sharing", "availability", "type", "limit-bytes", "required-bytes"]
     if clusterFlags.contains(where: flags.isSet) { request.append(.init("ClusterVolumeSpec", clusterSpec(flags))) }
     let answer = try call.session.engine().post("/volumes/create", body: .object(request))
@@ -79,7 +79,7 @@ enum VolumeCreate {
     return .object(spec)
   }
 
-  /// Places of the form `region=R1,zone=Z1`.
+  /// Converts topologies of the form `region=R1,zone=Z1` into a field of the request.
   private static func topology(_ key: String, _ places: [String]) -> [JSON.Field] {
     if places.isEmpty { return [] }
     let topologies = places.map { place in

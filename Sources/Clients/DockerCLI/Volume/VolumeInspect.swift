@@ -1,4 +1,4 @@
-/// `docker volume inspect`: all about volumes.
+/// `docker volume inspect`: prints the details of volumes.
 enum VolumeInspect {
   static let command = Command(
     use: "inspect [OPTIONS] VOLUME [VOLUME...]", short: "Display detailed information on one or more volumes",

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// `docker volume ls`: the volumes of the node.
+/// `docker volume ls`: lists the node's volumes.
 ///
 /// Source: docker/cli `cli/command/volume/list.go`, `cli/command/formatter/volume.go`.
 package enum VolumeList {
@@ -31,12 +31,13 @@ package enum VolumeList {
     let shown = isCluster ? volumes.filter { !$0["ClusterVolume"].isNull } : volumes
     let rows = shown.sorted(naturallyBy: { $0["Name"].string ?? "" }).map(row)
     let isQuiet = call.flags.isOn("quiet")
-    // A form for cluster volumes stands in for the one that was asked for.
-    let format = isCluster ? (isQuiet ? "table" : clusterTable) : call.listFormat(setting: "volumesFormat")
+    // `--cluster` overrides `--format`.
+    let clusterFormat = isQuiet ? "table" : clusterTable
+    let format = isCluster ? clusterFormat : call.listFormat(setting: "volumesFormat")
     call.session.write(try listing.text(rows, format: format, quiet: isQuiet))
   }
 
-  /// A volume as a row; `system df -v` has the same.
+  /// Returns the table row for a volume. `system df -v` uses it too.
   package static func row(_ volume: JSON) -> TableRow {
     let usage = volume["UsageData"]
     let labels = labelTable(volume["Labels"])

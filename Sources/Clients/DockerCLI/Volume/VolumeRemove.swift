@@ -1,4 +1,4 @@
-/// `docker volume rm`: removes volumes and what they hold.
+/// `docker volume rm`: removes volumes and their data.
 enum VolumeRemove {
   static let command = Command(
     use: "rm [OPTIONS] VOLUME [VOLUME...]", short: "Remove one or more volumes",
