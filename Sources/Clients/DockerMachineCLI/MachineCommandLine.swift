@@ -1,24 +1,24 @@
 import DockerCLI
 import SimBase
 
-/// The built-in `docker-machine`: what the last real one prints, for machines that are nodes of a lab.
+/// The built-in `docker-machine`. It prints the output of the last real release, for machines that are lab nodes.
 ///
-/// A machine is a container of the image `docker:dind` on the lab's host engine, in its network `lab`. So the command
-/// needs that engine and the user's files, nothing else, and runs in a terminal as it does inside of a simulated lab.
+/// A machine is a `docker:dind` container on the lab's host engine, in the network `lab`. The command needs only that
+/// engine and the user's files, so it runs both in a real terminal and inside a simulated lab.
 ///
 /// **Differs from Docker:** there is no virtual machine, no SSH server and no image to download: `ssh` is an exec, `scp`
-/// carries archives. Machines that the lab has of itself are listed too, with the driver `swarmlab`.
+/// sends tar archives. Machines that the lab created itself are listed too, with the driver `swarmlab`.
 /// Source: docker/machine v0.16.2 `cmd/docker-machine/machine.go`.
 public enum MachineCommandLine {
   /// Runs a command line and returns its exit status.
   ///
   /// - Parameters:
-  ///   - arguments: The words without the program's name.
+  ///   - arguments: The command line without the program name.
   ///   - program: The program's name as typed, which hints repeat.
   ///   - engine: The address of the lab's host engine; nil is the host's default one, which in a terminal may be a real
-  ///     Docker. `DOCKER_HOST` plays no part: it tells which machine is the active one.
-  ///   - door: Where the engine of a machine of this name can be reached from here: `tcp://127.99.0.1:2376`; nil where
-  ///     its own address does.
+  ///     Docker. `DOCKER_HOST` is not used for this: it only identifies the active machine.
+  ///   - door: Returns the locally reachable URL of the named machine's engine, such as `tcp://127.99.0.1:2376`, or nil
+  ///     to use the machine's own address.
   ///   - host: The terminal, the files and the environment.
   public static func run(
     _ arguments: [String], calledAs program: String = "docker-machine", engine: String?,
@@ -65,7 +65,7 @@ public enum MachineCommandLine {
     try run(command, Array(rest.dropFirst()), in: session)
   }
 
-  /// Reads a command's flags and runs it.
+  /// Parses a command's flags and runs the command.
   static func run(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(Failure) {
     if command.takesWordsAsTheyAre {
       return try command.run(
@@ -78,7 +78,7 @@ public enum MachineCommandLine {
       (flags, arguments) = try reader.readAnywhere(words)
     } catch {
       session.write((error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.text(of: command))
-      // The real one forgets to say so with its exit status.
+      // The real docker-machine exits with status 0 after a flag error.
       throw Failure(error.reason, status: 0)
     }
     if flags.isOn("help") { return session.write(MachineHelp.text(of: command)) }

@@ -1,9 +1,9 @@
 import DockerCLI
 import SimBase
 
-/// One run of docker-machine: the user's files and terminal, and the engine that the machines are containers of.
+/// The state of one run of docker-machine: the user's files and terminal, and the engine that hosts the machines.
 final class MachineSession {
-  /// The flags before the command, with the user's own folder as a default.
+  /// Returns the global flags, with the default storage path under the user's home directory.
   static func flags(in host: any CLIHost) -> [MachineFlag] {
     [
       MachineFlag(.bool, "debug", "D", usage: "Enable debug mode"),
@@ -29,13 +29,13 @@ final class MachineSession {
   static let help = MachineFlag(.bool, "help", "h", usage: "show help")
 
   let host: any CLIHost
-  /// The name that docker-machine was called by, and its words as typed.
+  /// The full command line as typed, including the program name.
   let line: [String]
   let store: MachineStore
-  /// Where the engine is that has the machines.
+  /// The address of the engine that hosts the machines.
   let address: String?
   private let door: (String) -> String?
-  /// Where messages go: `env` and `config` keep standard output for the shell.
+  /// The stream for progress messages. `env` and `config` use standard error, because a shell evaluates their output.
   var messages = CLIStream.output
 
   init(
@@ -48,27 +48,27 @@ final class MachineSession {
     store = MachineStore(host: host, root: cleanPath(host.absolute(storage)))
   }
 
-  /// The machines; the first look at them says hello to the engine.
+  /// The lab's machines. The first access pings the engine.
   private(set) lazy var inventory = Inventory(
     engine: EngineCalls(address: address, host: host), store: store, door: door)
 
   /// The name that the program was called by, for hints.
   var program: String { line[0] }
 
-  /// Writes text to standard output as it is.
+  /// Writes text to standard output without adding a newline.
   func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
-  /// Writes a result's line to standard output.
+  /// Writes a line to standard output.
   func print(_ line: String) { write(line + "\n") }
-  /// Writes a line of what is going on.
+  /// Writes a progress message.
   func say(_ line: String) { host.write(Array((line + "\n").utf8), to: messages) }
-  /// Writes lines that a machine's driver says.
+  /// Writes a driver's progress messages, each prefixed with the machine's name.
   func say(_ lines: [String], of machine: String) { for line in lines { say("(\(machine)) \(line)") } }
-  /// Writes an error's line.
+  /// Writes a line to standard error.
   func complain(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
-  /// Asks a question on standard output; what begins with a `y` confirms.
+  /// Prompts on standard output and returns true if the answer begins with `y`.
   ///
-  /// Throws the words of Go's `fmt.Scanln` where there is no answer.
+  /// Throws the error messages of Go's `fmt.Scanln` if there is no answer.
   func confirms(_ question: String) throws(Failure) -> Bool {
     write(question + " (y/n): ")
     var bytes: [UInt8] = []

@@ -3,9 +3,9 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker-machine scp`: files to a machine, from one, or between two.
+/// `docker-machine scp`: copies files to, from or between machines.
 ///
-/// **Differs from Docker:** archives carry the files, so `-d` has nothing to save; there is no meter.
+/// **Differs from Docker:** files are sent as tar archives, so `-d` has no effect; there is no progress meter.
 /// Source: docker/machine v0.16.2 `commands/scp.go`; openssh-portable `scp.c`.
 enum CopyCommand {
   static let command = MachineCommand(
@@ -33,7 +33,7 @@ enum CopyCommand {
       archive = archive.renamed(to: name)
       try target.unpack(archive, in: folder)
     } catch {
-      // What scp has to say comes from scp itself, and docker-machine only adds how it ended.
+      // The error is printed as scp's own; docker-machine only adds the exit status.
       call.session.complain("scp: \(error.message)")
       throw Failure("exit status 1")
     }
@@ -55,7 +55,7 @@ enum CopyCommand {
 }
 
 extension TarArchive {
-  /// The same things, with another name for the first one, in which all others are.
+  /// Returns the archive with its root item, which contains all the others, renamed.
   fileprivate func renamed(to name: String) -> TarArchive {
     let first = items.first.map { $0.path == "/" ? "" : $0.path } ?? ""
     var result = TarArchive()

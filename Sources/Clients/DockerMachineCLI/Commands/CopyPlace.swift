@@ -3,25 +3,25 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// One end of `docker-machine scp`: a path of the user's, or one in a machine.
+/// The source or destination of `docker-machine scp`: a local path or a path in a machine.
 enum CopyPlace {
   case here(any CLIHost, path: String)
   case there(MachineHome, path: String)
 
-  /// The path as it is spoken of.
+  /// The path, as error messages show it.
   var path: String {
     switch self {
     case .here(_, let path), .there(_, let path): path
     }
   }
 
-  /// What a copy is called: the path's last part, or `.` where the path means what is in a folder.
+  /// The name of the copy: the path's last component, or `.` if the path means a directory's contents.
   var name: String {
     let last = path.split(separator: "/").last ?? "."
     return last == ".." ? "." : String(last)
   }
 
-  /// What there is at the path now; nil where there is nothing.
+  /// Returns whether the path is a directory, or nil if it does not exist.
   private func isFolder() throws(Failure) -> Bool? {
     switch self {
     case .here(let host, let path):
@@ -31,12 +31,12 @@ enum CopyPlace {
       let archive = "\(try home.inventory.path(of: home.machine))/archive"
       guard let answer = try home.inventory.engine.head(archive, ["path": path]) else { return nil }
       let facts = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
-      // The highest bit of Go's file mode says that it is a folder.
+      // The highest bit of Go's `os.FileMode` marks a directory.
       return ((try? JSON.parse(facts))?["mode"].int ?? 0) & 1 << 31 != 0
     }
   }
 
-  /// Everything at the path, what is at the path itself first.
+  /// Returns a tar archive of the file or directory at the path, with the root item first.
   func pack() throws(Failure) -> TarArchive {
     if try isFolder() == nil { throw Failure("\(path): No such file or directory") }
     switch self {
@@ -52,7 +52,7 @@ enum CopyPlace {
     }
   }
 
-  /// The folder and the name that something copied to this path gets.
+  /// Returns the directory and name that a file or directory gets when it is copied to this path.
   func landing(of name: String, isFolder isCopyFolder: Bool) throws(Failure) -> (folder: String, name: String) {
     var whole = path
     if case .here(let host, _) = self { whole = host.absolute(path) }
@@ -64,7 +64,7 @@ enum CopyPlace {
     return (parentFolder(bare), bare.split(separator: "/").last.map(String.init) ?? name)
   }
 
-  /// Puts what was packed into a folder.
+  /// Extracts an archive into a directory at this location.
   func unpack(_ archive: TarArchive, in folder: String) throws(Failure) {
     switch self {
     case .here(let host, let path):

@@ -2,9 +2,9 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker-machine create`: a new node of the lab.
+/// `docker-machine create`: adds a node to the lab.
 ///
-/// **Differs from Docker:** nothing is downloaded, and the machine is there in a blink. No standalone Swarm is set up on it.
+/// **Differs from Docker:** nothing is downloaded, so the machine is ready at once. Standalone Swarm is not set up.
 /// Source: docker/machine v0.16.2 `commands/create.go`, `libmachine/libmachine.go` (`Create`).
 enum CreateCommand {
   static let command = MachineCommand(
@@ -13,7 +13,7 @@ enum CreateCommand {
       + " help text.",
     flags: CreateFlags.shared, takesWordsAsTheyAre: true, run: run)
 
-  /// The flags depend on the driver, which is one of them: so it is looked for first.
+  /// Finds `--driver` first, because the other flags depend on it, then parses them and creates the machine.
   private static func run(_ call: MachineCall) throws(Failure) {
     let name = driverName(in: call.arguments) ?? call.session.host.environment("MACHINE_DRIVER") ?? ""
     guard let driver = Driver.named(name.isEmpty ? "virtualbox" : name) else {
@@ -84,7 +84,7 @@ enum CreateCommand {
     return name
   }
 
-  /// An engine elsewhere: its address is written down, and that is all.
+  /// Returns a machine for an external engine (driver `none`), of which only the URL is recorded.
   private static func stranger(_ name: String, _ flags: MachineFlags) -> Machine {
     let url = flags.text("url")
     let place = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""

@@ -35,7 +35,7 @@ enum CreateFlags {
     MachineFlag(.list, "tls-san", usage: "Support extra SANs for TLS certs"),
   ]
 
-  /// The flags of `create` for a driver, in the order of the help.
+  /// Returns the flags of `create` for a driver, in the order that the help lists them.
   static func all(for driver: Driver) -> [MachineFlag] {
     (shared + driver.flags).sorted { $0.helpLine < $1.helpLine }
   }

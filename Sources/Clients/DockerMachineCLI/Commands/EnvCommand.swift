@@ -1,9 +1,9 @@
 import DockerCLI
 import SimBase
 
-/// `docker-machine env` and `config`: how the user's own `docker` reaches a machine.
+/// `docker-machine env` and `config`: print the settings that point the user's `docker` at a machine.
 ///
-/// Both fetch the machine's certificates anew, so that they fit whatever happened to the folder or to the lab.
+/// Both fetch the machine's certificates again, so that they are valid even if the store or the lab has changed.
 /// Source: docker/machine v0.16.2 `commands/env.go`, `commands/config.go`, `libmachine/check/check.go`.
 enum EnvCommand {
   private static let swarm = MachineFlag(
@@ -67,7 +67,8 @@ enum EnvCommand {
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
 
-  /// What undoes `env`. In a lab's shell it leads to the lab's laptop: no `DOCKER_HOST` would mean the user's own Docker.
+  /// Returns the lines for `env --unset`. In a lab's shell they point `DOCKER_HOST` at the lab's laptop, because
+  /// unsetting it would select the user's real Docker.
   private static func wayBack(_ call: MachineCall, _ syntax: ShellSyntax) -> [String] {
     let names = names + (call.flags.isOn("no-proxy") ? [proxies(in: call).name] : [])
     guard call.session.host.environment("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
@@ -76,7 +77,7 @@ enum EnvCommand {
     return [syntax.closed(syntax.set("DOCKER_HOST", laptop))] + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
   }
 
-  /// Where a machine's engine is, once the certificates for it are written down.
+  /// Saves a machine's certificates and returns the URL of its engine.
   private static func door(of machine: Machine, in call: MachineCall) throws(Failure) -> String {
     if !machine.isRunning { throw Failure("Host is not running") }
     if call.flags.isOn("swarm") {
@@ -103,7 +104,7 @@ enum EnvCommand {
     return machine.url
   }
 
-  /// The shell that was asked for, or the user's own.
+  /// Returns the syntax of the shell from `--shell`, or else from `$SHELL`.
   private static func shell(of call: MachineCall) throws(Failure) -> ShellSyntax {
     let wanted = call.flags.text("shell")
     if !wanted.isEmpty { return ShellSyntax(wanted) }
@@ -114,7 +115,7 @@ enum EnvCommand {
     throw Failure("Error: Unknown shell")
   }
 
-  /// The variable that keeps addresses from the proxy, and what it says now.
+  /// Returns the name (`no_proxy` or `NO_PROXY`) and current value of the proxy exclusion variable.
   private static func proxies(in call: MachineCall) -> (name: String, value: String) {
     if let value = call.session.host.environment("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
     return ("NO_PROXY", call.session.host.environment("NO_PROXY") ?? "")

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import GoTemplate
 
-/// `docker-machine inspect`: a machine's description, or a template's text for it.
+/// `docker-machine inspect`: prints a machine's configuration as JSON or through a template.
 ///
 /// Source: docker/machine v0.16.2 `commands/inspect.go`.
 enum InspectCommand {
@@ -28,7 +28,7 @@ enum InspectCommand {
   }
 }
 
-/// The functions that `inspect` adds to Go's own.
+/// The template functions that `docker-machine inspect` adds to Go's built-in ones.
 struct InspectFunctions: TemplateFunctions {
   let names = ["json", "prettyjson"]
 

@@ -47,14 +47,14 @@ enum ListCommand {
   }
 }
 
-/// Templates of `ls` have Go's own functions only.
+/// An empty function set: the templates of `ls` have only Go's built-in functions.
 private struct NoFunctions: TemplateFunctions {
   let names: [String] = []
   func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue { .none }
 }
 
 extension String {
-  /// The text without the blanks at its ends; tabs stay.
+  /// The string without leading and trailing spaces. Tabs are kept.
   fileprivate var trimmingBlanks: String {
     var rest = self[...]
     while rest.first == " " { rest.removeFirst() }

@@ -38,7 +38,7 @@ enum MachineControl {
     try call.each(try call.targets()) { (machine) throws(Failure) in
       call.session.say("Restarting \(machine.name.goQuoted)...")
       if machine.isRunning {
-        // A generic machine is told to restart over SSH, which it does.
+        // The generic driver can restart a machine over SSH, so only the driver `none` refuses.
         if machine.driver == "none" { try refuse(machine, "restart") }
         call.session.say(stopping(machine), of: machine.name)
         try call.inventory.restart(machine)
@@ -65,7 +65,7 @@ enum MachineControl {
     try ProvisionCommands.waitForEngine(of: machine, in: call)
   }
 
-  /// Writes what a machine's driver says while it comes up.
+  /// Prints the driver's messages for starting a machine.
   static func sayStarting(_ machine: Machine, in call: MachineCall) {
     let driver = Driver.of(machine)
     let lines = driver.lines(driver.starting, about: machine.name, flags: machine.flags, store: call.session.store)
@@ -86,7 +86,7 @@ enum MachineControl {
     call.session.say("Machine \(machine.name.goQuoted) was \(words.done).")
   }
 
-  /// Throws where a machine's driver has no power over it.
+  /// Throws if the machine's driver does not support the power operation `verb`.
   private static func refuse(_ machine: Machine, _ verb: String) throws(Failure) {
     if let refusal = Driver.of(machine).refusal { throw Failure(refusal(verb)) }
   }

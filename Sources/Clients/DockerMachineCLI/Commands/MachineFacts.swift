@@ -1,6 +1,6 @@
 import DockerCLI
 
-/// The commands that print one fact: `active`, `ip`, `status`, `url`, `version`.
+/// The commands that print a single value: `active`, `ip`, `status`, `url` and `version`.
 enum MachineFacts {
   static let active = MachineCommand(
     name: "active", usage: "Print which machine is active",
@@ -49,6 +49,6 @@ enum MachineFacts {
 }
 
 extension Machine {
-  /// Whether `docker` speaks with this machine where `DOCKER_HOST` is so.
+  /// Returns whether this is the active machine, given the value of `DOCKER_HOST`.
   func isActive(at host: String) -> Bool { isRunning && url == host }
 }

@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// The conditions of `docker-machine ls --filter`: one of each key's values must fit, and all keys.
+/// The filters of `docker-machine ls --filter`. A machine must match at least one value of every key.
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go` (`parseFilters`, `filterHost`).
 struct MachineFilters {
@@ -17,7 +17,7 @@ struct MachineFilters {
     }
   }
 
-  /// The machines that fit.
+  /// Returns the machines that match the filters.
   func kept(of machines: [Machine]) throws(Failure) -> [Machine] {
     var kept: [Machine] = []
     for machine in machines {

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// Makes the container that a machine is, and starts it.
+/// Creates and starts the `docker:dind` container that backs a machine.
 struct MachineMaker {
   static let image = (name: "docker", tag: "dind")
 
@@ -11,7 +11,7 @@ struct MachineMaker {
   let flags: MachineFlags
   let inventory: Inventory
 
-  /// Creates and starts the machine. Returns what the user should know of its address, if anything.
+  /// Creates and starts the machine. Returns a notice for the user if it did not get the requested address.
   func make() throws(Failure) -> String? {
     var addresses = try MachineAddresses(in: inventory)
     let wish = IPv4Address(flags.text("generic-ip-address"))
@@ -24,7 +24,7 @@ struct MachineMaker {
         return "The lab has no free machine at \(flags.text("generic-ip-address")): this one is at \(address)."
       } catch {
         try inventory.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])
-        // Another `create` at the same time was faster.
+        // A concurrent `create` took the address first.
         guard error.message.includes("Address already in use") else { throw error }
         addresses.take(address)
         wanted = nil
@@ -65,7 +65,7 @@ struct MachineMaker {
     ]
   }
 
-  /// What the machine's engine is started with, in the order of the real one's profile.
+  /// The command-line flags of the machine's engine, in the order of the real boot2docker profile.
   ///
   /// Source: docker/machine v0.16.2 `libmachine/provision/boot2docker.go` (`GenerateDockerOptions`).
   private var engineFlags: [String] {

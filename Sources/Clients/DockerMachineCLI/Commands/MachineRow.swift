@@ -3,14 +3,14 @@ import EngineTypes
 import GoTemplate
 import SimBase
 
-/// A line of `docker-machine ls` as templates see it.
+/// A row of `docker-machine ls`, with the fields that `--format` templates can access.
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go` (`HostListItem`).
 struct MachineRow {
-  /// The struct that templates walk.
+  /// The row as a Go struct for templates.
   let value: GoValue
 
-  /// Asks a machine what the list tells of it. `host` is `DOCKER_HOST`.
+  /// Builds a machine's row, querying its engine for the version. `host` is the value of `DOCKER_HOST`.
   init(_ machine: Machine, among all: [Machine], host: String, in inventory: Inventory) {
     let begin = inventory.engine.now
     var version = "Unknown"
@@ -32,7 +32,7 @@ struct MachineRow {
     ])
   }
 
-  /// What a table's first line shows; an unknown field has no value there.
+  /// The table's column headers by field name. An unknown field has no value.
   static let headers = GoValue.strings(
     Table([
       ("Name", "NAME"), ("Active", "ACTIVE"), ("ActiveHost", "ACTIVE_HOST"), ("ActiveSwarm", "ACTIVE_SWARM"),
@@ -46,14 +46,14 @@ struct MachineRow {
     return .record(type, fields.map(\.value))
   }
 
-  /// Options as the struct that they are in Go, whose fields are called like their keys.
+  /// Converts a JSON object of options into a Go struct whose field names are its keys.
   private static func structure(_ document: JSON, _ name: String) -> GoValue {
     let fields = document.fields ?? []
     let type = GoStruct(name: name, fields: fields.map { GoStruct.Field($0.key, .any) })
     return .pointer(.structure(type), .record(type, fields.map { GoValue(untyped: $0.value) }))
   }
 
-  /// The master of the standalone Swarm that a machine was meant for.
+  /// Returns the name of the standalone Swarm master that shares a machine's discovery URL.
   private static func swarm(of machine: Machine, among all: [Machine]) -> String {
     let discovery = machine.flags.text("swarm-discovery")
     if discovery.isEmpty { return "" }

@@ -1,6 +1,6 @@
 import DockerCLI
 
-/// `docker-machine mount`, which cannot be had here: it needs SSHFS, and so an SSH server in the machine.
+/// `docker-machine mount`, which always fails: SSHFS needs an SSH server, and simulated machines have none.
 ///
 /// Source: docker/machine v0.16.2 `commands/mount.go`.
 enum MountCommand {

@@ -1,10 +1,10 @@
 import DockerCLI
 import SimBase
 
-/// What makes a machine's engine ready for its clients, again and again: `provision`, `regenerate-certs`, `upgrade`.
+/// `docker-machine provision`, `regenerate-certs` and `upgrade`, which set up an existing machine's engine again.
 ///
-/// **Differs from Docker:** a machine makes its own certificates, once. They are fetched anew, not made anew; and there is
-/// no newer engine to upgrade to.
+/// **Differs from Docker:** a machine generates its certificates once, so they are fetched again rather than
+/// regenerated. There is no newer engine to upgrade to.
 /// Source: docker/machine v0.16.2 `libmachine/provision/utils.go` (`ConfigureAuth`), `libmachine/host/host.go`.
 enum ProvisionCommands {
   static let provision = MachineCommand(name: "provision", usage: "Re-provision existing machines") {
@@ -41,7 +41,7 @@ enum ProvisionCommands {
     try call.each(try call.targets()) { (machine) throws(Failure) in try upgrade(machine, in: call) }
   }
 
-  /// Waits for a machine's engine and writes down its certificates. `driver` has just made the machine, if it is given.
+  /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
   static func provision(
     _ machine: Machine, in call: MachineCall, announcing driver: Driver? = nil
   ) throws(Failure) {
@@ -58,7 +58,7 @@ enum ProvisionCommands {
     session.say("Setting Docker configuration on the remote daemon...")
   }
 
-  /// What every command says that waits for a machine.
+  /// Prints docker-machine's waiting messages and waits until the machine's engine responds.
   static func waitForEngine(of machine: Machine, in call: MachineCall) throws(Failure) {
     call.session.say("Waiting for SSH to be available...")
     call.session.say("Detecting the provisioner...")

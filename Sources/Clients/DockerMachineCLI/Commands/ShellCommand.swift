@@ -2,17 +2,17 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker-machine ssh`: a command in a machine, or a shell there.
+/// `docker-machine ssh`: runs a command or opens a shell in a machine.
 ///
-/// **Differs from Docker:** there is no SSH between: the machine's engine host runs the command. Where the input is a
-/// terminal, only a shell and `-t` get it. Of ssh's own options only `-t` and `-T` have a meaning.
+/// **Differs from Docker:** the command runs as an exec in the machine's container, not over SSH. Terminal input is
+/// forwarded only to a shell or with `-t`. Of ssh's own options, only `-t` and `-T` have an effect.
 /// Source: docker/machine v0.16.2 `commands/ssh.go`, `libmachine/ssh/client.go` (`Shell`).
 enum ShellCommand {
   static let command = MachineCommand(
     name: "ssh", usage: "Log into or run a command on a machine with SSH.",
     description: "Arguments are [machine-name] [command]", takesWordsAsTheyAre: true, run: run)
 
-  /// What boot2docker greets with.
+  /// The login banner of boot2docker.
   private static let greeting = """
        ( '>')
       /) TC (\\   Core is distributed with ABSOLUTELY NO WARRANTY.
@@ -35,7 +35,7 @@ enum ShellCommand {
     var program = MachineProgram(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
-    // A command that asks nothing must not wait for somebody to end the input.
+    // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
     program.hasInput = program.isTerminal || !host.isTerminal(.input)
     let home = MachineHome(machine: machine, inventory: call.inventory)
     try home.make()
@@ -53,14 +53,14 @@ enum ShellCommand {
     if status != 0 { throw Failure("exit status \(status)") }
   }
 
-  /// Splits ssh's own options from the command: whether they ask for a terminal, or for none, and the rest.
+  /// Separates ssh's options from the command. `wantsTerminal` is true for `-t`, false for `-T`, and otherwise nil.
   private static func options(in words: [String]) -> (wantsTerminal: Bool?, command: [String]) {
     var rest = words[...]
     var wantsTerminal: Bool?
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()
       if word == "--" { break }
-      // The first letter that takes a value ends the word, or takes the next one.
+      // The first option that takes a value consumes the rest of the argument, or else the next argument.
       let letters = word.dropFirst()
       let valued = letters.firstIndex { "BbcDEeFIiJLlmOoPpQRSWw".contains($0) }
       for letter in letters[..<(valued ?? letters.endIndex)] {

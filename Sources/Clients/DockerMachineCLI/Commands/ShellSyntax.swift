@@ -1,12 +1,12 @@
 import SimBase
 
-/// How a shell sets a variable, unsets it, and runs what a command prints.
+/// A shell's syntax for setting and unsetting variables and for evaluating a command's output.
 ///
 /// Source: docker/machine v0.16.2 `commands/env.go`.
 enum ShellSyntax {
   case bash, fish, powershell, cmd, tcsh, emacs
 
-  /// The syntax of the shell of this name; what is not known is taken for `bash`.
+  /// Selects the syntax for the named shell. Unknown shells get the syntax of `bash`.
   init(_ name: String) {
     switch name {
     case "fish": self = .fish
@@ -40,10 +40,10 @@ enum ShellSyntax {
     }
   }
 
-  /// A line that another kind of command may follow: `eval $(…)` without quotes makes one line of all.
+  /// Ends a bash line with `;` so that another command can follow: an unquoted `eval $(…)` joins all lines into one.
   func closed(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
 
-  /// The comment that tells how to use the lines before it; it repeats the command line.
+  /// Returns the closing comment that shows how to evaluate the output of the given command line.
   func hint(_ words: [String]) -> String {
     let program = words[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(words[0])\"" : words[0]
     let line = ([program] + words.dropFirst()).joined(separator: " ")

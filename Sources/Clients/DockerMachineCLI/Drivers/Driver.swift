@@ -1,29 +1,29 @@
 import DockerCLI
 
-/// A driver of docker-machine: its flags, and what it says while it makes a machine.
+/// A docker-machine driver: its flags and the progress messages that it prints.
 ///
-/// **Differs from Docker:** all of them make the same thing, a node of the lab. Accounts and hypervisors are not asked;
-/// only what can be seen from the flags is checked.
+/// **Differs from Docker:** every driver creates a node of the lab. No cloud account or hypervisor is contacted; only
+/// the flags are validated.
 /// Source: docker/machine v0.16.2 `drivers/*`.
 struct Driver: Sendable {
   var name: String
   var flags: [MachineFlag]
   /// The operating system as provisioning names it.
   var system = "ubuntu(systemd)"
-  /// What it says before the machine is created.
+  /// The messages printed during the pre-create checks.
   var checks: [String] = []
-  /// What it says while it creates the machine. `ISO`, `NAME` and `--flag` stand for what they say.
+  /// The messages printed while a machine is created. `lines(_:about:flags:store:)` fills in their placeholders.
   var making: [String] = []
-  /// What it says while a machine comes up.
+  /// The messages printed while a machine starts.
   var starting: [String] = []
-  /// What it says while a machine goes down.
+  /// The messages printed while a machine stops.
   var stopping: [String] = []
-  /// Flags that it cannot do without, and its complaint.
+  /// The driver's required flags, each group with the error to report if one is missing.
   var needs: [(flags: [String], complaint: String)] = []
-  /// Why it does not start, stop or kill machines: a sentence without its verb.
+  /// Returns the error for a power operation such as `start`; nil if the driver supports these operations.
   var refusal: (@Sendable (_ verb: String) -> String)?
 
-  /// Whether the machine's files come from an image that docker-machine keeps.
+  /// Whether the machine boots from the boot2docker image that docker-machine caches.
   var hasImage: Bool { system == "boot2docker" }
 
   init(_ name: String, _ flags: String) {
@@ -31,22 +31,22 @@ struct Driver: Sendable {
     self.flags = flags.split(separator: "\n").compactMap { MachineFlag(line: $0) }
   }
 
-  /// The driver of this name; nil where there is none.
+  /// Returns the named driver, or nil if there is none.
   static func named(_ name: String) -> Driver? {
     all.first { $0.name == name }
   }
 
-  /// Whether a lab may keep what a flag of `create` says. Drivers for clouds are told passwords and keys, from the
-  /// environment too: those are for nobody here.
+  /// Returns whether the value of a `create` flag may be stored in the lab. Cloud drivers receive passwords and keys,
+  /// also from the environment, and those must not be stored.
   static func isHarmless(_ flag: String) -> Bool {
     CreateFlags.shared.contains { $0.name == flag }
       || ["virtualbox-", "hyperv-", "generic-"].contains { flag.hasPrefix($0) }
   }
 
-  /// What a machine that the lab had before is driven by.
+  /// The driver of machines that the lab created itself, without docker-machine.
   static let lab = Driver("swarmlab", "")
 
-  /// The driver of a machine that is there.
+  /// Returns the driver of an existing machine.
   static func of(_ machine: Machine) -> Driver { named(machine.driver) ?? lab }
 
   private static func made(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver {
@@ -153,7 +153,7 @@ struct Driver: Sendable {
 
   private static let copying = "Copying ISO to FOLDER/boot2docker.iso..."
 
-  /// Lines of the driver about one machine, with its names and flags put in.
+  /// Returns the driver's messages with a machine's name, paths and flag values filled in.
   func lines(_ lines: [String], about name: String, flags: MachineFlags, store: MachineStore) -> [String] {
     let image = store.root + "/cache/boot2docker.iso"
     let network = flags.text("hyperv-virtual-switch")
@@ -164,5 +164,5 @@ struct Driver: Sendable {
   }
 }
 
-/// The flags of each driver, a line each.
+/// The flag definitions of each driver, one flag per line.
 enum DriverFlags {}

@@ -1,6 +1,6 @@
 // Flags of the drivers for clouds, from amazonec2 to google.
 //
-// A line is a flag: kind, name, perhaps its default and its variable, and what the help says of it.
+// Each line defines a flag: its type, name, optional default, optional environment variable, and help text.
 // Source: docker/machine v0.16.2 `drivers/*` (`GetCreateFlags`).
 
 extension DriverFlags {

@@ -1,6 +1,6 @@
-// Flags of drivers for machines on the laptop and around it.
+// Flags of the drivers for local hypervisors and existing hosts.
 //
-// A line is a flag: kind, name, perhaps its default and its variable, and what the help says of it.
+// Each line defines a flag: its type, name, optional default, optional environment variable, and help text.
 // Source: docker/machine v0.16.2 `drivers/*` (`GetCreateFlags`).
 
 extension DriverFlags {

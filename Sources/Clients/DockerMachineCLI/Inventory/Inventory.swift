@@ -2,34 +2,34 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The machines of a lab, as containers of its host engine, and what can be done with one.
+/// Lists and controls a lab's machines, which are containers on the lab's host engine.
 struct Inventory {
   let engine: EngineCalls
   let store: MachineStore
-  /// Where the engine of a machine of this name can be reached from here, if not at the machine's own address.
+  /// Returns the locally reachable URL of the named machine's engine, or nil to use the machine's own address.
   var door: (String) -> String? = { _ in nil }
 
-  /// Every machine, in the order of `docker-machine ls`: by name, numbers by value, whatever the case.
+  /// Returns all machines in the order of `docker-machine ls`: natural, case-insensitive order of their names.
   func all() throws(Failure) -> [Machine] {
     var machines = store.strangers
     for summary in try engine.get("/containers/json", ["all": "1"]).array ?? [] {
       if summary["NetworkSettings"]["Networks"][Machine.network].isNull { continue }
-      // One that has gone since is no machine any more.
+      // A container that was removed after the listing is skipped.
       if let machine = try inspect(summary["Id"].string ?? "") { machines.append(machine) }
     }
     return machines.sorted { $0.name < $1.name }.sorted(naturallyBy: { $0.name.lowercased() })
   }
 
-  /// The machine of this name, if there is one.
+  /// Returns the named machine, or nil if there is none.
   func find(_ name: String) throws(Failure) -> Machine? {
-    // What cannot be a name may still be a path, or lead the engine to something.
+    // An invalid name is never looked up, because it could act as a file path or an API path.
     if !Machine.isName(name) { return nil }
-    // An ID finds a container, but names no machine.
+    // A container ID would match the container, but it is not a machine name.
     if let machine = try inspect(name), machine.name == name { return machine }
     return store.stranger(name)
   }
 
-  /// The machine of this name; throws where there is none.
+  /// Returns the named machine. Throws if there is none.
   func machine(_ name: String) throws(Failure) -> Machine {
     if let machine = try find(name) { return machine }
     throw Failure(
@@ -50,7 +50,7 @@ struct Inventory {
 
   // MARK: Power
 
-  /// Starts a machine's container, or lets a paused one go on.
+  /// Starts a machine's container, or unpauses it if it is paused.
   func start(_ machine: Machine) throws(Failure) {
     try engine.post("\(try path(of: machine))/\(machine.state == .paused ? "unpause" : "start")")
   }
@@ -59,21 +59,21 @@ struct Inventory {
   func kill(_ machine: Machine) throws(Failure) { try engine.post("\(try path(of: machine))/kill") }
   func restart(_ machine: Machine) throws(Failure) { try engine.post("\(try path(of: machine))/restart") }
 
-  /// Removes a machine with all that it holds, and what is written down of it.
+  /// Removes a machine's container, its volumes and its stored files.
   func remove(_ machine: Machine) throws(Failure) {
     if machine.container != nil { try engine.delete(try path(of: machine), ["force": "1", "v": "1"]) }
     try store.remove(machine.name)
   }
 
-  /// The path of a machine's container; throws where it is none of the lab's.
+  /// Returns the API path of a machine's container. Throws for an external machine, which has no container.
   func path(of machine: Machine) throws(Failure) -> String {
     if let container = machine.container { return "/containers/\(container)" }
-    throw Failure("\(machine.name.goQuoted) is no machine of the lab: only its address has been written down")
+    throw Failure("\(machine.name.goQuoted) is not a machine of the lab: only its URL is recorded (driver none)")
   }
 
-  // MARK: Inside
+  // MARK: The machine's engine
 
-  /// The version of a machine's engine; throws why it cannot be asked.
+  /// Returns the version of a machine's engine. Throws if the engine cannot be queried.
   func version(of machine: Machine) throws(Failure) -> String {
     if machine.container == nil {
       let answer = try EngineCalls(address: machine.url, host: store.host).get("/version")
@@ -84,9 +84,9 @@ struct Inventory {
     throw Failure("Unable to query docker version: \(answer.errors.trimmed())")
   }
 
-  /// Waits until a machine's engine answers; throws why it does not.
+  /// Waits until a machine's engine responds. Throws if the machine stops or the wait times out.
   func waitForEngine(of machine: Machine) throws(Failure) {
-    // A real one takes a second or two; sixty say that it will not come.
+    // A real engine starts in a second or two, so the wait gives up after sixty.
     for _ in 0..<600 {
       guard let now = try inspect(machine.container ?? ""), now.isRunning else {
         throw Failure("Unable to verify the Docker daemon is listening: \(try lastWords(of: machine))")
@@ -98,7 +98,7 @@ struct Inventory {
     throw Failure("Unable to verify the Docker daemon is listening: Maximum number of retries (10) exceeded")
   }
 
-  /// What a machine's engine said before it gave up.
+  /// Returns the last log line of a machine's container, to explain why it stopped.
   private func lastWords(of machine: Machine) throws(Failure) -> String {
     let stream = LogStream(
       stream: try engine.open("\(try path(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
@@ -112,14 +112,14 @@ struct Inventory {
     return text.isEmpty ? "the machine has stopped" : text
   }
 
-  /// The client's certificates that a machine's engine has made.
+  /// Downloads the client certificates that a machine's engine generated.
   func keys(of machine: Machine) throws(Failure) -> ClientKeys {
     let archive = try engine.download("\(try path(of: machine))/archive", ["path": "/certs/client"])
     if let keys = ClientKeys(archive) { return keys }
-    throw Failure("/certs/client has not all of ca.pem, cert.pem and key.pem")
+    throw Failure("/certs/client is missing ca.pem, cert.pem or key.pem")
   }
 
-  /// Writes down how a machine is reached: its certificates and its description.
+  /// Saves a machine's client certificates and `config.json` in the store.
   func record(_ machine: Machine) throws(Failure) {
     try store.save(try keys(of: machine), in: store.folder(of: machine.name))
     try store.save(machine)

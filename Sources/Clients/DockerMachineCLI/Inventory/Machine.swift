@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A machine as docker-machine knows it: a node of the lab, or an engine elsewhere that has only been written down.
+/// A docker-machine host: a node of the lab, or an external engine of which only the URL is recorded.
 struct Machine: Sendable {
   /// Source: docker/machine v0.16.2 `libmachine/state/state.go`.
   enum State: String, Sendable {
@@ -14,34 +14,34 @@ struct Machine: Sendable {
     case starting = "Starting"
   }
 
-  /// Labels of a container that docker-machine made.
+  /// The labels of a container that docker-machine created.
   enum Label {
     static let driver = "swarmlab.machine.driver"
-    /// The flags that it was created with, as JSON.
+    /// The label that holds the flags of `create`, as JSON.
     static let flags = "swarmlab.machine.flags"
   }
 
-  /// The network of the host engine that joins the machines.
+  /// The network on the host engine that connects the machines.
   static let network = "lab"
 
   var name: String
-  /// The driver that it was created with; `swarmlab` where the lab had the machine before.
+  /// The driver that created the machine; `swarmlab` if the lab created it without docker-machine.
   var driver: String
   var state: State
-  /// Its address among the machines; empty while it has none.
+  /// The machine's IP address on the lab network; empty while the machine is not running.
   var address = ""
-  /// The address that it comes back to while it is stopped.
+  /// The static IP address that the machine keeps while it is stopped.
   var keptAddress = ""
-  /// Where its engine can be reached from here; empty while it cannot.
+  /// The URL at which this client reaches the machine's engine; empty while it is unreachable.
   var url = ""
-  /// Its container; nil where it is no node of the lab.
+  /// The ID of the machine's container; nil for an external machine.
   var container: String?
-  /// What `create` was told.
+  /// The flags that were given to `create`.
   var flags = MachineFlags()
 
   var isRunning: Bool { state == .running }
 
-  /// Whether a machine may be called so: letters, digits, dots and dashes, the first one a letter or a digit.
+  /// Returns whether `text` is a valid machine name: letters, digits, dots and dashes, starting with a letter or digit.
   ///
   /// Source: docker/machine v0.16.2 `libmachine/host/host.go` (`ValidateHostName`).
   static func isName(_ text: String) -> Bool {
@@ -51,7 +51,7 @@ struct Machine: Sendable {
 }
 
 extension Machine {
-  /// The machine that a container is; nil where it is something else.
+  /// Creates a machine from a container's inspect response. Returns nil if the container is not a machine.
   init?(container document: JSON) {
     let config = document["Config"]
     let endpoint = document["NetworkSettings"]["Networks"][Machine.network]
@@ -72,14 +72,14 @@ extension Machine {
     url = Machine.url(address, document["NetworkSettings"]["Ports"]["2376/tcp"][0])
   }
 
-  /// What a container's status is to a machine.
+  /// The machine state for each container status.
   private static let states: [String: State] = [
     "running": .running, "paused": .paused, "restarting": .starting, "removing": .stopping, "created": .stopped,
     "exited": .stopped, "dead": .stopped,
   ]
 
-  /// The one place that decides how a machine's engine is reached from here: by its published port, if it has one,
-  /// because the machines' own network may exist in the simulation only.
+  /// Returns the URL of a machine's engine. A published port is preferred, because the machines' own network may exist
+  /// only in the simulation.
   private static func url(_ address: String, _ binding: JSON) -> String {
     guard let port = binding["HostPort"].string, !port.isEmpty else {
       return address.isEmpty ? "" : "tcp://\(address):2376"
@@ -88,7 +88,7 @@ extension Machine {
     return "tcp://\(["", "0.0.0.0", "::"].contains(host) ? "127.0.0.1" : host):\(port)"
   }
 
-  /// `docker:dind` and its versions, such as `docker:28.5-dind`.
+  /// Returns whether `image` is `docker:dind` or one of its versions, such as `docker:28.5-dind`.
   private static func isEngine(_ image: String) -> Bool {
     var name = image[...]
     for prefix in ["docker.io/", "library/"] where name.hasPrefix(prefix) { name = name.dropFirst(prefix.count) }

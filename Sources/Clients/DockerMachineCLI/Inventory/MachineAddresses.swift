@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The addresses of the machines' network: which one is next.
+/// Allocates IP addresses on the machines' network.
 ///
-/// A machine gets the lowest free one from the hundredth upward, as VirtualBox's own DHCP server deals them out.
+/// A machine gets the lowest free address from host number 100 upward, as VirtualBox's DHCP server assigns them.
 struct MachineAddresses {
   private let subnet: IPv4Subnet
   private var taken: Set<IPv4Address> = []
 
-  /// What the engine knows of the network now.
+  /// Reads the network's subnet and its used addresses from the engine.
   init(in inventory: Inventory) throws(Failure) {
     let network = try inventory.engine.get("/networks/\(Machine.network)")
     let pool = network["IPAM"]["Config"][0]
@@ -17,14 +17,14 @@ struct MachineAddresses {
       throw Failure("the network \(Machine.network) has no IPv4 subnet")
     }
     self.subnet = subnet
-    // Where a network says nothing of a gateway, the first address is one.
+    // If the network has no gateway configured, the subnet's first address is assumed.
     let gateway = pool["Gateway"].string.flatMap { IPv4Address($0) } ?? subnet.base
     taken = [subnet.base, subnet.last, gateway]
     for container in network["Containers"].fields ?? [] {
       guard let text = container.value["IPv4Address"].string else { continue }
       if let (address, _) = IPv4Subnet.parse(text) { taken.insert(address) }
     }
-    // The network does not tell of machines that are stopped.
+    // The network does not list stopped machines.
     for machine in try inventory.all() {
       for text in [machine.address, machine.keptAddress] {
         if let address = IPv4Address(text) { taken.insert(address) }
@@ -32,13 +32,13 @@ struct MachineAddresses {
     }
   }
 
-  /// Whether an address is one of the network's that nobody has.
+  /// Returns whether an address is in the subnet and unused.
   func isFree(_ address: IPv4Address) -> Bool { subnet.contains(address) && !taken.contains(address) }
 
-  /// Somebody else has turned out to have an address.
+  /// Records an address that turned out to be in use.
   mutating func take(_ address: IPv4Address) { taken.insert(address) }
 
-  /// The lowest free address; nil where all are taken.
+  /// The lowest free address, or nil if all are in use.
   var next: IPv4Address? {
     var place: UInt64 = 100
     while place < subnet.count {

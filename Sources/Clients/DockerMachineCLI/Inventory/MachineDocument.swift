@@ -2,14 +2,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A machine's description as scripts know it: what is in `config.json`, and what `inspect` prints.
+/// Builds a machine's `config.json`, which `inspect` also prints.
 ///
 /// Source: docker/machine v0.16.2 `libmachine/host/host.go`, `drivers/virtualbox/virtualbox.go` (`Driver`).
 struct MachineDocument {
   let machine: Machine
   let store: MachineStore
 
-  /// What was told at the making, with docker-machine's defaults.
+  /// The flags that the machine was created with, over docker-machine's defaults.
   private var flags: MachineFlags {
     var flags = MachineFlags(CreateFlags.shared + Driver.of(machine).flags)
     for given in machine.flags.given {
@@ -20,7 +20,7 @@ struct MachineDocument {
     return flags
   }
 
-  /// The whole description, fields in the order of the real one.
+  /// The complete configuration, with its fields in the order of the real docker-machine.
   var json: JSON {
     let flags = flags
     return [

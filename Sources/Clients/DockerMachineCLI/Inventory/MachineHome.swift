@@ -3,14 +3,14 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The home folder that people expect in a machine, because boot2docker has it: where `ssh` begins and `scp` ends.
+/// A machine's home directory, as in boot2docker: the working directory of `ssh` and the base of `scp` paths.
 struct MachineHome {
   static let path = "/home/docker"
 
   let machine: Machine
   let inventory: Inventory
 
-  /// Makes the folder where it is missing: the image does not have it.
+  /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
   func make() throws(Failure) {
     let archive = "\(try inventory.path(of: machine))/archive"
     if try inventory.engine.head(archive, ["path": Self.path]) != nil { return }
@@ -20,12 +20,12 @@ struct MachineHome {
     try inventory.engine.put(archive, ["path": "/"], bytes: folders.bytes)
   }
 
-  /// What a shell at home starts with.
+  /// The environment variables of a login shell in the machine.
   var environment: [String] {
     ["HOME=\(Self.path)", "USER=docker", "PS1=docker@\(machine.name):\\w$ "]
   }
 
-  /// A path as `scp` is given it: `~` and relative ones begin at home.
+  /// Resolves an `scp` path: `~` and relative paths start at the home directory.
   static func absolute(_ path: String) -> String {
     if path.hasPrefix("/") { return path }
     if path.isEmpty || path == "~" { return Self.path }

@@ -2,10 +2,10 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A program that runs in a machine: what takes the place of an SSH connection.
+/// A command that runs in a machine through `docker exec`, in place of an SSH connection.
 struct MachineProgram {
   var words: [String]
-  /// Whether it has a terminal, and of which size.
+  /// Whether the command gets a TTY.
   var isTerminal = false
   var size: (columns: Int, rows: Int)?
   var hasInput = false
@@ -15,9 +15,9 @@ struct MachineProgram {
 
   init(_ words: [String]) { self.words = words }
 
-  /// Runs the program. `talk` has its streams until they end; the exit status follows.
+  /// Runs the command and returns its exit status. `handleStream` handles the command's streams until they end.
   func run(
-    in machine: Machine, of inventory: Inventory, talk: (any EngineStream) throws(Failure) -> Void
+    in machine: Machine, of inventory: Inventory, handleStream: (any EngineStream) throws(Failure) -> Void
   ) throws(Failure) -> Int {
     let path = try inventory.path(of: machine)
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
@@ -34,11 +34,11 @@ struct MachineProgram {
     let stream = try inventory.engine.hijack(
       "/exec/\(id)/start", body: document([.init("Detach", false), .init("Tty", .bool(isTerminal))]))
     defer { stream.close() }
-    try talk(stream)
+    try handleStream(stream)
     return Int(try inventory.engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0)
   }
 
-  /// Runs the program and collects what it prints.
+  /// Runs the command and returns its output and exit status.
   func ask(_ machine: Machine, in inventory: Inventory) throws(Failure) -> (output: String, errors: String, status: Int)
   {
     var output: [UInt8] = []

@@ -3,22 +3,22 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The folder in which docker-machine keeps what it knows, for scripts and for `docker` to find.
+/// docker-machine's storage directory, from which scripts and `docker` read certificates and configurations.
 ///
-/// Of the lab's nodes it holds copies only: certificates and descriptions that are written anew when they are asked for.
+/// For the lab's nodes it holds only copies, which are written again whenever a command needs them.
 /// Source: docker/machine v0.16.2 `libmachine/persist/filestore.go`.
 struct MachineStore {
   let host: any CLIHost
-  /// `~/.docker/machine`, unless told otherwise.
+  /// The storage path, by default `~/.docker/machine`.
   let root: String
 
   var certificates: String { root + "/certs" }
   func folder(of name: String) -> String { root + "/machines/" + name }
 
-  /// Whether there is an authority's certificate yet.
+  /// Whether the CA certificate exists.
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
-  /// Writes a machine's description.
+  /// Writes a machine's `config.json`.
   func save(_ machine: Machine) throws(Failure) {
     let text = indentedJSON(Array(MachineDocument(machine: machine, store: self).json.text.utf8))
     try write(Array(text.utf8), to: folder(of: machine.name), "config.json")
@@ -29,7 +29,7 @@ struct MachineStore {
     for (name, bytes) in keys.files { try write(bytes, to: folder, name) }
   }
 
-  /// Nothing here is anybody else's business: folders are 0700, files 0600.
+  /// Writes a file that only its owner can access: directories get mode 0700 and files 0600.
   private func write(_ bytes: [UInt8], to folder: String, _ name: String) throws(Failure) {
     let path = folder + "/" + name
     if (try? host.readFile(path)) == bytes { return }
@@ -45,17 +45,17 @@ struct MachineStore {
     }
   }
 
-  /// Forgets a machine.
+  /// Removes a machine's directory.
   func remove(_ name: String) throws(Failure) {
     do throws(FileTrouble) { try host.remove(folder(of: name)) } catch {
       throw Failure("remove \(folder(of: name)): \(error.reason)")
     }
   }
 
-  /// The engines elsewhere that were written down with the driver `none`.
+  /// The external machines that were recorded with the driver `none`.
   var strangers: [Machine] { host.list(root + "/machines").compactMap(stranger) }
 
-  /// The engine elsewhere of this name.
+  /// Returns the named external machine, or nil if there is none.
   func stranger(_ name: String) -> Machine? {
     guard let bytes = try? host.readFile(folder(of: name) + "/config.json"), let document = try? JSON.parse(bytes),
       document["DriverName"] == "none"
@@ -67,12 +67,12 @@ struct MachineStore {
   }
 }
 
-/// What a client shows to an engine's door, and what it knows the engine by.
+/// The TLS files for connecting to an engine: the CA certificate, client certificate and client key.
 struct ClientKeys {
   /// `ca.pem`, `cert.pem` and `key.pem` with their bytes.
   var files: [(name: String, bytes: [UInt8])] = []
 
-  /// The certificates in an archive of a machine's folder for clients; nil where one is missing.
+  /// Extracts the files from a tar archive of a machine's `/certs/client`. Returns nil if one is missing.
   init?(_ archive: [UInt8]) {
     guard let archive = TarArchive(archive) else { return nil }
     for name in ["ca.pem", "cert.pem", "key.pem"] {

@@ -1,22 +1,22 @@
 import DockerCLI
 import SimBase
 
-/// Reads the flags of a command line as Go's own `flag` package does: one dash or two, and the first word that is no
-/// flag ends them.
+/// Parses flags as Go's `flag` package does: one or two dashes are equivalent, and the first non-flag argument ends
+/// the flags.
 ///
 /// Source: Go `flag/flag.go` (`parseOne`); codegangsta/cli `command.go` (`Run`), `flag.go` (`normalizeFlags`).
 struct FlagReader {
-  /// A command line that cannot be read: the complaint, after which the help is shown.
+  /// An invalid command line. The help is shown together with the reason.
   struct Trouble: Error {
     var reason: String
-    /// Two names of one flag: the complaint then opens the help in the place of `Incorrect Usage.`.
+    /// Whether one flag was given under two names. The reason then replaces `Incorrect Usage.` above the help.
     var isTwice = false
   }
 
   let flags: [MachineFlag]
   let environment: (String) -> String?
 
-  /// The flags and what is left of the words.
+  /// Parses the leading flags and returns them with the remaining arguments.
   func read(_ words: [String]) throws(Trouble) -> (flags: MachineFlags, rest: [String]) {
     var values = MachineFlags(flags, environment: environment)
     var rest = words[...]
@@ -44,7 +44,7 @@ struct FlagReader {
     return (values, Array(rest))
   }
 
-  /// A command's words with its flags wherever they stand: they are read first, and the names before them go to the end.
+  /// Parses flags that may follow positional arguments, by moving those arguments after the flags.
   func readAnywhere(_ words: [String]) throws(Trouble) -> (flags: MachineFlags, rest: [String]) {
     let end = words.firstIndex(of: "--") ?? words.endIndex
     guard let first = words[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try read(words) }

@@ -8,11 +8,11 @@ struct MachineCommand: Sendable {
   var usage: String
   var description = ""
   var flags: [MachineFlag] = []
-  /// The words after the name are somebody else's, flags and all.
+  /// Whether the arguments after the command's name are passed on without parsing flags.
   var takesWordsAsTheyAre = false
   var run: Run
 
-  /// The commands in the order of the help.
+  /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
     MachineFacts.active, EnvCommand.config, CreateCommand.command, EnvCommand.command, InspectCommand.command,
     MachineFacts.address, MachineControl.kill, ListCommand.command, ProvisionCommands.provision,
@@ -25,44 +25,43 @@ struct MachineCommand: Sendable {
   static let someNames = "Argument(s) are one or more machine names."
 }
 
-/// One call of a command.
+/// One invocation of a docker-machine command, with its session, flags and arguments.
 struct MachineCall {
   var session: MachineSession
   var command: MachineCommand
   var flags: MachineFlags
   var arguments: [String]
 
-  /// The machines that there are.
   var inventory: Inventory { session.inventory }
 
-  /// Ends the command with its help, on standard output, and a complaint.
+  /// Prints the command's help to standard output and returns an error with the given message.
   func misused(_ complaint: String) -> Failure {
     session.write(MachineHelp.text(of: command))
     return Failure(complaint)
   }
 
-  /// The machine that the first argument names; without one the machine called `default`.
+  /// Returns the machine named by the first argument, or the machine called `default` if there is no argument.
   func target() throws(Failure) -> Machine {
     if let name = arguments.first { return try inventory.machine(name) }
     if let machine = try inventory.find("default") { return machine }
     throw Failure("Error: No machine name(s) specified and no \"default\" machine exists")
   }
 
-  /// The only machine of a command that takes one.
+  /// Returns the machine for a command that accepts at most one name.
   func onlyTarget() throws(Failure) -> Machine {
     if arguments.count > 1 { throw Failure("Error: Expected one machine name as an argument") }
     return try target()
   }
 
-  /// The machines of a command that takes several: all of them, or the complaints about those that are unknown.
+  /// Returns the machines for a command that accepts several names. Throws the errors for all unknown names together.
   func targets() throws(Failure) -> [Machine] {
     if arguments.isEmpty { return [try target()] }
     return try each(arguments) { (name) throws(Failure) in try inventory.machine(name) }
   }
 
-  /// Does something with all of several things, then throws the complaints together, a line each.
+  /// Calls `body` for every element and returns the results, or throws all errors together, one per line.
   ///
-  /// **Differs from Docker:** one after the other, so that lines do not mix.
+  /// **Differs from Docker:** the elements are handled sequentially, so that their output does not interleave.
   @discardableResult
   func each<Element, Result>(
     _ elements: [Element], _ body: (Element) throws(Failure) -> Result
@@ -78,12 +77,12 @@ struct MachineCall {
 }
 
 extension MachineCommand {
-  /// The command of this name.
+  /// Returns the named command, or nil if there is none.
   static func named(_ name: String) -> MachineCommand? {
     if name == "help" || name == "h" { return help }
     return all.first { $0.name == name }
   }
 
-  /// Only the help tells of it: `help` itself is read before there are commands.
+  /// A placeholder that only supplies help text; `help` itself is handled before commands are dispatched.
   private static let help = MachineCommand(name: "help", usage: MachineHelp.helpUsage) { _ in }
 }

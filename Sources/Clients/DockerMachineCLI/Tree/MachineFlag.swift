@@ -1,29 +1,29 @@
 import DockerCLI
 import SimBase
 
-/// A flag as docker-machine declares it.
+/// The declaration of a docker-machine flag.
 ///
 /// Source: codegangsta/cli `flag.go`, as docker/machine v0.16.2 vendors it.
 struct MachineFlag: Sendable {
-  /// What a flag takes.
+  /// The type of a flag's value.
   enum Kind: String, Sendable {
-    /// Nothing: it is on where it is given.
+    /// No value; the flag is true if it is given.
     case bool
-    /// A whole number.
+    /// An integer.
     case int
-    /// A text.
+    /// A string.
     case text
-    /// A text, as often as wanted.
+    /// A string; the flag may be repeated.
     case list
   }
 
   var kind: Kind
-  /// Its names without dashes, the one that the commands ask for first.
+  /// The flag's names without dashes. The first is the name by which commands look it up.
   var names: [String]
   var usage: String
-  /// What it is where nobody gives it.
+  /// The default value.
   var standard = ""
-  /// The variable of the environment that may give it.
+  /// The environment variable that can supply the value.
   var variable: String?
 
   var name: String { names[0] }
@@ -36,9 +36,9 @@ struct MachineFlag: Sendable {
     self.variable = variable
   }
 
-  /// Reads a line of a driver's table: `int virtualbox-memory=1024 $VIRTUALBOX_MEMORY_SIZE Size of memory…`.
+  /// Parses a line of a driver's flag table: `int virtualbox-memory=1024 $VIRTUALBOX_MEMORY_SIZE Size of memory…`.
   ///
-  /// A `·` in the default stands for a blank.
+  /// A `·` in the default stands for a space.
   init?(line: Substring) {
     guard let (word, rest) = String(line).cut(" "), let kind = Kind(rawValue: word) else { return nil }
     var (name, usage) = rest.cut(" ") ?? (rest, "")
@@ -52,7 +52,7 @@ struct MachineFlag: Sendable {
     self.init(kind, name, standard: standard, variable: variable, usage: usage)
   }
 
-  /// The flag's line in a command's help: names and value, a tab, what it is for.
+  /// The flag's line in a command's help: its names and default, a tab, and its description.
   var helpLine: String {
     func dashed(_ name: String) -> String { (name.count == 1 ? "-" : "--") + name }
     let all = names.map(dashed).joined(separator: ", ")
@@ -67,13 +67,13 @@ struct MachineFlag: Sendable {
   }
 }
 
-/// What the flags of a command line say.
+/// The parsed flag values of a docker-machine command line.
 struct MachineFlags: Sendable {
   /// The values that were given, by the flag's first name.
   private(set) var given = Table<String, [String]>()
   private var standards = Table<String, String>()
 
-  /// Nothing given yet: the environment's values, where it has some, and the defaults.
+  /// Creates the initial values from the environment variables and the flags' defaults.
   init(_ flags: [MachineFlag] = [], environment: (String) -> String? = { _ in nil }) {
     for flag in flags {
       standards[flag.name] = flag.standard
@@ -87,7 +87,7 @@ struct MachineFlags: Sendable {
     }
   }
 
-  /// The flags of which a table tells what was given.
+  /// Creates flags from previously stored values.
   init(given: Table<String, [String]>) { self.given = given }
 
   mutating func set(_ flag: MachineFlag, _ value: String) {
@@ -100,7 +100,7 @@ struct MachineFlags: Sendable {
   func int(_ name: String) -> Int { Int(text(name)) ?? 0 }
 }
 
-/// A truth value as Go's `strconv.ParseBool` reads it.
+/// Parses a boolean as Go's `strconv.ParseBool` does.
 func goBool(_ text: String) -> Bool? {
   switch text {
   case "1", "t", "T", "true", "TRUE", "True": true

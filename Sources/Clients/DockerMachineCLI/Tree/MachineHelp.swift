@@ -8,7 +8,7 @@ enum MachineHelp {
   static let version = "0.16.2, build bd45ab13"
   static let helpUsage = "Shows a list of commands or help for one command"
 
-  /// What `docker-machine COMMAND --help` prints.
+  /// Returns the text of `docker-machine COMMAND --help`.
   static func text(of command: MachineCommand) -> String {
     var text = "Usage: docker-machine \(command.name)\(command.flags.isEmpty ? "" : " [OPTIONS]") [arg...]\n\n"
     text += command.usage
@@ -19,7 +19,7 @@ enum MachineHelp {
     return tabbed(text + "\n")
   }
 
-  /// What `docker-machine --help` prints. `program` is the last part of the name that it was called by.
+  /// Returns the text of `docker-machine --help`. `program` is the base name under which it was invoked.
   static func text(program: String, in host: any CLIHost) -> String {
     let options = MachineSession.flags(in: host).map { $0.helpLine + "\n  " }.joined()
     let commands = (MachineCommand.all.map { "\($0.name)\t\($0.usage)" } + ["help\t" + helpUsage])
