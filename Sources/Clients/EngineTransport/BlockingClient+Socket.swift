@@ -3,7 +3,7 @@ import OSSupport
 import SimBase
 
 extension BlockingClient {
-  /// A client of the engine at a `DOCKER_HOST` that waits by the wall clock, until ^C. Nothing is connected yet.
+  /// Creates a client for the engine at a `DOCKER_HOST`, which waits in real time until ^C. It does not connect yet.
   package convenience init(
     host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
   ) throws(EngineUnreachable) {
@@ -16,14 +16,14 @@ extension BlockingClient {
 private final class WallWaiter: Waiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
-  /// How long the client has slept since the observer last heard of it.
+  /// How long the client has slept since the observer was last notified.
   private var slept: Duration = .zero
 
   init(observer: WaitObserver?) { self.observer = observer }
 
   var date: Timestamp { WallClock.system.date() }
 
-  /// ^C ends the wait that it falls into. Later ones go on, so that a program can clean up.
+  /// Waits until `condition` holds. ^C ends only the current wait, so that the program can still clean up afterwards.
   func wait(until condition: @escaping () -> Bool) -> Bool {
     let wasInterrupted = Interrupt.isRaised
     let step = Duration.milliseconds(50)

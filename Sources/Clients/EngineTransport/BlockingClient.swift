@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// An `EngineClient` over exchanges that do not wait by themselves.
+/// A blocking `EngineClient` built on non-blocking `EngineExchange`s.
 package final class BlockingClient: EngineClient {
   package typealias Opener = (EngineRequest) throws(EngineUnreachable) -> any EngineExchange
 
@@ -35,7 +35,7 @@ private final class BlockingStream: EngineStream {
   private let exchange: any EngineExchange
   private let waiter: any Waiter
 
-  /// Waits for the head.
+  /// Waits for the response's status and headers.
   init(_ exchange: any EngineExchange, _ waiter: any Waiter) throws(EngineUnreachable) {
     _ = waiter.wait { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {

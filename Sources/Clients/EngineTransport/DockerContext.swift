@@ -5,11 +5,11 @@ import OSSupport
 /// A context of the user's docker CLI.
 package struct DockerContext {
   package let host: String
-  /// The folder of its `ca.pem`, `cert.pem` and `key.pem`, if it has any.
+  /// The directory of the context's `ca.pem`, `cert.pem` and `key.pem`, if it has one.
   package let tlsFolder: String?
   package let verifiesTLS: Bool
 
-  /// Nil where there is no such context.
+  /// Loads the named context, or returns nil if it does not exist.
   package init?(named name: String) {
     let id = SHA256.hex(name)
     let (endpoint, tls) = (
@@ -21,7 +21,7 @@ package struct DockerContext {
     )
   }
 
-  /// What `docker context use` has chosen.
+  /// The name of the context that `docker context use` selected.
   package static var currentName: String? { file("config.json")["currentContext"].string }
 
   private static var folder: String {

@@ -1,14 +1,14 @@
 import EngineTypes
 import SimBase
 
-/// Where an engine is reached.
+/// The address of a Docker engine.
 package enum EngineAddress: Sendable, Equatable {
   case unix(String)
   case tcp(host: String, port: UInt16)
   /// A program whose standard input and output are the connection, such as `docker system dial-stdio`.
   case command([String])
 
-  /// Reads a `DOCKER_HOST`: `unix:///run/x.sock`, `tcp://host:2375` or `ssh://user@host:22/path/to/socket`.
+  /// Parses a `DOCKER_HOST`: `unix:///run/x.sock`, `tcp://host:2375` or `ssh://user@host:22/path/to/socket`.
   package init(_ text: String) throws(EngineUnreachable) {
     let error = EngineUnreachable(reason: "unable to parse docker host `\(text)`")
     guard let slashes = text.firstRange(of: "://") else { throw error }
@@ -25,7 +25,7 @@ package enum EngineAddress: Sendable, Equatable {
     switch scheme {
     case "tcp", "http": self = .tcp(host: name, port: port ?? 2_375)
     case "ssh":
-      // Source: docker/cli `cli/connhelper`. The remote shell reads the words again.
+      // Source: docker/cli `cli/connhelper`. The remote shell parses the arguments again, so the path is restricted.
       let path = rest.dropFirst(authority.count)
       guard path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-".contains($0) }) else { throw error }
       let options = ["-o", "ConnectTimeout=30", "-T"] + (port.map { ["-p", String($0)] } ?? [])
@@ -37,7 +37,7 @@ package enum EngineAddress: Sendable, Equatable {
 
   var hostHeader: String { if case .tcp(let host, let port) = self { "\(host):\(port)" } else { "api.moby.localhost" } }
 
-  /// The address in the words of Go's dialer.
+  /// The address as Go's dial errors show it.
   var dialText: String {
     switch self {
     case .unix(let path): "unix \(path)"

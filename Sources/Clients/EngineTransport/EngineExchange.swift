@@ -1,14 +1,14 @@
 import EngineTypes
 import SimBase
 
-/// A request and its response, as far as that has come. No call waits.
+/// An HTTP request and the part of its response received so far. No method blocks.
 package protocol EngineExchange: AnyObject {
   var head: EngineResponse? { get }
-  /// Whether `takeBytes` has something.
+  /// Whether `takeBytes()` would return any bytes.
   var hasBytes: Bool { get }
-  /// Whether the response is whole or the connection broke; nil while more may come.
+  /// Success once the response is complete, failure if the connection broke, or nil while more may arrive.
   var end: Result<Void, EngineUnreachable>? { get }
-  /// Whether so much is still to be sent that a writer should wait.
+  /// Whether so many bytes are still unsent that a writer should wait.
   var isCongested: Bool { get }
 
   func takeBytes() -> [UInt8]
@@ -18,9 +18,9 @@ package protocol EngineExchange: AnyObject {
   func close()
 }
 
-/// How a program waits: on the wall clock, or in a cluster's time beside other programs.
+/// Blocks a program, either in real time or in a cluster's simulated time alongside other programs.
 package protocol Waiter: AnyObject {
-  /// The date that ages are reckoned from.
+  /// The current time, from which ages are computed.
   var date: Timestamp { get }
   /// Waits until a condition holds. Returns false if the program is interrupted first.
   func wait(until condition: @escaping () -> Bool) -> Bool

@@ -11,15 +11,15 @@ import TLS
   import Glibc
 #endif
 
-/// Connects to one engine, and keeps a connection between requests as the docker CLI does.
+/// Connects to one engine, and reuses a connection between requests as the docker CLI does.
 ///
-/// Its state is touched only on `loop`.
+/// Its state is accessed only on `loop`.
 package final class SocketEndpoint: @unchecked Sendable {
   let address: EngineAddress
   private let tls: TLSContext?
   private var idle: ClientConnection?
 
-  /// The thread of all clients. It blocks every signal: those are for the threads that wait for them.
+  /// The event loop shared by all clients. Its thread blocks every signal, leaving them to the threads that await them.
   static let loop: any EventLoop = {
     var (all, before) = (sigset_t(), sigset_t())
     sigfillset(&all)
@@ -28,7 +28,7 @@ package final class SocketEndpoint: @unchecked Sendable {
     return MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
   }()
 
-  /// With credentials it speaks TLS over TCP. Without `verifying` it takes any server.
+  /// Creates an endpoint. With credentials, TCP connections use TLS; without `verifying`, any server is accepted.
   package init(_ address: EngineAddress, credentials: DockerCredentials? = nil, verifying: Bool = true)
     throws(EngineUnreachable)
   {
@@ -117,7 +117,7 @@ package final class SocketEndpoint: @unchecked Sendable {
   }
 }
 
-/// Turns the end of a connection into the last words of the program that carried it, such as ssh's `Permission denied`.
+/// Turns a closed connection into an error with the helper program's last stderr line, as in ssh's `Permission denied`.
 private final class CommandErrorHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

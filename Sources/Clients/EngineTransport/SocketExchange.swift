@@ -5,7 +5,7 @@ import NIOCore
 import OSSupport
 import TLS
 
-/// An exchange over a socket. The event loop fills it, and any thread may empty it.
+/// An `EngineExchange` over a socket. The event loop buffers the response, and any thread may read it.
 final class SocketExchange: EngineExchange, @unchecked Sendable {
   private struct State {
     var head: EngineResponse?
@@ -14,13 +14,13 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     var unsent: Int = 0
   }
 
-  /// How many bytes may wait in either direction.
+  /// The number of bytes that may be buffered in each direction before backpressure applies.
   private static let window: Int = 1 << 20
 
   private let state: NIOLockedValueBox<State> = NIOLockedValueBox(State())
   private let endpoint: SocketEndpoint
   private let wakeup: BinarySemaphore
-  // Only on the loop.
+  // Accessed only on the event loop.
   private var connection: ClientConnection?
   private var retry: EngineRequest?
 
@@ -71,7 +71,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     wakeup.signal()
   }
 
-  // MARK: On the loop
+  // MARK: On the event loop
 
   private func connect(for request: EngineRequest) {
     endpoint.connect { [self] result in
@@ -108,13 +108,13 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
       _ = connection.channel.setOption(.autoRead, value: true)
       if keepingConnection { endpoint.keep(connection) } else { connection.channel.close(promise: nil) }
     }
-    // The server may have closed a kept connection meanwhile.
+    // The server may have closed the reused connection while it was idle, so the request is retried on a new one.
     if let request = retry.take(), end == nil { return connect(for: request) }
     change { $0.end = $0.end ?? result }
   }
 }
 
-/// The last handler of a connection: it passes on to the exchange that uses the connection now.
+/// The last channel handler of a connection. It forwards data and errors to the exchange currently using it.
 final class ClientConnection: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

@@ -7,12 +7,12 @@ import OSSupport
   import Glibc
 #endif
 
-/// This process's terminal, joined with a program that has one of its own, as a shell in a machine has.
+/// Connects this process's terminal to a remote program that has its own TTY, such as a shell in a machine.
 ///
-/// Keys go through as they are typed, ^C too: what they mean is for the program's terminal to say. A second thread reads
-/// them, because either side may speak at any time.
+/// Keystrokes, including ^C, are forwarded raw for the remote TTY to interpret. A second thread reads them, because
+/// either side may send at any time.
 public enum TerminalBridge {
-  /// Returns once the program has hung up, with the terminal as it was.
+  /// Relays input and output until the stream closes, then restores the terminal's settings.
   public static func join(_ stream: any EngineStream) {
     var before = termios()
     let isTerminal = tcgetattr(0, &before) == 0

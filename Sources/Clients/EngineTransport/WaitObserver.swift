@@ -1,15 +1,15 @@
 import SimBase
 
-/// Why a client makes no progress.
+/// The reason that a client is blocked.
 package enum ClientWait {
-  /// It waits for a response, or for more of one. `isPending` tells whether it still does.
+  /// The client waits for a response, or for more of one. `isPending` returns whether it is still waiting.
   case response(isPending: () -> Bool)
-  /// It sleeps, usually between two polls.
+  /// The client sleeps, usually between two polls.
   case sleep
 
-  /// How much waiting passes between two calls of an observer.
+  /// The waiting time between two calls of an observer.
   package static let reportInterval: Duration = .milliseconds(500)
 }
 
-/// Is called repeatedly, on the waiting thread, for as long as a client waits.
+/// A callback that is invoked repeatedly, on the waiting thread, for as long as a client waits.
 package typealias WaitObserver = (ClientWait) -> Void
