@@ -4,34 +4,34 @@ import Shell
 import SimBase
 import SimSockets
 
-/// A command line such as `docker`, as a program on one of the lab's own machines.
+/// Runs a blocking CLI, such as `docker`, as a simulated program on one of the lab's machines.
 ///
-/// Command lines are written for people's terminals: they ask, and wait. In the lab nobody may wait, a program is stepped. So
-/// what holds a command is all that it was told: run anew with that, it comes to where it was, and what it has done before it
-/// does not do again. It is a function of what it is told, so a copy of the world holds it like everything else. As long as
-/// nobody else has gone on with it, a thread spares it the way from the beginning (`CommandThread`).
+/// A CLI blocks on its requests, but simulated programs are stepped and must not block. So the command's state is the
+/// log of replies that it has received: run again with that log, it reaches the same point, and the actions that it
+/// already performed are skipped. The log is a value, so a copy of the world includes it. While no other copy has
+/// advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
 struct CommandProgram: NetProgram {
-  /// A command line's words, and what it runs in; its exit code.
+  /// Runs a command with its arguments and host, and returns its exit code.
   typealias Body = @Sendable ([String], any CLIHost) -> Int32
 
   private let body: Body
   private let command: ExternalCommand
   private let hasTerminal: Bool
-  /// All that it was told so far, in the order in which it asked.
-  private var told: [Told] = []
-  /// What it waits for.
+  /// The replies that the command has received so far, in the order of its requests.
+  private var replies: [Told] = []
+  /// The request that the command is blocked on.
   private var wanted: Want?
-  /// How much it has done.
+  /// The number of the command's actions that have already been posted.
   private var done = 0
-  /// What has come of streams, and was not read yet.
+  /// Bytes received on each socket that the command has not read yet.
   private var streams: [Int: Inflow] = [:]
   private var input = Inflow()
   private var isReadingInput = false
-  /// After how many answers somebody pressed ^C.
+  /// The number of replies that the command had received when ^C was pressed.
   private var interruption: Int?
-  /// When it goes on by itself.
+  /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
-  /// The command under way; others may hold it, too, and have gone on with it.
+  /// The suspended thread that runs the command. Copies of the world may share it and may have advanced it.
   private var thread: CommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping Body) {
@@ -43,10 +43,10 @@ struct CommandProgram: NetProgram {
     case .started: return advance(in: place, at: now, into: &out)
     case .due:
       guard case .time? = wanted, let due = nextDeadline, due <= now else { return }
-      told.append(.nothing)
+      replies.append(.nothing)
     case .answered(_, let response):
       switch wanted {
-      case .answer?, .head?: told.append(.response(response))
+      case .answer?, .head?: replies.append(.response(response))
       default: return
       }
     case .received(let socket, let bytes): streams[socket.number, default: Inflow()].take(bytes)
@@ -54,40 +54,41 @@ struct CommandProgram: NetProgram {
     case .input(let bytes): input.take(bytes)
     case .inputEnded: input.hasEnded = true
     case .signal:
-      interruption = interruption ?? told.count
-      // Whoever waits for more, or for time to pass, waits no longer.
+      interruption = interruption ?? replies.count
+      // A signal ends a pending read or sleep.
       switch wanted {
-      case .bytes?, .input?: told.append(.bytes(nil))
-      case .time?: told.append(.nothing)
+      case .bytes?, .input?: replies.append(.bytes(nil))
+      case .time?: replies.append(.nothing)
       default: return
       }
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
-    if case .bytes(let stream)? = wanted, told.count == answered {
+    if case .bytes(let stream)? = wanted, replies.count == answered {
       guard let more = streams[stream]?.next() else { return }
-      told.append(more)
-    } else if case .input? = wanted, told.count == answered {
+      replies.append(more)
+    } else if case .input? = wanted, replies.count == answered {
       guard let more = input.next() else { return }
-      told.append(more)
+      replies.append(more)
     }
-    if told.count > answered { advance(in: place, at: now, into: &out) }
+    if replies.count > answered { advance(in: place, at: now, into: &out) }
   }
 
-  /// How many answers it had when it began to wait.
+  /// The number of replies that the command had received when it last blocked.
   private var answered = 0
 
-  /// Lets the command go on with all that it has been told, until it ends or wants to know more.
+  /// Runs the command with all replies so far, until it exits or blocks on a new request.
   private mutating func resumed(in place: NetPlace, at now: Instant) -> ReplayingCLIHost {
     let date = Epoch.fixed.date(now)
-    // Whoever has gone on with it has told it something else.
-    if let thread, thread.host.told.count == answered {
-      (thread.host.told, thread.host.streams, thread.host.interruption) = (told, streams, interruption)
+    // The thread is reusable only if no other copy of the world has advanced it with different replies.
+    if let thread, thread.host.replies.count == answered {
+      (thread.host.replies, thread.host.streams, thread.host.interruption) = (replies, streams, interruption)
       (thread.host.place, thread.host.date) = (place, date)
       thread.goOn()
       return thread.host
     }
     let host = ReplayingCLIHost(
-      command, place, told: told, interruption: interruption, hasTerminal: hasTerminal, date: date, streams: streams)
+      command, place, replies: replies, interruption: interruption, hasTerminal: hasTerminal, date: date,
+      streams: streams)
     let (words, body) = (Array(command.arguments.dropFirst()), body)
     let fresh = CommandThread(host) { [unowned host] in body(words, host) }
     thread = fresh
@@ -99,10 +100,10 @@ struct CommandProgram: NetProgram {
     while true {
       nextDeadline = nil
       let host = resumed(in: place, at: now)
-      (told, streams) = (host.told, host.streams)
+      (replies, streams) = (host.replies, host.streams)
       for order in host.orders.dropFirst(done) { out.post(order) }
       done = max(done, host.orders.count)
-      (wanted, answered) = (host.wanted, told.count)
+      (wanted, answered) = (host.wanted, replies.count)
       switch host.wanted {
       case nil:
         thread = nil
@@ -114,12 +115,12 @@ struct CommandProgram: NetProgram {
         return
       case .bytes(let stream):
         guard let more = streams[stream]?.next() else { return }
-        told.append(more)
+        replies.append(more)
       case .input:
         if !isReadingInput { out.post(.readInput) }
         isReadingInput = true
         guard let more = input.next() else { return }
-        told.append(more)
+        replies.append(more)
       }
     }
   }
@@ -133,21 +134,21 @@ extension SocketNumber {
   }
 }
 
-/// Bytes that have come and wait to be read.
+/// A buffer of received bytes that have not been read yet.
 struct Inflow: Sendable {
   private var bytes: [UInt8] = []
   var hasEnded = false
 
   mutating func take(_ more: [UInt8]) { bytes += more }
 
-  /// What has come by now, perhaps nothing; nil at the end.
+  /// Removes and returns the buffered bytes, which may be none. Returns nil at the end of the stream.
   mutating func takeAll() -> [UInt8]? {
     if bytes.isEmpty { return hasEnded ? nil : [] }
     defer { bytes = [] }
     return bytes
   }
 
-  /// What a reader is told now; nil if he has to wait.
+  /// Returns the reply to a blocking read, or nil if the reader has to wait.
   mutating func next() -> Told? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
@@ -155,21 +156,21 @@ struct Inflow: Sendable {
   }
 }
 
-/// What a command was told when it asked for something.
+/// A recorded reply to one of a command's requests.
 enum Told: Sendable {
-  /// An engine's answer, or the head of one; nil where none answers.
+  /// An engine's response, or just its head; nil if the engine is unreachable.
   case response(EngineResponse?)
-  /// Bytes; nil at their end, and for a file that is not there.
+  /// Bytes that were read; nil at the end of a stream, or for a missing file.
   case bytes([UInt8]?)
-  /// Names in a folder; nil where there is none.
+  /// The names in a directory; nil if it does not exist.
   case names([String]?)
-  /// The date.
+  /// The current time.
   case date(Timestamp)
-  /// That the time is over.
+  /// The end of a sleep.
   case nothing
 }
 
-/// What a command waits for.
+/// A request that a command is blocked on.
 enum Want: Sendable {
   case answer(EngineRequest, Int)
   case head(EngineRequest, Int)

@@ -4,7 +4,7 @@ import Engine
 import Shell
 
 extension CommandShelf {
-  /// What machines have that are used with Docker: the command line itself.
+  /// The `docker` and `docker-compose` commands that simulated machines provide.
   public static let docker = CommandShelf { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":

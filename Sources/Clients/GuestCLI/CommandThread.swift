@@ -1,31 +1,31 @@
 import OSSupport
 
-/// A command that is under way on a thread of its own, which stands still whenever nobody has told it what it wants to know.
+/// Runs a command on its own thread, which is suspended whenever the command waits for a reply.
 ///
-/// It spares the command the way from its beginning at every step, no more: who has none begins anew. One side runs at a
-/// time, and they take turns, so that there is one order. With its last owner the command is told nothing any more, and ends.
+/// This is only an optimization: without the thread, the command is replayed from its start. The simulation and the
+/// command run strictly in turn, so the order is deterministic. On deinit the command is abandoned and runs to its end.
 final class CommandThread: @unchecked Sendable {
   let host: ReplayingCLIHost
-  private let turns: Turns
+  private let handoff: Turns
 
-  /// Starts a command; it stands still at once.
+  /// Starts the command's thread, suspended until the first `resume()`.
   init(_ host: ReplayingCLIHost, _ body: @escaping () -> Int32) {
     self.host = host
-    let turns = Turns()
-    self.turns = turns
-    host.turns = turns
+    let handoff = Turns()
+    self.handoff = handoff
+    host.handoff = handoff
     startThread { [unowned host] in
-      turns.await(.command)
+      handoff.await(.command)
       let status = body()
       host.status = status
-      turns.pass(to: .world)
+      handoff.pass(to: .world)
     }
   }
 
-  /// Lets the command go on until it has ended or wants to know something.
+  /// Runs the command until it exits or blocks on a request.
   func goOn() {
-    turns.pass(to: .command)
-    turns.await(.world)
+    handoff.pass(to: .command)
+    handoff.await(.world)
   }
 
   deinit {
@@ -35,7 +35,7 @@ final class CommandThread: @unchecked Sendable {
   }
 }
 
-/// Lets the world and a command run in turn.
+/// Hands control back and forth between the simulation and a command's thread, so that only one runs at a time.
 final class Turns: Sendable {
   enum Side {
     case world

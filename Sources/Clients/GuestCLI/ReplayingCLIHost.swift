@@ -4,25 +4,25 @@ import Shell
 import SimBase
 import SimSockets
 
-/// What a command on a lab's machine runs in: it tells it again what it was told before, and lets it stand still where nobody has
-/// told it yet. An abandoned command is answered nothing, so that it comes to an end, and what it does then does not count.
+/// The `CLIHost` of a command on a simulated machine. It replays recorded replies, and suspends the command when they
+/// run out. An abandoned command gets no replies, so that it terminates, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
-  /// All that the command has been told, what it found out by itself included.
-  var told: [Told]
-  /// What it waits for; nil while it runs, and at its end.
+  /// All replies that the command has received, including the results of non-blocking lookups.
+  var replies: [Told]
+  /// The request that the command is blocked on; nil while it runs and after it exits.
   private(set) var wanted: Want?
-  /// Its exit code, once it has ended.
+  /// The command's exit code, once it has exited.
   var status: Int32?
-  /// Whether nobody will tell it anything any more.
+  /// Whether the command will receive no further replies.
   var isAbandoned = false
-  /// Whose turn it is: the command's or the world's.
-  var turns = Turns()
-  /// What it has done, in order.
+  /// Passes control between the command's thread and the simulation.
+  var handoff = Turns()
+  /// The actions that the command has performed, in order.
   private(set) var orders: [NetOrder] = []
 
-  /// What has come of streams, and was not read yet.
+  /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: Inflow]
-  /// What it finds around it, the date, and after how many answers somebody pressed ^C.
+  /// The command's view of its machine, the current time, and the number of replies received before ^C was pressed.
   var place: NetPlace
   var date: Timestamp
   var interruption: Int?
@@ -33,38 +33,38 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ place: NetPlace, told: [Told], interruption: Int?, hasTerminal: Bool,
+    _ command: ExternalCommand, _ place: NetPlace, replies: [Told], interruption: Int?, hasTerminal: Bool,
     date: Timestamp, streams: [Int: Inflow]
   ) {
     self.streams = streams
-    (self.command, self.place, self.told, self.interruption) = (command, place, told, interruption)
+    (self.command, self.place, self.replies, self.interruption) = (command, place, replies, interruption)
     (self.hasTerminal, self.date) = (hasTerminal, date)
   }
 
-  // MARK: Told
+  // MARK: Replies
 
-  /// What the command is told at this point, perhaps after a while; nil where nobody will ever tell it.
+  /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
   fileprivate func hear(_ want: @autoclosure () -> Want) -> Told? {
-    while heard == told.count && !isAbandoned {
+    while heard == replies.count && !isAbandoned {
       wanted = want()
-      turns.pass(to: .world)
-      turns.await(.command)
+      handoff.pass(to: .world)
+      handoff.await(.command)
       wanted = nil
     }
     if isAbandoned { return nil }
     heard += 1
-    return told[heard - 1]
+    return replies[heard - 1]
   }
 
-  /// What the command finds out without waiting: it stays as it was when it was first looked at.
+  /// Returns the result of a non-blocking lookup. The first result is recorded, so that replays see the same value.
   fileprivate func look(_ find: () -> Told) -> Told? {
     if isAbandoned { return nil }
-    if heard == told.count { told.append(find()) }
+    if heard == replies.count { replies.append(find()) }
     heard += 1
-    return told[heard - 1]
+    return replies[heard - 1]
   }
 
-  /// The bytes of a stream that are there by now.
+  /// Returns the bytes received on a socket so far, without blocking.
   fileprivate func arrived(on socket: Int) -> [UInt8]? {
     let found = look { .bytes(streams[socket, default: Inflow()].takeAll()) }
     if case .bytes(let bytes)? = found { return bytes }
@@ -99,7 +99,10 @@ final class ReplayingCLIHost: CLIHost {
 
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { order(.save(path: absolute(path), bytes)) }
   func makeFolder(_ path: String) throws(FileTrouble) {}
-  func mode(_ path: String) -> UInt16? { isFolder(path) ? 0o755 : fileExists(path) ? 0o644 : nil }
+  func mode(_ path: String) -> UInt16? {
+    if isFolder(path) { return 0o755 }
+    return fileExists(path) ? 0o644 : nil
+  }
   func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {}
 
   func fileExists(_ path: String) -> Bool {
@@ -119,7 +122,7 @@ final class ReplayingCLIHost: CLIHost {
 
   func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
-      throw EngineUnreachable(reason: "dial tcp: only the machine's own Docker can be asked from here, not \(host)")
+      throw EngineUnreachable(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
     }
     return ReplayingClient(self)
   }
@@ -127,7 +130,7 @@ final class ReplayingCLIHost: CLIHost {
   fileprivate var now: Timestamp { if case .date(let date)? = look({ .date(date) }) { date } else { date } }
 }
 
-/// The machine's own Docker, as such a command asks it.
+/// The client through which a replayed command reaches its own machine's Docker engine.
 private final class ReplayingClient: EngineClient {
   private let host: ReplayingCLIHost
   private static let silence = "dial unix /var/run/docker.sock: connect: no such file or directory"
