@@ -5,11 +5,12 @@ import Workloads
 
 // API version compatibility: migrates the fields that older clients send, and rejects those that newer versions forbid.
 //
-// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`, `handleVolumeDriverBC`,
-// `handleMACAddressBC`, `handleSysctlBC`, `epConfigForNetMode`).
+// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`,
+// `handleVolumeDriverBC`, `handleMACAddressBC`, `handleSysctlBC`, `epConfigForNetMode`).
 
 extension ContainerCreation {
-  /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before 1.48).
+  /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
+  /// 1.48).
   mutating func takeNetworksOfEarlierVersions(_ version: APIVersion) throws(DecodingFault) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
@@ -101,7 +102,8 @@ extension ContainerCreation {
 }
 
 extension HostConfig {
-  /// Returns the warning that the container-wide volume driver is ignored for volumes given with `--mount`, if it applies.
+  /// Returns the warning that the container-wide volume driver is ignored for volumes given with `--mount`, if it
+  /// applies.
   func warningOfVolumeDriver(for version: APIVersion) -> String? {
     let isIgnored = (mounts ?? []).contains { $0.kind == .volume && $0.driver.isEmpty }
     guard !volumeDriver.isEmpty, version >= APIVersion("1.48"), isIgnored else { return nil }

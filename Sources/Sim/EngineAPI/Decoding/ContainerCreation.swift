@@ -54,7 +54,8 @@ struct ContainerCreation {
 extension JSONFields {
   /// Returns warnings for the block I/O weights that the container's resources request.
   ///
-  /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O weights.
+  /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O
+  /// weights.
   func warningsOfWeights() throws(DecodingFault) -> [String] {
     let remedy = "or the cgroup is not mounted."
     var warnings: [String] = []

@@ -98,7 +98,8 @@ public struct LogOptions: Sendable, Equatable {
   }
 }
 
-/// Parses times in queries. They arrive as seconds of simulated time: the server has already converted the client's dates.
+/// Parses times in queries. They arrive as seconds of simulated time: the server has already converted the client's
+/// dates.
 enum VirtualTime {
   /// Parses a time parameter; nil if it is empty or `0`.
   static func instant(_ text: String) throws(APIError) -> Instant? {

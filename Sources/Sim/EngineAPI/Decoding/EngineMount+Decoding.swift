@@ -48,7 +48,8 @@ extension EngineMount {
     return isInside ? nil : "subpath must be a relative path within the volume"
   }
 
-  /// Checks that the fields suit the mount type: only that type's options, a target, and a source if the type needs one.
+  /// Checks that the fields suit the mount type: only that type's options, a target, and a source if the type needs
+  /// one.
   ///
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).

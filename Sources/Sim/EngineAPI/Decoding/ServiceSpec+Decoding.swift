@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 
 extension ServiceSpec {
-  /// Decodes a service spec with Docker's normalisation: an absent field stays absent if inspect output would reveal the
-  /// difference, and otherwise gets its default. Networks keep the names that the client gave.
+  /// Decodes a service spec with Docker's normalisation: an absent field stays absent if inspect output would reveal
+  /// the difference, and otherwise gets its default. Networks keep the names that the client gave.
   ///
   /// **Differs from Docker:** plugin services do not exist.
   ///

@@ -4,8 +4,8 @@ import SwarmModel
 
 /// The `filters` of a list: names with values, in either of the two encodings that clients use.
 ///
-/// Go clients send a map of maps, `{"label":{"a=b":true}}`, in which even a false entry counts; others send a map of lists,
-/// `{"label":["a=b"]}`. Values of a name are alternatives and come in order of their text.
+/// Go clients send a map of maps, `{"label":{"a=b":true}}`, in which even a false entry counts; others send a map of
+/// lists, `{"label":["a=b"]}`. Values of a name are alternatives and come in order of their text.
 ///
 /// Source: moby/moby `daemon/internal/filters/parse.go`.
 public struct FilterArguments: Sendable, Equatable {

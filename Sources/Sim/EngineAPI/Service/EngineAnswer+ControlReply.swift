@@ -37,7 +37,7 @@ extension EngineAnswer {
       return .json { writer in writer.object { $0.warnings(warnings) } }
     case (.object, _): return .json { $0.reply(reply) }
     case (.created, _), (.networkCreated, _), (.serviceCreated, _), (.serviceUpdated, _):
-      preconditionFailure("\(reply) is no answer of shape \(shape)")
+      preconditionFailure("\(reply) cannot be encoded as \(shape)")
     }
   }
 }

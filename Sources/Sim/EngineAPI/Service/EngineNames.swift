@@ -1,7 +1,7 @@
 import Engine
 
-// The engine and swarm modules both define container specs, network specs and mounts. This module imports both, and uses
-// these aliases for the engine's types.
+// The engine and swarm modules both define container specs, network specs and mounts. This module imports both, and
+// uses these aliases for the engine's types.
 
 typealias EngineContainerSpec = ContainerSpec
 typealias EngineNetworkSpec = NetworkSpec

@@ -6,7 +6,8 @@ import SwarmNode
 
 /// A node's network interfaces: `eth0` and loopback on a simulated machine, or the host's own for a hosted `dockerd`.
 ///
-/// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`, `resolveDataPathAddr`).
+/// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`,
+/// `resolveDataPathAddr`).
 struct NodeInterfaces {
   private let interfaces: Table<String, String>
   private let defaultAdvertised: String

@@ -4,7 +4,8 @@ import SimBase
 import Workloads
 
 extension JSONWriter {
-  /// Writes `HostConfig`. Source: moby/moby `api/types/container/hostconfig.go`; the nulls match measured Docker output.
+  /// Writes `HostConfig`. Source: moby/moby `api/types/container/hostconfig.go`; the nulls match measured Docker
+  /// output.
   mutating func hostConfig(_ host: HostConfig, links: [String]) {
     orNull("Binds", host.binds)
     field("ContainerIDFile", host.notes.idFile)

@@ -70,7 +70,8 @@ extension JSONWriter {
     unlessEmpty("Ports", spec.ports) { $0.port($1) }
   }
 
-  /// Writes a service's endpoint. A service that needs no addresses shows an empty endpoint spec, whatever it requested.
+  /// Writes a service's endpoint. A service that needs no addresses shows an empty endpoint spec, whatever it
+  /// requested.
   private mutating func endpoint(_ endpoint: Endpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.endpointSpec(spec) }

@@ -9,7 +9,8 @@ import SwarmStore
 package enum StoreSpecs {
   /// Returns one JSON object for each node, service, network, volume, config and secret, and for the swarm itself.
   ///
-  /// Each has `kind`, `id`, `name` and `fields`. The data of a config or a secret is left out, and `digest` has its SHA-256.
+  /// Each has `kind`, `id`, `name` and `fields`. The data of a config or a secret is left out, and `digest` has its
+  /// SHA-256.
   package static func objects(in store: Store) -> [JSON] {
     var objects: [JSON] = []
     func add(_ kind: String, _ id: some CustomStringConvertible, _ name: String, _ fields: JSON, data: [UInt8]? = nil) {

@@ -48,8 +48,8 @@ extension JSONFields {
 }
 
 extension ContainerCreation {
-  /// Rejects settings that name a missing container, an unknown driver or an invalid security option. Nothing is checked
-  /// if the image is missing, because that error is reported first.
+  /// Rejects settings that name a missing container, an unknown driver or an invalid security option. Nothing is
+  /// checked if the image is missing, because that error is reported first.
   ///
   /// Source: moby/moby `daemon/create.go` (`generateSecurityOpt`), `daemon/daemon_unix.go` (`parseSecurityOpt`),
   /// `daemon/logger/factory.go` (`ValidateLogOpts`), `daemon/graphdriver/overlay2/overlay.go` (`CreateReadWrite`).

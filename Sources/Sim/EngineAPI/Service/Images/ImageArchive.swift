@@ -17,7 +17,8 @@ struct ImageArchive {
     var document: [UInt8]
     var names: [ImageReference]
 
-    /// The path of the image config. Clients derive the image ID from it, and a pulled image's ID is not its config's digest.
+    /// The path of the image config. Clients derive the image ID from it, and a pulled image's ID is not its config's
+    /// digest.
     var documentPath: String { image.isOwn ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 

@@ -31,7 +31,8 @@ extension NetworkView {
     labels = record.labels
   }
 
-  /// Creates the view of a network with its endpoints on a node: containers, and the ingress and load balancer sandboxes.
+  /// Creates the view of a network with its endpoints on a node: containers, and the ingress and load balancer
+  /// sandboxes.
   init(_ record: NetworkRecord, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0

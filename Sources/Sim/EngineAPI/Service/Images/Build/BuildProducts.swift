@@ -2,8 +2,8 @@ import Engine
 import Shell
 import SimBase
 
-/// Placeholders for files that a build stage's compilers would have produced. Compilers do nothing in the simulation, but
-/// later stages copy their output. The same applies to unmodelled programs in a published image such as `composer`.
+/// Placeholders for files that a build stage's compilers would have produced. Compilers do nothing in the simulation,
+/// but later stages copy their output. The same applies to unmodelled programs in a published image such as `composer`.
 struct BuildProducts {
   /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool

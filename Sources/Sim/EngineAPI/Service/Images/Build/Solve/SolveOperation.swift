@@ -55,7 +55,7 @@ struct SolveOperation: EngineOperation {
 
   init(_ body: [UInt8]) throws(APIError) {
     guard let order = BuildOrder(body) else {
-      throw APIError(.invalidParameter, "the body is no order for a build: clients build by POST /build or /grpc")
+      throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
     do throws(SolveFault) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
     self.order = order
