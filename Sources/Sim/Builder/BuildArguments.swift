@@ -1,25 +1,25 @@
 import SimBase
 
-/// The variables of a build: what its client gives, which of them have been declared, and with what defaults.
+/// The `ARG` variables of a build: the values that the client gives, which are declared, and their defaults.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/buildargs.go`.
 public struct BuildArguments: Sendable {
   private let given: Table<String, String>
-  /// Declared before the first stage.
+  /// The arguments declared before the first stage, with their defaults.
   private var global = Table<String, String?>()
-  /// Declared in this stage.
+  /// The arguments declared in the current stage, with their defaults.
   private var local = Table<String, String?>()
-  /// Asked for somewhere.
+  /// The names declared anywhere in the Dockerfile so far.
   private var used: Set<String> = []
 
-  /// What a client gives.
+  /// Creates the arguments from the client's `--build-arg` values.
   public init(_ given: Table<String, String>) { self.given = given }
 
-  /// Variables that need no declaration: how to reach the outside.
+  /// The proxy variables, which need no `ARG` declaration.
   private static let predeclared: Set<String> = Set(
     ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", "ALL_PROXY"].flatMap { [$0, $0.lowercased()] })
 
-  /// A stage begins: what the one before has declared is forgotten.
+  /// Starts a new stage, discarding the previous stage's declarations.
   public mutating func beginStage() { local = [:] }
 
   /// Declares a variable, with a default if it has one.
@@ -28,10 +28,10 @@ public struct BuildArguments: Sendable {
     if isGlobal { global[name] = .some(value) } else { local[name] = .some(value ?? global[name] ?? nil) }
   }
 
-  /// The values of what was declared before the first stage.
+  /// The values of the arguments declared before the first stage.
   public var globals: [Instruction.Pair] { pairs(global) }
 
-  /// The values of what this stage may use.
+  /// The values of the arguments that the current stage can use.
   public var locals: [Instruction.Pair] {
     var table = local
     for (name, _) in given where BuildArguments.predeclared.contains(name) && table[name] == nil {
@@ -40,12 +40,12 @@ public struct BuildArguments: Sendable {
     return pairs(table)
   }
 
-  /// Those of a list that make a difference to a build's result: what leads to the outside does not by itself.
+  /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
   public func counted(_ pairs: [Instruction.Pair]) -> [Instruction.Pair] {
     pairs.filter { !BuildArguments.predeclared.contains($0.name) || used.contains($0.name) }
   }
 
-  /// What was given and never declared, by name.
+  /// The names of the arguments that the client gave but the Dockerfile never declared.
   public var unused: [String] {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }

@@ -1,37 +1,37 @@
 import SimBase
 
-/// What a build does in which order: its Dockerfile's instructions by stages, down to the one that is wanted.
+/// The ordered steps of a classic build: the Dockerfile's instructions, up to the end of the target stage.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/builder.go` (`build`); moby/buildkit
 /// `frontend/dockerfile/instructions/parse.go` (`Parse`).
 public struct BuildPlan: Sendable {
-  /// One step.
+  /// One step of the build.
   public struct Step: Sendable, Hashable {
-    /// What is asked for.
+    /// The instruction to execute.
     public var instruction: Instruction
-    /// How it is announced.
+    /// The step's text in the build output.
     public var text: String
-    /// Whether its words are meant as they stand.
+    /// Whether the instruction's arguments are used without variable expansion.
     public var isLiteral = false
 
-    /// A step.
+    /// Creates a step.
     public init(instruction: Instruction, text: String, isLiteral: Bool = false) {
       (self.instruction, self.text, self.isLiteral) = (instruction, text, isLiteral)
     }
   }
 
-  /// All steps.
+  /// The steps, in order.
   public private(set) var steps: [Step]
-  /// Warnings about the file's form.
+  /// Warnings about the Dockerfile's syntax.
   public let warnings: [String]
 
-  /// Why a file is no plan.
+  /// A Dockerfile that cannot be turned into a build plan.
   public struct Fault: Error, Hashable, Sendable {
-    /// The sentence about it.
+    /// The error message.
     public var sentence: String
   }
 
-  /// The plan of a file; `labels` are given to the last stage.
+  /// Parses a Dockerfile into a plan. `labels` are added to the last stage.
   public init(
     _ text: String, named file: String, target: String, labels: [(key: String, value: String)]
   ) throws(Fault) {
@@ -40,10 +40,10 @@ public struct BuildPlan: Sendable {
     do throws(DockerfileFault) { dockerfile = try Dockerfile(text) } catch {
       throw Fault(sentence: error.sentence(of: file))
     }
-    // Only a frontend that BuildKit fetches knows this flag.
+    // Only an external frontend that BuildKit downloads supports this flag.
     if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
-      let fault = DockerfileFault("unknown flag: --parents", line: dockerfile.lines[place].number)
-      throw Fault(sentence: fault.sentence(of: file))
+      let parseError = DockerfileFault("unknown flag: --parents", line: dockerfile.lines[place].number)
+      throw Fault(sentence: parseError.sentence(of: file))
     }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
@@ -66,9 +66,9 @@ public struct BuildPlan: Sendable {
 }
 
 extension BuildPlan.Step {
-  /// Whether it begins a stage.
+  /// Whether this step is a `FROM`, which begins a stage.
   public var isStage: Bool { if case .from = instruction.kind { true } else { false } }
   fileprivate var isArgument: Bool { if case .arg = instruction.kind { true } else { false } }
-  /// The name of the stage that it begins.
+  /// The name of the stage that this step begins, if any.
   public var stage: String? { if case .from(_, let stage, _) = instruction.kind { stage } else { nil } }
 }

@@ -1,44 +1,44 @@
 import EngineTypes
 import SimBase
 
-/// A Dockerfile: its instructions with the lines that they stand on, and what is to be said about its form.
+/// A parsed Dockerfile: its instructions, their line numbers, and syntax warnings.
 ///
-/// Lines end as Unix or Windows ends them, and a byte-order mark before the first one counts for nothing.
+/// Unix and Windows line endings are accepted, and a leading byte-order mark is ignored.
 ///
-/// **Differs from Docker:** a file in UTF-16 is refused as such; Docker complains of an instruction that it cannot show.
-/// Letters of Latin-1 stay what they are; Docker loses them on their way into JSON.
+/// **Differs from Docker:** a UTF-16 file is rejected with a clear message; Docker reports an unprintable instruction.
+/// Latin-1 characters are preserved; Docker loses them when it encodes JSON.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go`.
 public struct Dockerfile: Sendable {
   /// One instruction as it is written.
   public struct Line: Sendable, Hashable {
-    /// The number of its first line.
+    /// The number of the instruction's first line.
     public var number: Int
-    /// The number of its last line, or that of its here-documents.
+    /// The number of the instruction's last line, including its here-documents.
     public var lastNumber: Int
-    /// All of its lines as one.
+    /// The instruction's text, with continuation lines joined.
     public var text: String
   }
 
   /// The instructions as written.
   public private(set) var lines: [Line] = []
-  /// What they say.
+  /// The parsed instructions, in the same order as `lines`.
   public private(set) var instructions: [Instruction] = []
-  /// The frontend that it asks for with `# syntax=`.
+  /// The frontend requested with `# syntax=`.
   private(set) var syntax: String?
-  /// Warnings about their form.
+  /// Warnings about the file's syntax.
   public private(set) var warnings: [String] = []
 
-  /// Docker's reader of lines holds no more.
+  /// The buffer size of Docker's line scanner; a line must be shorter than this.
   private static let lineLimit = 65_536
 
-  /// The text of a file's bytes. UTF-16 is left as it is, to be refused: no real engine would build it.
+  /// Decodes a Dockerfile's bytes. UTF-16 is not converted, so that it is rejected, as a real engine would reject it.
   public static func text(of bytes: [UInt8]) -> String {
     let saved = SavedText(bytes)
     return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)
   }
 
-  /// Reads a file.
+  /// Parses a Dockerfile.
   public init(_ text: String) throws(DockerfileFault) {
     if text.utf8.contains(0) {
       throw DockerfileFault("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
@@ -53,7 +53,7 @@ public struct Dockerfile: Sendable {
     }
   }
 
-  /// Finds the instructions. Their words are told apart in the whole file before any of them is looked at.
+  /// Splits the file into tokenised instructions. The whole file is tokenised before any instruction is validated.
   private mutating func read(
     _ text: String, _ directives: inout DockerfileDirectives
   ) throws(DockerfileFault) -> [InstructionWords] {
@@ -72,9 +72,9 @@ public struct Dockerfile: Sendable {
       let bare = String(first.drop(while: \.isWhitespace))
       try directives.read(bare)
       if bare.isEmpty || bare.hasPrefix("#") { continue }
-      var (whole, goesOn) = directives.continued(bare)
+      var (whole, isContinued) = directives.continued(bare)
       var hasEmptyContinuation = false
-      while goesOn, let line = next() {
+      while isContinued, let line = next() {
         let bare = line.drop(while: \.isWhitespace)
         if bare.hasPrefix("#") { continue }
         if bare.isEmpty {
@@ -83,7 +83,7 @@ public struct Dockerfile: Sendable {
         }
         let more = directives.continued(line)
         whole += more.text
-        goesOn = more.goesOn
+        isContinued = more.isContinued
       }
       whole = whole.trimmed()
       if hasEmptyContinuation { warnings.append("[WARNING]: Empty continuation line found in: \(whole)\n") }

@@ -1,17 +1,17 @@
 import SimBase
 
-/// What stands in a Dockerfile's first lines for its reader: `# escape=`, `# syntax=`, `# check=`.
+/// The parser directives in a Dockerfile's first lines: `# escape=`, `# syntax=`, `# check=`.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/directives.go`, `parser.go` (`setEscapeToken`).
 struct DockerfileDirectives {
-  /// What takes the sense from the character after it, and ends a line that goes on in the next.
+  /// The escape character, which also marks a line continuation.
   private(set) var escape: Character = "\\"
-  /// The image that is to read the file.
+  /// The frontend image named by `# syntax=`.
   private(set) var syntax: String?
   private var seen: Set<String> = []
   private var isOver = false
 
-  /// Reads a line without blanks before it. The first one that is no directive ends them.
+  /// Reads one line, given without leading whitespace. The first line that is not a directive ends the directives.
   mutating func read(_ line: String) throws(DockerfileFault) {
     if isOver { return }
     guard let (name, value) = DockerfileDirectives.parse(line), ["syntax", "check", "escape"].contains(name) else {
@@ -37,8 +37,8 @@ struct DockerfileDirectives {
     return isName && !value.isEmpty ? (name, value) : nil
   }
 
-  /// A line, and whether the next one belongs to it. Two escapes at its end are an escape that is meant.
-  func continued(_ line: String) -> (text: String, goesOn: Bool) {
+  /// Strips a line continuation and reports whether there was one. Two trailing escapes are a literal escape.
+  func continued(_ line: String) -> (text: String, isContinued: Bool) {
     var end = line[...]
     while end.last == " " || end.last == "\t" { end.removeLast() }
     guard end.last == escape, end.dropLast().last != escape else { return (line, false) }

@@ -3,41 +3,41 @@ import Crypto
 import Shell
 import SimBase
 
-/// `COPY` and `ADD`: files of a build's context, or of another image, put into an image's tree.
+/// Implements `COPY` and `ADD`: copies files from a build context or another image into an image's file tree.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/copy.go`.
 public struct FileCopy: Sendable {
-  /// Why nothing is copied.
+  /// A failed `COPY` or `ADD` in the classic builder.
   public struct Fault: Error, Hashable, Sendable {
-    /// The sentence about it.
+    /// The error message.
     public var sentence: String
 
     init(_ sentence: String) { self.sentence = sentence }
   }
 
-  /// Where the files are.
+  /// The file tree to copy from.
   public var source: FileTree
-  /// Whether they are the context's, where a `.dockerignore` may have left some out.
+  /// Whether the source is the build context, from which `.dockerignore` may have excluded files.
   public var isFromContext: Bool
-  /// Whether archives are unpacked.
+  /// Whether this is an `ADD`, which unpacks archives.
   public var isAddition: Bool
-  /// Whose they become; nil for the superuser's.
+  /// The owner of the copied files; nil for root.
   public var owner: UserIdentity?
-  /// Whether they stay whose they are where no owner is named.
+  /// Whether files keep their original owners when `owner` is nil.
   public var keepsOwners = false
-  /// What becomes of their permissions, as `chmod` takes it.
+  /// The permissions of the copied files, in `chmod` syntax.
   public var mode: String?
-  /// What is left out.
+  /// The patterns of the files to skip.
   public var excluded = IgnoreFile("")
 
-  /// A copy out of a tree.
+  /// Creates a copy operation that reads from `source`.
   public init(from source: FileTree, isFromContext: Bool, isAddition: Bool, owner: UserIdentity?) {
     (self.source, self.isFromContext, self.isAddition, self.owner) = (source, isFromContext, isAddition, owner)
   }
 
   private var name: String { isAddition ? "ADD" : "COPY" }
 
-  /// Puts what the patterns name at a target; a digest of it comes back, for a build's cache: `file:…`, `dir:…`.
+  /// Copies the files that match `patterns` to `target`. Returns a digest for the build cache: `file:…`, `dir:…`.
   public func copy(
     _ patterns: [String], to target: String, in directory: String, into tree: inout FileTree, at now: Instant
   ) throws(Fault) -> String {
@@ -66,7 +66,7 @@ public struct FileCopy: Sendable {
     return digests.count == 1 ? digests[0] : "multi:" + SHA256.hex(digests.joined(separator: ","))
   }
 
-  /// Puts one path at an absolute target, in BuildKit's words if that fails; a digest of it comes back.
+  /// Copies one path to an absolute target, with BuildKit's error messages. Returns a digest of the copied content.
   public func copy(
     _ path: String, to target: String, into tree: inout FileTree, at now: Instant
   ) throws(SolveFault) -> String {
@@ -86,7 +86,7 @@ public struct FileCopy: Sendable {
     return digest(of: path)
   }
 
-  /// The paths that a pattern matches; a plain path stands for itself, whether it is there or not.
+  /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
   public func matches(of pattern: String) -> [String] {
     let path = FileTree.normal("/" + pattern)
     return PathPattern.isPattern(pattern) ? source.everything.filter(PathPattern(path).matches) : [path]
@@ -111,7 +111,7 @@ public struct FileCopy: Sendable {
     return paths
   }
 
-  /// Whether a path climbs above where it begins.
+  /// Returns whether a relative path escapes its base directory through `..`.
   public static func leadsOut(_ path: String) -> Bool {
     var depth = 0
     for part in path.split(separator: "/") where part != "." {
@@ -129,7 +129,7 @@ public struct FileCopy: Sendable {
     guard let entry = source.linkEntry(real) else { return }
     switch entry.content {
     case .directory:
-      // Its content is copied, not itself.
+      // The directory's contents are copied, not the directory itself.
       if !tree.isDirectory(place) { try make(place, &tree, now) }
       for below in source.everything where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
@@ -155,13 +155,13 @@ public struct FileCopy: Sendable {
     }
   }
 
-  /// A local archive that an addition unpacks.
+  /// Returns the archive at a source path, if this is an `ADD` that should unpack it.
   private func archive(at path: String) throws(TarArchive.ReadError) -> TarArchive? {
     guard isAddition, let bytes = try? source.read(path), try TarArchive.isArchive(bytes) else { return nil }
     return try TarArchive.unpack(bytes).archive
   }
 
-  /// A directory and those above it; the new ones belong to the copy's owner.
+  /// Creates a directory and its parents. New directories belong to the copy's owner.
   private func make(_ path: String, _ tree: inout FileTree, _ now: Instant) throws(FileError) {
     var above = ""
     for part in path.split(separator: "/") {
@@ -199,7 +199,7 @@ public struct FileCopy: Sendable {
     try tree.setOwner(path, user: UInt32(clamping: user), group: UInt32(clamping: group))
   }
 
-  /// A digest of a path's content: not of its dates, which copying a context changes.
+  /// Returns a digest of a path's content. Timestamps are excluded, because copying a context changes them.
   private func digest(of path: String) -> String {
     let real = source.realPath(path) ?? path
     let isDirectory = source.isDirectory(real)
@@ -222,7 +222,7 @@ public struct FileCopy: Sendable {
 }
 
 extension FileTree {
-  /// All paths but the root's, in order.
+  /// All paths in the tree except the root, depth first.
   fileprivate var everything: [String] {
     var found: [String] = []
     func walk(_ directory: String) {
@@ -238,7 +238,7 @@ extension FileTree {
 }
 
 extension FileEntry {
-  /// An entry of an archive that is being unpacked into a tree.
+  /// Creates a file entry from an item of an archive that is being unpacked into `tree`.
   fileprivate init(_ item: TarArchive.Item, under root: String, in tree: FileTree) throws(FileError) {
     let content: Content =
       switch item.kind {

@@ -1,21 +1,21 @@
 import SimBase
 
-/// Lines that belong to an instruction: `RUN <<EOF` and all up to `EOF`.
+/// A here-document of an instruction: the lines from `RUN <<EOF` up to `EOF`.
 ///
-/// The classic builder reads over them; BuildKit makes scripts and files of them.
+/// The classic builder skips here-documents; BuildKit turns them into scripts and files.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go` (`heredocsFromLine`, `heredocFromMatch`).
 public struct HereDocument: Sendable, Hashable {
-  /// The word that ends it.
+  /// The delimiter that ends the document.
   public let name: String
-  /// Its lines.
+  /// The document's lines.
   private(set) var content = ""
-  /// Whether its name stands in quotes, which keep variables from being expanded.
+  /// Whether the delimiter is quoted, which disables variable expansion.
   let isLiteral: Bool
-  /// Whether tabs before a line count for nothing: `<<-EOF`.
+  /// Whether leading tabs are stripped, as with `<<-EOF`.
   private let isIndented: Bool
 
-  /// The document that a word announces; nil if it is another word.
+  /// Parses a here-document marker such as `<<EOF`; nil for any other word.
   init?(_ word: String) {
     var rest = word.drop { $0.isASCII && $0.isNumber }
     guard rest.hasPrefix("<<") else { return nil }
@@ -30,7 +30,7 @@ public struct HereDocument: Sendable, Hashable {
     isLiteral = name != words[0]
   }
 
-  /// Takes the next line; whether more will follow.
+  /// Appends the next line. Returns false if the line is the delimiter, which ends the document.
   mutating func take(_ line: String) -> Bool {
     let line = line.drop { isIndented && $0 == "\t" }
     if line != name { content += line + "\n" }
@@ -39,7 +39,7 @@ public struct HereDocument: Sendable, Hashable {
 }
 
 extension InstructionWords {
-  /// The documents that the instruction announces, in their order.
+  /// The here-documents that the instruction opens, in order.
   var announcedDocuments: [HereDocument] {
     if name == "ONBUILD" { return (try? InstructionWords(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }

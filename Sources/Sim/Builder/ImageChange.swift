@@ -2,34 +2,34 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// What an instruction does to the settings of an image; files are not its concern.
+/// Applies Dockerfile instructions to an image's config. It does not change files.
 ///
-/// Builds make such changes one by one, commits and imports all at once.
+/// A build applies instructions one at a time; a commit or import applies them all at once.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/dispatchers.go`.
 public struct ImageChange: Sendable {
-  /// Why an instruction cannot be carried out.
+  /// An instruction that cannot be applied to the config.
   public struct Fault: Error, Hashable, Sendable {
-    /// The sentence about it.
+    /// The error message.
     public var sentence: String
   }
 
-  /// The settings.
+  /// The image config so far.
   public var config: ImageConfig
   /// The author, once one has been named.
   public var author = ""
-  /// Whether a command has been given since the image below: an entrypoint then leaves it.
+  /// Whether `CMD` has been set since the base image. If so, `ENTRYPOINT` does not clear it.
   public var hasCommand = false
-  /// The build's own variables that have been declared, with their values.
+  /// The declared build arguments, with their values.
   public var arguments: [Instruction.Pair] = []
 
-  /// Changes of these settings.
+  /// Creates an editor that starts from `config`.
   public init(_ config: ImageConfig) { self.config = config }
 
-  /// What takes command lines apart.
+  /// The shell that runs shell-form commands.
   public var shell: [String] { config.shell ?? ["/bin/sh", "-c"] }
 
-  /// The variables that words are expanded with: the image's count before the build's.
+  /// The variables used for expansion. The image's environment overrides build arguments.
   public var variables: Table<String, String> {
     var table = Table<String, String>()
     for pair in arguments { if let value = pair.value { table[pair.name] = value } }
@@ -40,8 +40,8 @@ public struct ImageChange: Sendable {
     return table
   }
 
-  /// Makes the change that an instruction asks for; what the history says of it comes back, nil where it changes
-  /// files or begins a stage.
+  /// Applies an instruction to the config and returns its history text. Returns nil for `FROM`, `RUN`, `COPY`, `ADD`
+  /// and `ARG`, which are handled elsewhere.
   public mutating func make(_ instruction: Instruction) throws(Fault) -> String? {
     do throws(WordExpansion.Fault) {
       switch instruction.kind {
@@ -70,7 +70,7 @@ public struct ImageChange: Sendable {
         return "CMD \(quoted(config.command ?? []))"
       case .entrypoint(let command):
         config.entrypoint = command.map { words(of: $0) } ?? []
-        // The image's own command belonged to the entrypoint that it had.
+        // The base image's command was meant for its own entrypoint, so it is cleared.
         if !hasCommand { config.command = nil }
         return "ENTRYPOINT \(quoted(config.entrypoint ?? []))"
       case .healthcheck(let check): return health(check)
@@ -89,18 +89,18 @@ public struct ImageChange: Sendable {
     }
   }
 
-  /// The words that a command is run with.
+  /// Returns the argument list that runs a command, with the shell prepended for the shell form.
   public func words(of command: Instruction.Command) -> [String] {
     command.isForShell ? shell + [command.words.joined(separator: " ")] : command.words
   }
 
-  /// A path seen from the working directory.
+  /// Resolves a path against the working directory.
   public func directory(_ path: String) -> String {
     if path.hasPrefix("/") { return ImageChange.clean(path) }
     return ImageChange.clean((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
   }
 
-  /// A path without doubled slashes, `.` and `..`.
+  /// Normalises a path by removing repeated slashes, `.` and `..`.
   static func clean(_ path: String) -> String {
     var parts: [Substring] = []
     for part in path.split(separator: "/") where part != "." {
@@ -109,25 +109,25 @@ public struct ImageChange: Sendable {
     return "/" + parts.joined(separator: "/")
   }
 
-  /// Gives labels as they stand: those that a client names beside the file.
+  /// Applies a `LABEL` instruction without variable expansion, for labels that the client passes with `--label`.
   public mutating func makeLiterally(_ instruction: Instruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
     return "LABEL " + list(pairs.map { label($0.name, $0.value ?? "") })
   }
 
-  /// A word with its variables.
+  /// Expands the variables in a word of an instruction.
   public func expansion(of word: String, _ instruction: Instruction) throws(Fault) -> String {
     do throws(WordExpansion.Fault) { return try text(word, instruction) } catch {
       throw Fault(sentence: error.sentence)
     }
   }
 
-  /// A word with its variables.
+  /// Expands the variables in a word, throwing the underlying expansion error.
   func text(_ word: String, _ instruction: Instruction) throws(WordExpansion.Fault) -> String {
     try WordExpansion.text(word, variables, escape: instruction.escape)
   }
 
-  /// Words with their variables.
+  /// Expands the variables in each of several words.
   func texts(_ words: [String], _ instruction: Instruction) throws(WordExpansion.Fault) -> [String] {
     var texts: [String] = []
     for word in words { texts.append(try text(word, instruction)) }
@@ -165,7 +165,7 @@ public struct ImageChange: Sendable {
     return set
   }
 
-  /// Gives a label; how the history has it comes back.
+  /// Sets a label and returns its `key=value` text for the history.
   public mutating func label(_ key: String, _ value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))

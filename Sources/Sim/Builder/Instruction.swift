@@ -2,80 +2,80 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// An instruction of a Dockerfile, its words checked and not yet expanded.
+/// A parsed Dockerfile instruction. Its arguments are validated, but variables are not yet expanded.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/instructions/parse.go`.
 public struct Instruction: Sendable, Hashable {
-  /// A name and its value.
+  /// A name with an optional value, as in `ENV`, `ARG`, `LABEL` and flags.
   public struct Pair: Sendable, Hashable {
-    /// The name.
+    /// The name of the variable, label or flag.
     public var name: String
     /// The value; nil where none is given.
     public var value: String?
   }
 
-  /// A command line.
+  /// The command of a `RUN`, `CMD` or `ENTRYPOINT`.
   public struct Command: Sendable, Hashable {
-    /// Its words; one, for a shell to take apart.
+    /// The arguments; in shell form, a single string.
     public var words: [String]
-    /// Whether a shell takes it apart.
+    /// Whether the command is in shell form.
     public var isForShell: Bool
   }
 
-  /// What is asked for.
+  /// The type of an instruction, with its arguments.
   public enum Kind: Sendable, Hashable {
-    /// A stage on top of an image, perhaps of a certain platform.
+    /// `FROM`: begins a stage on a base image, optionally for a given platform.
     case from(image: String, stage: String?, platform: String?)
-    /// A command to run.
+    /// `RUN`: runs a command.
     case run(Command)
-    /// Files to copy: sources and a target. An addition also fetches and unpacks.
+    /// `COPY`, or `ADD` if `isAddition` is set, which also downloads and unpacks.
     case copy(sources: [String], target: String, from: String?, owner: String?, isAddition: Bool)
-    /// Variables of containers.
+    /// `ENV`: sets environment variables.
     case env([Pair])
-    /// Variables of the build.
+    /// `ARG`: declares build arguments.
     case arg([Pair])
-    /// Labels.
+    /// `LABEL`: sets labels.
     case label([Pair])
-    /// The working directory.
+    /// `WORKDIR`: sets the working directory.
     case workdir(String)
-    /// Who runs what follows.
+    /// `USER`: sets the user for later steps and for containers.
     case user(String)
-    /// Ports.
+    /// `EXPOSE`: declares ports.
     case expose([String])
-    /// Anonymous volumes.
+    /// `VOLUME`: declares anonymous volumes.
     case volume([String])
-    /// The command of containers; nil for none.
+    /// `CMD`: sets the default command; nil for none.
     case cmd(Command?)
-    /// What is put before it; nil for none.
+    /// `ENTRYPOINT`: sets the entrypoint; nil for none.
     case entrypoint(Command?)
-    /// How health is asked for.
+    /// `HEALTHCHECK`: sets the health check.
     case healthcheck(HealthCheck)
-    /// What asks containers to stop.
+    /// `STOPSIGNAL`: sets the signal that stops containers.
     case stopSignal(String)
-    /// What takes command lines apart.
+    /// `SHELL`: sets the shell for shell-form commands.
     case shell([String])
-    /// An instruction for builds on top.
+    /// `ONBUILD`: adds a trigger for builds that use this image as their base.
     case onBuild(String)
-    /// The author.
+    /// `MAINTAINER`: sets the author.
     case maintainer(String)
   }
 
-  /// What is asked for.
+  /// The instruction's type and arguments.
   public let kind: Kind
   /// The instruction as written.
   public let text: String
-  /// A flag that the classic builder refuses.
+  /// The first BuildKit-only flag, which the classic builder rejects.
   public private(set) var modernFlag: String?
-  /// What takes the sense from the character after it.
+  /// The Dockerfile's escape character.
   let escape: Character
-  /// The here-documents that follow it.
+  /// The here-documents that follow the instruction.
   public private(set) var documents: [HereDocument] = []
   private var flags: [Pair] = []
 
-  /// The values of a flag, as often as it is given.
+  /// Returns the value of each occurrence of a flag.
   public func values(of flag: String) -> [String] { flags.filter { $0.name == flag }.compactMap(\.value) }
 
-  /// Whether there is an instruction of this name, in capitals.
+  /// Returns whether an upper-case name is a Dockerfile instruction.
   public static func isKnown(_ name: String) -> Bool { names.contains(name) }
 
   static let names = [
@@ -83,10 +83,10 @@ public struct Instruction: Sendable, Hashable {
     "ONBUILD", "RUN", "SHELL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR",
   ]
 
-  /// Reads one that stands alone: a change for a commit, or what an image has for builds on top of it.
+  /// Parses a standalone instruction: a `--change` of a commit, or an `ONBUILD` trigger.
   public init(_ text: String) throws(DockerfileFault) { try self.init(InstructionWords(text, escape: "\\")) }
 
-  /// A label that is given beside the file.
+  /// Creates the `LABEL` instruction for a label passed with `--label`.
   init(label name: String, _ value: String, _ text: String) {
     self.text = text
     escape = "\\"
@@ -118,7 +118,7 @@ public struct Instruction: Sendable, Hashable {
       if HereDocument(words[words.count - 1]) != nil {
         throw DockerfileFault("\(name) cannot accept a heredoc as a destination")
       }
-      // What stands in a here-document is no source to the classic builder.
+      // The classic builder does not treat a here-document as a source.
       let sources = words.dropLast().filter { HereDocument($0) == nil }
       return .copy(
         sources: sources, target: words[words.count - 1], from: flags.from, owner: flags.owner,

@@ -2,26 +2,26 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// The flags of an instruction: those that it knows, and those that only BuildKit obeys.
+/// The parsed `--flags` of a Dockerfile instruction, including those that only BuildKit supports.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/instructions/bflag.go`, `parse.go`.
 struct InstructionFlags {
-  /// All of them.
+  /// All flags, in order.
   private(set) var all: [Instruction.Pair] = []
   private(set) var from: String?
   private(set) var owner: String?
   private(set) var platform: String?
   private(set) var health = HealthCheck()
-  /// The first one that the classic builder refuses. Others, such as `--link`, it reads and does without.
+  /// The first flag that the classic builder rejects. It accepts and ignores others, such as `--link`.
   private(set) var modern: String?
 
-  /// What a flag takes.
+  /// The type of a flag's value.
   private enum Form {
     case text, list, flag
   }
 
   init(_ line: InstructionWords) throws(DockerfileFault) {
-    // These do not look at their flags.
+    // These instructions ignore their flags.
     if ["ARG", "STOPSIGNAL"].contains(line.name) { return }
     if line.name == "HEALTHCHECK", line.words.first?.uppercased() == "NONE" { return }
     let known = InstructionFlags.known[line.name] ?? [:]

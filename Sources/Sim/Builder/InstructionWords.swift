@@ -1,27 +1,27 @@
 import EngineTypes
 import SimBase
 
-/// An instruction taken apart into its name, flags and words, as far as that needs no knowledge of what they mean.
+/// A Dockerfile instruction split into its name, flags and arguments, before they are interpreted.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/line_parsers.go`, `split_command.go`.
 struct InstructionWords: Hashable {
-  /// Its name in capitals.
+  /// The instruction's name in capitals.
   let name: String
-  /// Its name as written.
+  /// The instruction's name as written.
   let writtenName: String
-  /// `--chown=1` and the like, without quotes and escapes.
+  /// The flags, such as `--chown=1`, with quotes and escapes removed.
   private(set) var flags: [String] = []
-  /// What follows the flags, as written.
+  /// The text after the flags, as written.
   private(set) var rest: String
-  /// Its words; for a command line that is no list, one.
+  /// The arguments; a shell-form command is a single argument.
   private(set) var words: [String] = []
-  /// Whether the words stood in a JSON list.
+  /// Whether the arguments were given as a JSON array.
   private(set) var isList = false
-  /// The here-documents that follow it.
+  /// The here-documents that follow the instruction.
   var documents: [HereDocument] = []
-  /// The whole instruction.
+  /// The full text of the instruction.
   let text: String
-  /// What takes the sense from the character after it.
+  /// The Dockerfile's escape character.
   let escape: Character
 
   init(_ text: String, escape: Character) throws(DockerfileFault) {
@@ -45,7 +45,7 @@ struct InstructionWords: Hashable {
       if !kind.isEmpty { words.insert(kind, at: 0) }
     case "ONBUILD":
       words = rest.isEmpty ? [] : [rest]
-      // What is wrong with its words is wrong now; what it means is looked at by the build that it is for.
+      // The trigger is tokenised now to report syntax errors; the build that runs it validates the rest.
       if plainWords.prefix(while: { $0.uppercased() == "ONBUILD" || $0.hasPrefix("--") }).count > InputLimits.nesting {
         throw DockerfileFault("ONBUILD is \(InputLimits.tooDeep)")
       }
@@ -56,7 +56,7 @@ struct InstructionWords: Hashable {
 
   private var plainWords: [String] { rest.split(whereSeparator: \.isDockerfileBlank).map(String.init) }
 
-  /// Takes the words that begin with two dashes off the beginning, whether the instruction knows any flags or not.
+  /// Moves the leading `--` words into `flags`, whether or not the instruction accepts flags.
   private mutating func takeFlags() {
     var left = rest[...]
     while left.hasPrefix("--") {
@@ -83,7 +83,7 @@ struct InstructionWords: Hashable {
     rest = String(left)
   }
 
-  /// Reads a JSON list. What only begins like one is a text.
+  /// Parses the arguments as a JSON array. Returns false if they are not valid JSON, so that they are read as text.
   private mutating func takeList() throws(DockerfileFault) -> Bool {
     guard rest.hasPrefix("["), let list = try? JSON.parse(rest), let elements = list.array else { return false }
     let texts = elements.compactMap(\.string)
@@ -95,7 +95,7 @@ struct InstructionWords: Hashable {
     return true
   }
 
-  /// `a=b` and `c="d e"`, or the old `a b c`; names and values alternate in what comes back.
+  /// Parses `a=b c="d e"` or the legacy form `a b c`. Returns alternating names and values.
   private func pairs() throws(DockerfileFault) -> [String] {
     let written = split(rest)
     guard let first = written.first else { return [] }
@@ -116,7 +116,7 @@ struct InstructionWords: Hashable {
     return pairs
   }
 
-  /// Words between blanks that no quotes and no escape hold together; both stay where they are.
+  /// Splits text at unquoted, unescaped whitespace. Quotes and escapes are kept in the words.
   private func split(_ text: String) -> [String] {
     var words: [String] = []
     var word = ""
@@ -124,7 +124,7 @@ struct InstructionWords: Hashable {
     var rest = text[...]
     while let character = rest.popFirst() {
       if character == escape, quote != "'" {
-        // One at the very end stands before nothing.
+        // An escape character at the end of the text is dropped.
         guard let following = rest.popFirst() else { break }
         word.append(character)
         word.append(following)
@@ -147,6 +147,6 @@ struct InstructionWords: Hashable {
 }
 
 extension Character {
-  /// Whether it stands between the words of most instructions.
+  /// Whether this is whitespace that separates the arguments of most instructions.
   var isDockerfileBlank: Bool { " \t\r\u{0B}\u{0C}".contains(self) }
 }

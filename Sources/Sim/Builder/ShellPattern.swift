@@ -1,15 +1,15 @@
 import SimBase
 
-/// What is cut off or replaced in a variable's value: `*` and `?`, without `[…]`.
+/// A glob in a `${…}` substitution, which trims or replaces part of a value. It supports `*` and `?`, but not `[…]`.
 ///
-/// Docker makes a regular expression of it. Here all ends of a match are found in one walk from the value's end, so that
-/// no pattern takes longer than its length times the value's.
+/// Docker compiles it to a regular expression. Here the ends of all matches are found in one backward pass, so the
+/// time is at most the pattern's length times the value's.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go` (`convertShellPatternToRegex`).
 struct ShellPattern {
-  /// Why a text is no pattern.
+  /// An invalid pattern.
   struct Fault: Error, Hashable {
-    /// What is wrong.
+    /// The error message.
     let reason: String
   }
 
@@ -28,7 +28,7 @@ struct ShellPattern {
       case "*": pieces.append(.many)
       case "?": pieces.append(.any)
       case "\\":
-        // `}` and `/` are escaped for the sake of `${}`: the escape is no part of the pattern.
+        // `}` and `/` are escaped only because of `${}`; the backslash is not part of the pattern.
         if rest.first == "}" || rest.first == "/" { continue }
         guard let meant = rest.popFirst() else { throw Fault(reason: "invalid escape '\\\u{FFFD}'") }
         guard meant == "*" || meant == "?" || meant == "\\" else {
@@ -40,7 +40,7 @@ struct ShellPattern {
     }
   }
 
-  /// Where a match that begins at each place of a value ends; nil where none begins.
+  /// Returns, for each start index in `value`, the index at which the match ends; nil where nothing matches.
   private func ends(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {
@@ -49,7 +49,7 @@ struct ShellPattern {
         let next = place < value.count ? value[place] : nil
         switch piece {
         case .exactly(let scalar): if next == scalar { before[place] = ends[place + 1] }
-        // As in Go's expressions, a line's end is no character.
+        // As in Go's regular expressions, a wildcard does not match a newline.
         case .any: if let next, next != "\n" { before[place] = ends[place + 1] }
         case .many:
           let further = next.flatMap { $0 == "\n" ? nil : before[place + 1] }
@@ -62,16 +62,16 @@ struct ShellPattern {
     return ends
   }
 
-  /// `${value#pattern}`: the value without what matches at its beginning.
+  /// Removes the matching prefix, for `${value#pattern}`.
   func cutPrefix(of value: String, isLongest: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
     guard let end = ends(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...]))
   }
 
-  /// `${value%pattern}`: the value without what matches at its end.
+  /// Removes the matching suffix, for `${value%pattern}`.
   func cutSuffix(of value: String, isLongest: Bool) -> String {
-    // The shortest match at the end is the shortest one at the beginning of all that turned round.
+    // Matching a suffix is the same as matching a prefix with the pattern and the value reversed.
     var mirror = self
     mirror.pieces.reverse()
     let scalars = Array(value.unicodeScalars.reversed())
@@ -79,14 +79,14 @@ struct ShellPattern {
     return String(String.UnicodeScalarView(scalars[end...].reversed()))
   }
 
-  /// `${value/pattern/other}`: the value with another text for the first match, or for all.
+  /// Replaces the first match or all matches, for `${value/pattern/other}`.
   func replace(in value: String, with other: String, everywhere: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
     let ends = ends(in: scalars, isLongest: true)
     var result = String.UnicodeScalarView()
     var place = 0
     var lastEnd = 0
-    // Its caller refuses what is longer.
+    // Stops at the size limit; the caller rejects a longer result.
     while place <= scalars.count, String(result).utf8.count <= InputLimits.expandedBytes {
       if let end = ends[place], end > lastEnd || place == 0 {
         result += other.unicodeScalars

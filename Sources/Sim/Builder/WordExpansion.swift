@@ -1,33 +1,33 @@
 import SimBase
 
-/// How a Dockerfile's words become what they stand for: `$name`, `${name:-default}`, quotes and escapes.
+/// Expands variables (`$name`, `${name:-default}`), quotes and escapes in the words of a Dockerfile.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go`.
 struct WordExpansion {
-  /// Why a word has no meaning.
+  /// A word that cannot be expanded.
   struct Fault: Error, Hashable {
-    /// What is wrong.
+    /// The cause of the error.
     let reason: String
-    /// The word.
+    /// The word that failed to expand.
     var word = ""
 
-    /// The sentence about it.
+    /// The full error message.
     var sentence: String { word.isEmpty ? reason : "failed to process \(word.goQuoted): \(reason)" }
   }
 
-  /// What is left as it is written: for whoever only looks where words begin and end.
+  /// Options that leave parts of the input unexpanded, for callers that only need word boundaries.
   struct Manner {
-    /// Quotes stay.
+    /// Whether quotes are kept in the result.
     var keepsQuotes = false
-    /// Escapes stay.
+    /// Whether escape characters are kept in the result.
     var keepsEscapes = false
-    /// What stands for a variable that is not set stays.
+    /// Whether references to unset variables are kept as written.
     var keepsUnset = false
-    /// Quotes are characters like others, as in a here-document.
+    /// Whether quotes are ordinary characters, as in a here-document.
     var ignoresQuotes = false
   }
 
-  /// What has been read: as one text, and as the words that its blanks make of it.
+  /// The expanded output, both as one string and split into words at unquoted whitespace.
   private struct Reading {
     var text = String.UnicodeScalarView()
     private(set) var words: [String] = []
@@ -53,7 +53,7 @@ struct WordExpansion {
   private let escape: Unicode.Scalar
   private let manner: Manner
   private var depth: Int = 0
-  /// What its variables have come to so far.
+  /// The total size of the variable values expanded so far.
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
@@ -64,14 +64,14 @@ struct WordExpansion {
     rest = Array(word.unicodeScalars)[...]
   }
 
-  /// One word as one text.
+  /// Expands a word to a single string.
   static func text(
     _ word: String, _ variables: Table<String, String>, escape: Character, manner: Manner = Manner()
   ) throws(Fault) -> String {
     String(try reading(word, variables, escape, manner).text)
   }
 
-  /// One word that may turn out to be several: what a variable holds is split at its blanks.
+  /// Expands a word and splits the result at whitespace, including whitespace from variable values.
   static func words(
     _ word: String, _ variables: Table<String, String>, escape: Character, manner: Manner = Manner()
   ) throws(Fault) -> [String] {
@@ -99,7 +99,7 @@ struct WordExpansion {
       case "\"" where !manner.ignoresQuotes: reading.add(try double(keepsEscapes), isLiteral: true)
       case "$": reading.add(try variable(), isLiteral: false)
       case "<" where rest.first == "<":
-        // The name of a here-document may stand behind blanks.
+        // Whitespace may separate `<<` from the here-document's delimiter.
         rest = rest.dropFirst()
         let blanks = rest.prefix { $0 == " " || $0 == "\t" || $0 == "\r" }
         rest = rest.dropFirst(blanks.count)
@@ -133,7 +133,7 @@ struct WordExpansion {
       case "$": text += try variable().unicodeScalars
       case escape:
         if keepsEscapes { text.append(next) }
-        // Only what would mean something here loses its escape.
+        // Within double quotes, only `"`, `$` and the escape character itself can be escaped.
         if let following = rest.first, ["\"", "$", escape].contains(following) {
           text.append(following)
           rest = rest.dropFirst()
@@ -182,7 +182,7 @@ struct WordExpansion {
     }
   }
 
-  /// What stands in braces up to an end; where the word ends first, that is what is said.
+  /// Reads the text within `${…}` up to `end`. If the word ends first, throws a syntax error with the `missing` text.
   private mutating func inner(
     until end: Unicode.Scalar, keepsEscapes: Bool, _ missing: String = "missing '}'"
   ) throws(Fault) -> String {
@@ -191,7 +191,7 @@ struct WordExpansion {
     }
   }
 
-  /// `-`, `+` and `?`: what stands for a variable that is there, or not.
+  /// Expands the `-`, `+` and `?` modifiers, whose result depends on whether the variable is set.
   private mutating func choice(
     _ name: String, _ modifier: Unicode.Scalar, emptyIsUnset: Bool
   ) throws(Fault) -> String {
@@ -210,7 +210,7 @@ struct WordExpansion {
     }
   }
 
-  /// `#` and `%`: the value without its beginning or its end; twice for as much as fits.
+  /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
   private mutating func cut(_ name: String, _ modifier: Unicode.Scalar) throws(Fault) -> String {
     var pattern = try inner(until: "}", keepsEscapes: true)
     if variables[name] == nil, manner.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
@@ -222,7 +222,7 @@ struct WordExpansion {
       ? matcher.cutPrefix(of: value, isLongest: isLongest) : matcher.cutSuffix(of: value, isLongest: isLongest)
   }
 
-  /// `/`: the value with another text for what a pattern matches; twice for every such place.
+  /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
   private mutating func replacement(_ name: String) throws(Fault) -> String {
     let everywhere = rest.first == "/"
     if everywhere { rest = rest.dropFirst() }
@@ -240,7 +240,7 @@ struct WordExpansion {
 
   private mutating func takeName() -> String {
     guard let first = rest.first else { return "" }
-    // A name that begins with a digit is all digits, and one of a shell's own is a single character.
+    // A name that starts with a digit is all digits, and a special shell parameter is a single character.
     let length =
       if first.isDigit {
         rest.prefix(while: \.isDigit).count

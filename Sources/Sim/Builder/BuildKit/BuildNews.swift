@@ -1,34 +1,35 @@
 import EngineTypes
 
-/// Why a build in BuildKit's manner has failed.
+/// The failure of a BuildKit build.
 public struct SolveFault: Error, Hashable, Sendable {
-  /// The sentence about it.
+  /// The error message.
   public var sentence: String
-  /// The lines of the Dockerfile that are to blame.
+  /// The numbers of the Dockerfile lines that caused the error.
   public var lines: [Int]
 
-  /// A fault.
+  /// Creates an error with a message and, optionally, line numbers.
   public init(_ sentence: String, lines: [Int] = []) { (self.sentence, self.lines) = (sentence, lines) }
 }
 
-/// What is told of a ``BuildOrder`` while it is carried out: a line of JSON each. One step is under way at a time.
+/// A progress event of a BuildKit build, sent as one line of JSON. Only one step runs at a time.
 public enum BuildNews: Hashable, Sendable {
   /// A step begins: `[2/3] RUN make`.
   case step(String)
-  /// It has printed something.
+  /// The current step has printed output.
   case output(String)
-  /// A part of it has come so far, in bytes; a total of zero is unknown.
+  /// The progress of part of the current step, in bytes. A total of zero means unknown.
   case progress(String, current: Int = 0, total: Int = 0, isDone: Bool = true)
-  /// It is done.
+  /// The current step has finished.
   case done(isCached: Bool = false)
-  /// The end: the image's ID.
+  /// The build has succeeded, with this image ID.
   case built(String)
-  /// The end, also of the step under way.
+  /// The build has failed, which also ends the current step.
   case failed(SolveFault)
-  /// The end: an image has `ONBUILD` instructions, so the order is to come again with all of its context.
+  /// The build has stopped because a base image has `ONBUILD` triggers; the request must be resent with the full
+  /// context.
   case needsWholeContext
 
-  /// As it is sent.
+  /// The event's wire format.
   public var json: JSON {
     switch self {
     case .step(let name): ["step", .string(name)]
@@ -37,12 +38,12 @@ public enum BuildNews: Hashable, Sendable {
       ["progress", .string(name), .int(Int64(current)), .int(Int64(total)), .bool(isDone)]
     case .done(let isCached): ["done", .bool(isCached)]
     case .built(let id): ["built", .string(id)]
-    case .failed(let fault): ["failed", .string(fault.sentence), .array(fault.lines.map { .int(Int64($0)) })]
+    case .failed(let failure): ["failed", .string(failure.sentence), .array(failure.lines.map { .int(Int64($0)) })]
     case .needsWholeContext: ["needsWholeContext"]
     }
   }
 
-  /// As it is received; nil for anything else.
+  /// Decodes an event from its wire format; nil if the JSON is not an event.
   public init?(_ json: JSON) {
     func number(_ json: JSON) -> Int { Int(json.int ?? 0) }
     let text = json[1].string ?? ""

@@ -2,39 +2,39 @@ import Archives
 import EngineTypes
 import SimBase
 
-/// A build as BuildKit's clients ask for it, with all that was fetched from the client for it.
+/// A BuildKit client's build request, together with all files and secrets fetched from the client for it.
 ///
-/// It is one request, and so one input of a lab's history. The answer is a stream of ``BuildNews``.
+/// It is a single request, and so a single input in a lab's history. The response is a stream of ``BuildEvent``.
 public struct BuildOrder: Sendable {
-  /// The options, in the words of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
+  /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
   public var options: Table<String, String>
-  /// The names of the image; nil where no image is wanted.
+  /// The names to give the image; nil if no image is to be exported.
   public var names: [String]?
-  /// The Dockerfile.
+  /// The text of the Dockerfile.
   public var dockerfile = ""
-  /// How large the `.dockerignore` is, which the client has obeyed.
+  /// The size of `.dockerignore`, which the client has already applied.
   public var ignoreFileBytes = 0
-  /// Whether the context has only what the Dockerfile names.
+  /// Whether the context contains only the paths that the Dockerfile names.
   public var isPartial = false
-  /// The context and those of `--build-context`, by name.
+  /// The main build context and those of `--build-context`, by name.
   public var folders = Table<String, TarArchive>()
-  /// The secrets that the Dockerfile mounts, as far as the client has them.
+  /// The secrets that the Dockerfile mounts and the client has provided.
   public var secrets = Table<String, [UInt8]>()
 
-  /// Where it is posted: no route of Docker's.
+  /// The route that the request is posted to. It is not part of Docker's API.
   public static let route = "/lab/build"
-  /// The name of the context among the folders.
+  /// The key of the main build context in `folders`.
   public static let context = "context"
 
-  /// An order without files.
+  /// Creates a request without files.
   public init(options: Table<String, String>, names: [String]?) { (self.options, self.names) = (options, names) }
 
-  /// The options of one kind, such as `label`, by name.
+  /// Returns the options with a prefix such as `label`, keyed by the rest of their name.
   public func options(_ kind: String) -> Table<String, String> {
     Table(options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
   }
 
-  /// The body of the request: an archive of a document, the folders and the secrets.
+  /// The encoded request body: a tar archive of a JSON document, the folders and the secrets.
   public var bytes: [UInt8] {
     func list(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
     let document: JSON = [
@@ -49,7 +49,7 @@ public struct BuildOrder: Sendable {
     return archive.bytes
   }
 
-  /// The order in the body of a request; nil if there is none.
+  /// Decodes a request body; nil if it is not a valid request.
   public init?(_ bytes: [UInt8]) {
     var parts: ArraySlice<[UInt8]> = []
     for case .file(let part) in TarArchive(bytes)?.items.map(\.kind) ?? [] { parts.append(part) }

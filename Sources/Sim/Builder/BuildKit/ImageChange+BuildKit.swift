@@ -1,16 +1,16 @@
 import SimBase
 
-// What BuildKit makes of an instruction's words.
+// BuildKit's interpretation of an instruction's arguments.
 //
 // Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`, `processCmdEnv`).
 
 extension ImageChange {
-  /// A word with its variables.
+  /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
   public func meaning(of word: String, _ instruction: Instruction) throws(SolveFault) -> String {
     do throws(Fault) { return try expansion(of: word, instruction) } catch { throw SolveFault(error.sentence) }
   }
 
-  /// The file that a here-document of a `COPY` stands for.
+  /// Returns the file content that a `COPY` here-document produces.
   public func content(of document: HereDocument) throws(SolveFault) -> String {
     if document.isLiteral { return document.content }
     do throws(WordExpansion.Fault) {
@@ -20,7 +20,7 @@ extension ImageChange {
     }
   }
 
-  /// How an instruction is announced: its name in capitals, and the values of the variables that are known.
+  /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
   public func title(of instruction: Instruction) -> String {
     var (text, manner) = (instruction.text, WordExpansion.Manner())
     if case .run = instruction.kind { manner = .init(keepsQuotes: true, keepsUnset: true) }
@@ -32,7 +32,7 @@ extension ImageChange {
     return name.uppercased() + text.dropFirst(name.count)
   }
 
-  /// The words of a `RUN` with its here-documents, and the file that one with a `#!` has to be.
+  /// Returns the command line of a `RUN` with its here-documents, and the script file if one starts with `#!`.
   public func launch(
     _ command: Instruction.Command, of instruction: Instruction
   ) -> (words: [String], file: (path: String, text: String)?) {
@@ -47,7 +47,7 @@ extension ImageChange {
 }
 
 extension Instruction {
-  /// The here-document that is all of a `RUN`.
+  /// The here-document, if it is the entire command of a `RUN`.
   fileprivate var script: HereDocument? {
     guard case .run(let command) = kind, documents.count == 1, HereDocument(command.words[0]) != nil else { return nil }
     return documents[0]

@@ -1,43 +1,43 @@
 import SimBase
 
-/// What one command sees and the image does not keep: `RUN --mount=type=cache,target=/root/.cache`.
+/// A mount that exists only during one `RUN` step: `RUN --mount=type=cache,target=/root/.cache`.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/instructions/commands_runmount.go`.
 public struct RunMount: Sendable {
-  /// What is mounted.
+  /// The mount type.
   public enum Kind: String, Sendable, CaseIterable {
     /// Files of the context, of a stage or of an image.
     case bind
-    /// A folder that later builds find as it was left.
+    /// A directory whose contents persist between builds.
     case cache
-    /// An empty folder.
+    /// An empty temporary directory.
     case tmpfs
-    /// A secret of the client's.
+    /// A secret provided by the client.
     case secret
-    /// The client's SSH agent, which no program of a lab asks for.
+    /// The client's SSH agent, which no simulated program uses.
     case ssh
   }
 
-  /// What is mounted.
+  /// The mount type.
   public private(set) var kind = Kind.bind
-  /// Where; empty for nowhere.
+  /// The mount path; empty if nothing is mounted in the file system.
   public private(set) var target = ""
   /// The stage or image that has the files; nil for the context.
   public private(set) var from: String?
-  /// Their path there.
+  /// The path of the files within `from`.
   public private(set) var source = ""
   /// The name of a cache or a secret.
   public private(set) var id = ""
-  /// The variable that holds a secret.
+  /// The environment variable that receives a secret.
   public private(set) var variable: String?
   /// Whether the build fails without the secret.
   public private(set) var isRequired = false
-  /// Whose a cache or a secret is.
+  /// The user and group that own a cache or secret.
   public private(set) var owner: (user: UInt32, group: UInt32) = (0, 0)
-  /// Its permission bits; nil for the usual ones.
+  /// The permission bits; nil for the default.
   public private(set) var mode: UInt16?
 
-  /// Reads the value of the flag.
+  /// Parses the value of a `--mount` flag.
   public init(_ text: String) throws(SolveFault) {
     for field in text.split(separator: ",") {
       let key = field.prefix { $0 != "=" }

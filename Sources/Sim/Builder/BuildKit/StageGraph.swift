@@ -2,61 +2,61 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// A Dockerfile as BuildKit reads it: stages that need each other, of which only those are built that the target needs.
+/// A Dockerfile as BuildKit sees it: a dependency graph of stages, of which only those that the target needs are built.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
 public struct StageGraph: Sendable {
-  /// What a name in `FROM` or `--from` stands for.
+  /// What a name in `FROM` or `--from` refers to.
   public enum Source: Sendable, Hashable {
-    /// Nothing.
+    /// The empty `scratch` image.
     case scratch
     /// A stage, by its number.
     case stage(Int)
-    /// An image of the engine's or of a registry's.
+    /// A local or registry image.
     case image(ImageReference)
-    /// A folder of the client's.
+    /// A build context from the client, by name.
     case folder(String)
-    /// What another build has come to, by its ID: a target of `bake`.
+    /// The result of another build, by image ID, as used between `bake` targets.
     case result(String)
   }
 
-  /// An instruction and the lines that it stands on.
+  /// An instruction and its line numbers.
   public typealias Step = (instruction: Instruction, lines: [Int])
 
-  /// A `FROM` and what follows it.
+  /// A `FROM` instruction and the steps that follow it.
   public struct Stage: Sendable {
-    /// Its name, or `stage-1`.
+    /// The stage's name, or a generated one such as `stage-1`.
     public let name: String
-    /// What it begins with.
+    /// The stage's base.
     public let base: Source
-    /// For which platform; empty for that of the build.
+    /// The stage's platform; empty for that of the build.
     public let platform: String
-    /// Where that is said.
+    /// The line numbers of the `FROM` instruction.
     public let lines: [Int]
-    /// What follows.
+    /// The instructions after `FROM`.
     public fileprivate(set) var steps: [Step] = []
   }
 
   /// All stages of the file.
   public private(set) var stages: [Stage] = []
-  /// The numbers of those that are built, in order; the last is the target.
+  /// The indices of the stages to build, in order; the last is the target.
   public private(set) var needed: [Int] = []
-  /// The variables as they are before the first stage.
+  /// The build arguments as they are before the first stage.
   public private(set) var arguments: BuildArguments
-  /// The images that are needed, each with lines that name it.
+  /// The images that the build needs, each with the line numbers that refer to it.
   public private(set) var images: [(reference: ImageReference, lines: [Int])] = []
-  /// The paths that are needed of the client's folders, as they are written.
+  /// The paths that the build needs from each of the client's contexts, as written.
   public private(set) var paths = Table<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []
-  /// Whether steps are announced with their stage's name. BuildKit counts as a stage whatever is mounted or copied from.
+  /// Whether step titles include the stage name. BuildKit counts every mount or `--from` source as a stage.
   public private(set) var showsNames = false
   private let contexts: Table<String, String>
 
   /// The platform of a lab's machines.
   public static let platform = "linux/amd64"
 
-  /// Reads an order's Dockerfile.
+  /// Parses a request's Dockerfile and finds what its target needs.
   public init(_ order: BuildOrder) throws(SolveFault) {
     arguments = BuildArguments(order.options("build-arg"))
     contexts = order.options("context")
@@ -74,7 +74,7 @@ public struct StageGraph: Sendable {
     }
     showsNames = stages.count > 1
     needed = [last]
-    // A stage needs only those before it.
+    // A stage can depend only on earlier stages.
     for number in (0...last).reversed() where needed.contains(number) {
       need(stages[number].base, ["."], stages[number].lines)
       for step in stages[number].steps {
@@ -120,7 +120,7 @@ public struct StageGraph: Sendable {
         Stage(name: name ?? "stage-\(stages.count)", base: try source(image), platform: platform, lines: step.lines))
     case .arg(let pairs) where stages.isEmpty:
       for pair in pairs {
-        // Without a value it leaves that of a platform's variable alone.
+        // An `ARG` without a value keeps the value of a predefined platform argument.
         var value = scope.variables[pair.name]
         if let written = pair.value { value = try scope.meaning(of: written, step.instruction) }
         arguments.declare(pair.name, value, isGlobal: true)
@@ -134,7 +134,7 @@ public struct StageGraph: Sendable {
 
   // MARK: Names
 
-  /// What an instruction of a stage copies from or mounts.
+  /// Returns the sources that an instruction copies from or mounts.
   public func sources(of instruction: Instruction, in stage: Int) throws(SolveFault) -> [Source] {
     var sources: [Source] = []
     for name in instruction.values(of: "from") + instruction.values(of: "mount").compactMap({ try? RunMount($0).from })
@@ -144,7 +144,7 @@ public struct StageGraph: Sendable {
     return sources
   }
 
-  /// What a `--from` stands for in a stage; without one it is the context.
+  /// Resolves a `--from` value in a stage. Without one, the source is the build context.
   public func source(from name: String?, in stage: Int) throws(SolveFault) -> Source {
     guard let name, !name.isEmpty else { return .folder(BuildOrder.context) }
     if name.contains("$") {
@@ -185,7 +185,7 @@ public struct StageGraph: Sendable {
     }
   }
 
-  // MARK: Needs
+  // MARK: Dependencies
 
   private mutating func need(_ step: Step, of stage: Int) throws(SolveFault) {
     if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
