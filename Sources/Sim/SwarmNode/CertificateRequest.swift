@@ -4,31 +4,31 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// Gets a node its certificate: the first one by a join token, later ones by the one it has.
+/// Obtains a node's TLS certificate: the first with a join token, and renewals with the current certificate.
 ///
-/// Joining begins with the root, which must hash to what the token says; then the request, then its outcome. Each call may
-/// take 5 s. A round that fails is tried again after 2 s, five rounds in all; a renewal does not pause. The outcome of a
-/// request is asked for again and again, with a growing pause, until it is settled.
+/// A join first downloads the root CA, whose digest must match the token. It then submits the signing request and polls
+/// its status. Each call times out after 5 s. A failed attempt is retried after 2 s (at once for a renewal), up to five
+/// attempts in all. Status polling backs off and continues until the certificate is issued.
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`GetRemoteSignedCertificate`, `DownloadRootCA`), `ca/config.go`.
 struct CertificateRequest: Sendable {
   /// Why a certificate is wanted.
   enum Purpose: Sendable {
-    /// Without a token the root is taken as it comes, and the authority says no.
+    /// Joining a swarm. Without a token, the root CA is accepted unverified and the CA then rejects the request.
     case join(JoinToken?, text: String, availability: Availability)
     case renew(NodeID)
   }
 
   enum Order: Sendable {
-    /// Connect to a manager; a join has one address to try, a renewal picks among those known.
+    /// Connect to a manager. A join uses its one address; a renewal picks a known manager.
     case connect
-    /// Ask this on the connection.
+    /// Send this call to the CA on the connection.
     case call(CACall)
-    /// Hang up.
+    /// Close the connection.
     case disconnect
-    /// The certificate is here.
+    /// The certificate has been issued.
     case obtained(Certificate, key: [UInt8], TrustInfo)
-    /// It will not come.
+    /// The request has failed for good.
     case failed(APIError)
   }
 
@@ -48,16 +48,16 @@ struct CertificateRequest: Sendable {
   static let maxStatusPause = Duration.seconds(30)
 
   let purpose: Purpose
-  /// The private key that the certificate is asked for.
+  /// The private key for the requested certificate.
   private let key: [UInt8]
-  /// Stands for the request that the key has signed.
+  /// A stand-in for the certificate signing request: the digest of the key.
   private let csr: [UInt8]
   private var phase = Phase.connecting
   private var round = 1
   private var hasRoot = false
   private var node: NodeID?
   private var statusFailures: Int64 = 0
-  /// What the phase waits for at most, or the end of a pause.
+  /// The timeout of the current phase, or the end of a pause.
   private(set) var nextDeadline: Instant?
 
   init(_ purpose: Purpose, dice: inout Dice) {
@@ -85,12 +85,12 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  /// The connection could not be made, or has broken.
+  /// Handles a connection that failed or broke.
   mutating func disconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Order>) {
     switch phase {
     case .pausing, .done: break
     case .status, .betweenStatus:
-      // The request is stored; only its outcome is missing, and any manager can tell it.
+      // The request is already stored, so any manager can report its status.
       phase = .connecting
       nextDeadline = now + CertificateRequest.callTimeout
       out.post(.connect)
@@ -115,7 +115,7 @@ struct CertificateRequest: Sendable {
       node = id
       askStatus(at: now, into: &out)
     case (.status(let certificate, let trust), .status):
-      // Only the certificate for one's own request counts; an older one is passed over.
+      // Only the certificate for this signing request counts; an older one is ignored.
       if certificate.state == .issued && certificate.csr == csr {
         phase = .done
         nextDeadline = nil
@@ -161,7 +161,7 @@ struct CertificateRequest: Sendable {
     out.post(.call(.status(node)))
   }
 
-  /// Waits at random below 1 s, 2 s, 3 s, 5 s … 30 s before the outcome is asked for again.
+  /// Waits before polling the status again, for a random time below a growing bound: 2 s, 3 s, 5 s … 30 s.
   private mutating func pauseStatus(at now: Instant, dice: inout Dice) {
     statusFailures += 1
     let bound = min(
@@ -189,6 +189,6 @@ struct CertificateRequest: Sendable {
 }
 
 extension APIError {
-  /// The connection to the authority was this node's own manager, which has ended.
+  /// The error for a lost connection to the CA, such as when this node's own manager has stopped.
   static let managerGone = APIError(ControlError(.unavailable, "error reading from server: EOF"))
 }

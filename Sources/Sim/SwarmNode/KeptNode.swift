@@ -2,12 +2,12 @@ import Engine
 import SimBase
 import SimKernel
 
-/// What is on a node's disk: its Docker's things, and the files of its place in a swarm.
+/// A node's persistent state: its engine's data and its swarm membership files.
 public struct KeptNode: Sendable {
   var engine = EngineDisk.blank
   var files = Disk(syncTime: .zero)
 
-  /// An empty disk.
+  /// Creates an empty disk.
   public init() {}
 
   init(engine: EngineDisk, files: Disk) {
@@ -15,52 +15,52 @@ public struct KeptNode: Sendable {
     self.files = files
   }
 
-  /// Names what consists of these bytes, for a report of damage.
+  /// Returns the names of the objects that contain these bytes, for a corruption report.
   public func users(of bytes: [UInt8]) -> [String] {
     engine.users(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
-  /// Whether nothing has been written to it since an earlier copy was made.
+  /// Returns whether nothing has been written since the copy `old` was made.
   public func isUntouched(since old: KeptNode) -> Bool {
     engine.isUntouched(since: old.engine) && files.isUntouched(since: old.files)
   }
 
-  /// What has changed since an earlier copy; when reading, the disk takes it in.
+  /// Writes the changes since the copy `old` to an archive or, when reading, applies them.
   public mutating func archiveChanges(_ a: inout Archive, since old: KeptNode) {
     engine.archiveChanges(&a, since: old.engine)
     files.archiveChanges(&a, since: old.files)
   }
 }
 
-/// A disk in two halves that are kept apart, as Docker's data root has them: either may be removed, or put back from a copy.
+/// The disk has two parts, stored separately as in Docker's data root. Either can be removed or restored from a copy.
 extension KeptNode {
-  /// One of them.
+  /// One of the two separately stored parts of a node's disk.
   public enum Half: CaseIterable, Sendable {
     /// Images, containers, volumes and networks.
     case engine
-    /// The node's place in a swarm.
+    /// The node's swarm membership and Raft state.
     case swarm
   }
 
   /// The disk of a machine that has never run.
   public static var new: KeptNode { KeptNode(engine: EngineDisk(), files: Disk(syncTime: .zero)) }
 
-  /// Whether the node has a place in a swarm.
+  /// Whether the disk holds a swarm identity.
   public var isInSwarm: Bool { files.count(SwarmNode.identityFile) > 0 }
 
-  /// Whether nothing has been written to a half since an earlier copy was made.
+  /// Returns whether nothing has been written to one part since the copy `old` was made.
   public func isUntouched(_ half: Half, since old: KeptNode) -> Bool {
     half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
-  /// What has changed in a half since an earlier copy, or an empty disk, in bytes for `take`.
+  /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
   public func changes(in half: Half, since old: KeptNode) -> [[UInt8]] {
     var (a, disk) = (Archive(), self)
     disk.archive(half, &a, since: old)
     return a.exactPieces
   }
 
-  /// Makes a half of a new disk what these changes make of an empty one; false where they make no sense.
+  /// Restores one part of a new disk by applying changes to an empty one. Returns false if they are corrupt.
   public mutating func take(_ changes: [[[UInt8]]], as half: Half) -> Bool {
     if half == .engine { engine = .blank }
     return changes.allSatisfy { pieces in

@@ -3,7 +3,7 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// The leader-only parts of the control plane, in the order in which they start and take their turns.
+/// The leader-only components of the control plane, in the order in which they start and run.
 ///
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
 struct LeaderParts: Sendable {
@@ -31,12 +31,12 @@ struct LeaderParts: Sendable {
     control = ControlAPI()
   }
 
-  /// Lets a visitor do the same to each part, in order.
+  /// Applies a visitor to each component, in order.
   mutating func visitAll(_ visitor: inout some PartVisitor) {
     for place in 0..<LeaderParts.count { visit(place, &visitor) }
   }
 
-  /// Lets a visitor do something to one part.
+  /// Applies a visitor to the component at one index.
   mutating func visit(_ place: Int, _ visitor: inout some PartVisitor) {
     switch place {
     case 0: visitor.visit(&keys, place)
@@ -56,10 +56,10 @@ struct LeaderParts: Sendable {
     }
   }
 
-  // These two are mutating, though they change nothing: so a manager asks its parts where they are. What does not mutate
-  // is asked of a copy when the whole is optional, and the parts are large.
+  // These two methods are `mutating`, although they change nothing, so that the components are read in place. A
+  // non-mutating call through an optional would copy them, and they are large.
 
-  /// Whether a part has something to write. Mostly none has, and then no transaction is begun.
+  /// Returns whether a component has changes to write. Usually none has, and no transaction is started.
   mutating func wantsToWrite(_ place: Int) -> Bool {
     switch place {
     case 0: keys.wantsToWrite
@@ -79,7 +79,7 @@ struct LeaderParts: Sendable {
     }
   }
 
-  /// When a part is to be woken next.
+  /// Returns the earliest time at which a component must be woken.
   mutating func findDeadline() -> Instant? {
     var next = earliest(keys.nextDeadline, dispatcher.nextDeadline)
     next = earliest(next, earliest(ca.nextDeadline, allocator.nextDeadline))
@@ -90,12 +90,12 @@ struct LeaderParts: Sendable {
   }
 }
 
-/// Something to be done to each part, whatever its type.
+/// An action applied to each leader component, whatever its type.
 protocol PartVisitor {
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int)
 }
 
-/// A new leader's parts look at everything there is.
+/// Starts a new leader's components, each of which scans the whole store.
 struct StartVisitor: PartVisitor {
   let store: Store
   let now: Instant
@@ -103,7 +103,8 @@ struct StartVisitor: PartVisitor {
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) { part.start(store, at: now, dice: &dice) }
 }
 
-/// A commit goes round: its writer hears first, then each part hears of each change, then of its end.
+/// Delivers a commit to each component: the write confirmation if it was the writer, each change, then the commit's
+/// end.
 struct CommitVisitor: PartVisitor {
   let store: Store
   let events: [StoreEvent]
@@ -117,7 +118,7 @@ struct CommitVisitor: PartVisitor {
   }
 }
 
-/// Parts whose deadline has passed are woken.
+/// Wakes the components whose deadline has passed.
 struct WakeVisitor: PartVisitor {
   let store: Store
   let now: Instant
@@ -127,7 +128,7 @@ struct WakeVisitor: PartVisitor {
   }
 }
 
-/// A part that wants to write does so.
+/// Lets a component write its pending changes to a transaction.
 struct WriteVisitor: PartVisitor {
   var transaction: Transaction
   var dice: Dice

@@ -6,18 +6,18 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// Whose call it is when it came over a connection: its caller numbers its calls.
+/// Identifies a call received over a connection, by the connection and the caller's call number.
 struct RemoteCall: Comparable, Sendable {
   var connection: ConnectionID
   var number: UInt64
 
-  /// By connection, so that the calls of one lie side by side.
+  /// Orders by connection first, so that each connection's calls are adjacent.
   static func < (a: RemoteCall, b: RemoteCall) -> Bool { (a.connection, a.number) < (b.connection, b.number) }
 }
 
-/// A call under way at a manager.
+/// A call that a manager has received and not finished answering.
 struct PendingCall: Sendable {
-  /// Where its answers go.
+  /// Where the call's replies are sent.
   enum Origin: Sendable {
     case remote(RemoteCall)
     case local(LocalCall)
@@ -26,13 +26,13 @@ struct PendingCall: Sendable {
   var origin: Origin
   var call: Call
   var caller: Caller
-  /// When its caller gives up; it matters only while the call waits for a leader.
+  /// When the call times out. It matters only while the call waits for a leader.
   var deadline: Instant
-  /// The connection to the leader and the number there, once it was passed on.
+  /// The connection to the leader and the call's number on it, once the call has been forwarded.
   var forwardedAs: (connection: ConnectionID, number: UInt64)?
 }
 
-/// Serving calls where this manager leads, and passing them on where it does not.
+/// Serves calls when this manager is the leader, and forwards them to the leader otherwise.
 ///
 /// Source: moby/swarmkit `protobuf/plugin/raftproxy/raftproxy.go`, `manager/state/raft/raft.go` (`LeaderConn`).
 extension Manager {
@@ -40,7 +40,7 @@ extension Manager {
   static let engineTimeout = Duration.seconds(20)
   static let agentTimeout = Duration.seconds(5)
 
-  /// A call of this node's own engine, agent or renewer.
+  /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocal(
     _ call: Call, from caller: Caller, as local: LocalCall, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
@@ -48,7 +48,7 @@ extension Manager {
     serve(call, from: caller, origin: .local(local), at: now, dice: &dice, into: &out)
   }
 
-  /// Something has come on a connection that another node made to this manager.
+  /// Handles a message received from another node.
   public mutating func received(
     _ wire: Wire, on connection: ConnectionID, from ip: String, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
@@ -68,7 +68,7 @@ extension Manager {
     turn(at: now, dice: &dice, into: &out)
   }
 
-  /// A connection that another node made to this manager is gone.
+  /// Cancels the calls of an inbound connection that has closed.
   public mutating func callerLost(_ connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
     for (member, known) in strangers where known == connection { strangers[member] = nil }
     let first = RemoteCall(connection: connection, number: 0)
@@ -76,7 +76,7 @@ extension Manager {
     for (_, ref) in lost { cancel(ref, into: &out) }
   }
 
-  /// A local caller has given its call up.
+  /// Cancels a call from this node.
   public mutating func cancelLocal(_ local: LocalCall, into out: inout Outbox<ManagerOrder>) {
     for (ref, call) in calls {
       if case .local(let known) = call.origin, known == local { cancel(ref, into: &out) }
@@ -100,9 +100,9 @@ extension Manager {
     turn(at: now, dice: &dice, into: &out)
   }
 
-  /// Serves a call here, passes it on, lets it wait, or refuses it.
+  /// Serves a call, forwards it, queues it until there is a leader, or rejects it.
   ///
-  /// Whether a quorum is lost is asked once: who waits already does so to its own deadline.
+  /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatch(
     _ ref: CallRef, isWaiting: Bool = false, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
@@ -163,7 +163,7 @@ extension Manager {
     flushParts(at: now, dice: &dice, into: &out)
   }
 
-  /// Serves an agent's call to the log broker; false if it is another call.
+  /// Serves an agent's call to the log broker. Returns false for any other call.
   private mutating func serveLogs(
     _ call: DispatcherCall, from node: NodeID, ref: CallRef, into out: inout Outbox<ManagerOrder>
   ) -> Bool {
@@ -185,7 +185,7 @@ extension Manager {
     return true
   }
 
-  /// Tries again what waits for a leader, and gives up what has waited for too long.
+  /// Retries the calls that wait for a leader, and fails those that have timed out.
   mutating func retryWaiting(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     let waiting = waitingForLeader
     waitingForLeader = []
@@ -200,7 +200,7 @@ extension Manager {
     }
   }
 
-  /// Gives up users' requests that were passed on to a leader who has not answered.
+  /// Fails the forwarded control API requests that the leader has not answered in time.
   mutating func expireForwards(at now: Instant, into out: inout Outbox<ManagerOrder>) {
     forwardDeadline = nil
     for (ref, call) in calls {
@@ -214,7 +214,7 @@ extension Manager {
     }
   }
 
-  /// Sends an answer where the call came from.
+  /// Sends a reply to a call's origin.
   mutating func answer(_ ref: CallRef, _ reply: Reply, into out: inout Outbox<ManagerOrder>) {
     guard let pending = calls[ref] else { return }
     switch pending.origin {
@@ -250,7 +250,7 @@ extension Manager {
     }
   }
 
-  /// The connection to the leader is gone: what was passed on over it fails.
+  /// Fails the calls that were forwarded to the leader over a connection that has closed.
   mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       answer(ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
@@ -259,7 +259,7 @@ extension Manager {
 }
 
 extension Call {
-  /// What a caller hears whose call was under way when its leader stopped leading.
+  /// The error returned for this call if the leader loses leadership while serving it.
   var refusalOnLostLeadership: ControlError {
     switch self {
     case .dispatcher: ControlError(.aborted, "node must disconnect")
@@ -270,7 +270,7 @@ extension Call {
 }
 
 extension ControlError {
-  /// No leader has been heard of for more than ten ticks.
+  /// The error returned after more than ten ticks without a leader.
   public static let noLeader = ControlError.plain(
     "The swarm does not have a leader. It's possible that too few managers are online. "
       + "Make sure more than half of the managers are online.")

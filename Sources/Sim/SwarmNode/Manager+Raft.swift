@@ -6,23 +6,23 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// Another member, and the connection on which this one talks to it.
+/// Another Raft member, and this manager's outbound connection to it.
 struct Peer: Sendable {
   var node: NodeID?
   var addr: String
-  /// A connection that is up or being made.
+  /// The connection, whether established or still being dialled.
   var connection: ConnectionID?
   var isConnected = false
-  /// Whether a dial was ordered and its connection is not known yet.
+  /// Whether a dial was requested and its connection ID is not known yet.
   var isDialling = false
-  /// Whether messages get through: what managers show as reachable.
+  /// Whether messages get through. Managers report this as reachability.
   var isActive = false
   var lastDial: Instant?
-  /// Since when the leader has sent to it without hearing anything.
+  /// The time of the leader's first message that the peer has not answered.
   var unansweredSince: Instant?
-  /// What waits for the connection to come up.
+  /// The messages queued until the connection is established.
   var held: [Wire] = []
-  /// Vote requests of this candidate, which count only if it can be reached.
+  /// This peer's vote requests, which are processed only once it proves reachable.
   var heldVotes: [RaftMessage<ManagerEntry>] = []
 
   var openConnection: ConnectionID? { isConnected ? connection : nil }
@@ -35,10 +35,10 @@ extension Manager {
   static let sendTimeout = Duration.seconds(2)
   static let probeTimeout = Duration.seconds(5)
   static let heldLimit = 256
-  /// A manager that restarts with more than this in its log's entries takes a snapshot.
+  /// A manager that restarts with more than this many bytes of log entries takes a snapshot.
   static let longLogBytes: Int = 64 << 10
 
-  /// Does all that Raft wants done until it waits for the disk or wants nothing, then lets a part write.
+  /// Processes Raft's `Ready` batches, and lets leader components write, until idle or waiting for the disk.
   mutating func turn(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     flushParts(at: now, dice: &dice, into: &out)
     while unpersisted == nil, !isRemoved {
@@ -62,7 +62,7 @@ extension Manager {
     }
   }
 
-  /// What was ordered with `persist` is durable.
+  /// Resumes the ready loop once the records of a `persist` action are durable.
   public mutating func persisted(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
@@ -77,7 +77,7 @@ extension Manager {
     if let snapshot = ready.snapshot {
       let old = store.cluster
       load(snapshot)
-      // The entries that it stands for may have locked the swarm, or changed its key.
+      // The entries that the snapshot replaces may have enabled autolock or changed the unlock key.
       if store.cluster?.value != old?.value { out.post(.changed(.cluster(old: old, new: store.cluster))) }
     }
     if let soft = ready.softState, soft.role != .leader { stopParts(at: now, into: &out) }
@@ -115,23 +115,23 @@ extension Manager {
     }
   }
 
-  /// Lets the role manager see who the members are, where it is about to look: when nodes change.
+  /// Updates the role manager's view of the Raft members if a node has changed, which is when it reads that view.
   private mutating func showMembers(_ events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
     parts?.value.roles.view = view
   }
 
-  /// Takes over the state of a snapshot.
+  /// Replaces the store with a snapshot's contents.
   mutating func load(_ snapshot: RaftSnapshot<ManagerEntry>) {
     guard case .changes(let changes)? = snapshot.payload?.value.body else { return }
     store = Store(contents: changes)
   }
 
-  /// Replaces the log by a snapshot: at the swarm's interval, and after a restart with a long log.
+  /// Compacts the log into a snapshot, at the cluster's snapshot interval and after a restart with a long log.
   ///
-  /// **Differs from Docker**, which knows only the interval. Each restart of a lab replaces all tasks in a few large entries,
-  /// so its folder and the time to open it would grow for hundreds of restarts.
+  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large
+  /// entries, so the lab's directory and its load time would otherwise grow for hundreds of restarts.
   private mutating func compactIfDue(into out: inout Outbox<ManagerOrder>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
@@ -166,7 +166,7 @@ extension Manager {
     }
     if let connection = peer.openConnection {
       out.post(.send(connection, .raft(message)))
-      // A connection delivers or breaks: Raft need not wait to hear of a snapshot's fate.
+      // A connection either delivers or breaks, so the snapshot is reported as sent immediately.
       if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: true), at: now, dice: &dice) }
       return
     }
@@ -184,7 +184,7 @@ extension Manager {
     out.post(.dialPeer(id, addr: peer.addr))
   }
 
-  /// The node has begun to dial a peer on this connection.
+  /// Records the connection that the node has started dialling to a peer.
   public mutating func peerDialled(_ id: RaftID, on connection: ConnectionID) {
     peers.update(id) { peer in
       peer.isDialling = false
@@ -193,7 +193,7 @@ extension Manager {
     peerConnections[connection] = id
   }
 
-  /// The connection to a peer is up: what waited for it goes out, and its candidacies count.
+  /// Handles an established peer connection: sends the queued messages and processes the peer's held vote requests.
   public mutating func peerConnected(
     _ connection: ConnectionID, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
@@ -208,7 +208,7 @@ extension Manager {
     turn(at: now, dice: &dice, into: &out)
   }
 
-  /// The connection to a peer could not be made or has broken.
+  /// Handles a peer connection that failed or broke.
   public mutating func peerLost(
     _ connection: ConnectionID, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
@@ -244,7 +244,7 @@ extension Manager {
       }
       _ = raft.step(.message(message), at: now, dice: &dice)
     case .senderIsRemoved:
-      // A node that was deleted, too, is not even let in to hear it, and waits for a leader for ever.
+      // A node that was also deleted is blacklisted, so it is never notified and waits for a leader forever.
       let node = removedNodes[message.from]
       let isBlacklisted = store.cluster?.value.blacklist.contains { $0.node == node } ?? false
       if !isBlacklisted { out.post(.send(connection, .removedFromRaft)) }
@@ -259,7 +259,7 @@ extension Manager {
     }
   }
 
-  /// A peer that has been sent to for 2 s without an answer counts as unreachable until it is heard again.
+  /// Marks a peer unreachable after 2 s of unanswered messages. It becomes reachable again when it sends a message.
   mutating func noticeSilentPeers(at now: Instant) {
     for (id, peer) in peers {
       guard let since = peer.unansweredSince else { continue }
@@ -271,7 +271,7 @@ extension Manager {
     }
   }
 
-  /// The peers are the members but this one; who has left is hung up on.
+  /// Updates `peers` to match the other Raft members, and closes the connections to those that have left.
   mutating func syncPeers(at now: Instant, into out: inout Outbox<ManagerOrder>) {
     var present = Table<RaftID, Bool>()
     for member in raft.members.members where member.id != raft.id {
@@ -298,10 +298,10 @@ extension Manager {
 
   // MARK: Joining
 
-  /// A node wants to be a member: it is called back first, and only then proposed.
+  /// Handles a request to join Raft. The leader first connects back to the node, and only then proposes it.
   ///
-  /// One that is a member whose log has reached this leader lost that log with its role, and cannot go on as the same
-  /// member: that one is removed first. (**Differs from Docker**, where it goes on, and its daemon ends in a panic.)
+  /// If the node is already a member that has replicated entries, it lost that log along with its role, so the old
+  /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func startJoin(
     _ ref: CallRef, node: NodeID, addr: String, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
@@ -324,7 +324,7 @@ extension Manager {
     out.post(.probe(ref, addr: addr))
   }
 
-  /// The node that wants to join could be reached, or not, for this reason.
+  /// Handles the result of probing a joining node. `refusal` is nil if the node was reachable.
   public mutating func probed(
     _ ref: CallRef, refusal: APIError?, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
@@ -372,7 +372,7 @@ extension Manager {
 }
 
 extension RaftReady {
-  /// Whether the members may be others once it is applied.
+  /// Whether applying this batch may change the Raft membership.
   fileprivate var changesMembers: Bool {
     snapshot != nil || committed.contains { if case .change = $0.kind { true } else { false } }
   }

@@ -6,75 +6,75 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// A manager: one member of the managers' Raft, the store that it keeps, and, while it leads, the parts that run the swarm.
+/// A swarm manager: a Raft member, its copy of the cluster store and, while it leads, the leader components.
 ///
-/// It is sans-IO: messages, calls and time come in, `ManagerOrder`s come out. What the log decides is applied to the store
-/// on every manager alike; only the leader's parts watch the commits and propose what comes next, one proposal at a time.
-/// Calls on a manager that does not lead are passed on to the leader, or wait for one, or are refused.
+/// It performs no I/O: it takes messages, calls and time, and emits `ManagerAction`s. Every manager applies committed
+/// entries to its store; only the leader's components watch commits and propose changes, one proposal at a time.
+/// A manager that is not the leader forwards calls to the leader, queues them until there is one, or rejects them.
 ///
 /// Source: moby/swarmkit `manager/manager.go`, `manager/state/raft/raft.go`, `protobuf/plugin/raftproxy/raftproxy.go`.
 ///
-/// **Differs from Docker:** a Raft message to a peer that cannot be reached is dropped after its connection failed, instead
-/// of after 2 s each. A leader that joined while this manager was away is answered on the connection that it made, where
-/// swarmkit asks another peer for its address.
+/// **Differs from Docker:** a Raft message to a peer that cannot be reached is dropped after its connection failed,
+/// instead of after 2 s each. A leader that joined while this manager was away is answered on the connection that it
+/// made, where swarmkit asks another peer for its address.
 public struct Manager: Sendable {
-  /// The node it runs on.
+  /// The ID of the node that runs this manager.
   public let node: NodeID
-  /// Where other managers reach it: `10.99.0.11:2377`.
+  /// The address at which other managers reach this one: `10.99.0.11:2377`.
   public let addr: String
   /// The swarm's state, as far as this manager has applied the log.
   public internal(set) var store = Store()
 
   var raft: RaftNode<ManagerEntry>
-  /// What is on the disk, for rewriting the log when it is compacted.
+  /// A copy of the Raft state on disk, used to rewrite the log during compaction.
   var durable: RaftDurable<ManagerEntry>
-  /// A `Ready` whose records are on their way to the disk.
+  /// A `Ready` whose records are being written to disk.
   var unpersisted: RaftReady<ManagerEntry>?
   var parts: Aside<LeaderParts>?
-  /// Whether this manager leads and has proposed its bootstrap, whose commit starts the parts.
+  /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
   var isBootstrapping = false
   var bootstrap: Bootstrap
   var flight: Flight?
   var lastPart = LeaderParts.count - 1
-  /// The first writes of tasks that this manager's parts wanted to make without a right to them, for checkers.
+  /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
   public internal(set) var refusedMoves: [RefusedMove] = []
   var peers = Table<RaftID, Peer>()
   var peerConnections = Table<ConnectionID, RaftID>()
-  /// On which connection members talk to this one that it has not heard of yet: it has no address to answer them at.
+  /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
   var strangers = Table<RaftID, ConnectionID>()
   var calls = Table<CallRef, PendingCall>()
-  /// The calls that came over connections.
+  /// The pending calls that arrived over connections.
   var remoteCalls = Table<RemoteCall, CallRef>()
   var forwards = Table<UInt64, CallRef>()
   var lastNumber: UInt64 = 0
   var waitingForLeader: [CallRef] = []
   var leaderPoll: Instant?
-  /// When the first user's request that was passed on to the leader has waited for too long; maybe it has been answered.
+  /// The earliest timeout of a forwarded control API request. That request may already have been answered.
   var forwardDeadline: Instant?
   var joinsInFlight = Table<UInt64, CallRef>()
   var probes = Table<CallRef, Instant>()
-  /// The nodes of members that were removed, as far as this manager has seen it happen.
+  /// The node IDs of the members whose removal this manager has observed.
   var removedNodes = Table<RaftID, NodeID>()
-  /// Whether the member has been removed from Raft and waits for its end.
+  /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
-  /// How it updates services when it leads.
+  /// The variant of the rolling update algorithm that this manager uses as leader.
   var updateManner = UpdateManner.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
   var compactionIndex: UInt64?
 
-  /// How many refused writes are kept, about.
+  /// The approximate maximum length of `refusedMoves`.
   static let refusedMovesLimit = 100
 
-  /// A proposal under way.
+  /// A Raft proposal that has not been committed yet.
   struct Flight: Sendable {
     var index: UInt64
     var term: UInt64
-    /// The part that wrote it; nil for the bootstrap.
+    /// The index of the leader component that made the proposal; nil for the bootstrap.
     var part: Int?
   }
 
-  /// The first manager of a new swarm.
+  /// Creates the first manager of a new swarm.
   public static func founding(
     node: NodeID, addr: String, bootstrap: Bootstrap, at now: Instant, dice: inout Dice
   ) -> Manager {
@@ -84,7 +84,7 @@ public struct Manager: Sendable {
     return Manager(node: node, addr: addr, raft: raft, durable: RaftDurable(owner: id), bootstrap: bootstrap)
   }
 
-  /// A manager that the leader has let in.
+  /// Creates a manager that the leader has admitted to Raft.
   public static func joining(
     node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerEntry>], at now: Instant, dice: inout Dice
   ) -> Manager {
@@ -92,7 +92,7 @@ public struct Manager: Sendable {
     return Manager(node: node, addr: addr, raft: raft, durable: RaftDurable(owner: id), bootstrap: Bootstrap())
   }
 
-  /// A manager that starts again from its disk.
+  /// Creates a manager that restarts from its persisted Raft state.
   public static func restarting(
     node: NodeID, addr: String, durable: RaftDurable<ManagerEntry>, at now: Instant, dice: inout Dice
   ) -> Manager {
@@ -113,22 +113,22 @@ public struct Manager: Sendable {
     self.bootstrap = bootstrap
   }
 
-  // MARK: Looking
+  // MARK: State
 
   /// This member's ID in Raft.
   public var raftID: RaftID { raft.id }
-  /// Its term, role, leader and log.
+  /// This member's Raft term, role, leader and log position.
   public var raftStatus: RaftStatus { raft.status }
-  /// Whether it runs the swarm now.
+  /// Whether this manager is the leader and its leader components are running.
   public var isLeading: Bool { parts != nil }
-  /// The members of Raft, where others reach them.
+  /// The Raft members and their addresses.
   public var members: [ManagerPeer] { raft.members.members.compactMap { $0.payload?.value.member } }
-  /// The entry at an index of its log, for checkers; nil if it was compacted or is yet to come.
+  /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
   public func logEntry(at index: UInt64) -> RaftEntry<ManagerEntry>? { raft.entry(at: index) }
   /// Whether the swarm has been without a leader for so long that requests are refused at once.
   public var hasLostQuorum: Bool { raft.hasLostQuorum }
 
-  /// Whether a leader can be asked now: this manager leads, or talks to who does.
+  /// Whether a leader is available: this manager leads, or has an open connection to the leader.
   public var reachesLeader: Bool {
     isLeading || raft.status.leader.flatMap { peers[$0]?.openConnection } != nil
   }
@@ -141,7 +141,7 @@ public struct Manager: Sendable {
       })
   }
 
-  /// The same with the members' IDs.
+  /// The Raft members as this manager sees them, with their Raft IDs.
   var memberList: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
     raft.members.members.compactMap { member in
       guard let peer = member.payload?.value.member, let node = peer.node else { return nil }
@@ -149,22 +149,22 @@ public struct Manager: Sendable {
     }
   }
 
-  /// The Raft ID of a node's member; nil if it has none.
+  /// Returns a node's Raft ID; nil if the node is not a Raft member.
   func raftID(of node: NodeID) -> RaftID? {
     raft.members.members.first { $0.payload?.value.member?.node == node }?.id
   }
 
-  /// The requests of this node's own API that it has not answered yet.
+  /// The unanswered requests from this node's own Engine API.
   public var localRequests: [RequestID] {
     calls.values.compactMap { call in
       if case .local(.request(let id)) = call.origin { id } else { nil }
     }
   }
 
-  /// When something is due next.
+  /// Returns the next time at which the manager must be woken.
   ///
-  /// Mutating, though it changes nothing: so the optional parts are asked where they are. A getter would move a copy of
-  /// them, at every event.
+  /// The method is `mutating`, although it changes nothing, so that the optional components are read in place. A getter
+  /// would copy them on every event.
   public mutating func findDeadline() -> Instant? {
     if isRemoved { return nil }
     let next = earliest(raft.nextDeadline, parts?.value.findDeadline())
@@ -173,13 +173,13 @@ public struct Manager: Sendable {
 
   // MARK: Time
 
-  /// Begins: a founding member campaigns at once, others get to know their peers.
+  /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
   public mutating func begin(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     syncPeers(at: now, into: &out)
     turn(at: now, dice: &dice, into: &out)
   }
 
-  /// Something is due.
+  /// Handles the timers that are due.
   public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
@@ -203,7 +203,7 @@ public struct Manager: Sendable {
 
   // MARK: Writing
 
-  /// Lets the next part that wants to write do so, if no proposal is under way.
+  /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
   mutating func pump(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     guard flight == nil, raft.isReadyForProposals else { return }
     if parts == nil {
@@ -245,7 +245,7 @@ public struct Manager: Sendable {
   private mutating func propose(_ changes: [StoreChange], by part: Int?, at now: Instant, dice: inout Dice) {
     let entry = ManagerEntry(changes: changes)
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, dice: &dice)
-    // A step may bring a tick that takes the lead away first: then what the part wanted ends with its leadership.
+    // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
     flight = Flight(index: index, term: term, part: part)
   }
@@ -266,7 +266,7 @@ public struct Manager: Sendable {
     pump(at: now, dice: &dice, into: &out)
   }
 
-  /// This manager no longer leads: its parts are gone, and who waited for them is told.
+  /// Stops the leader components after leadership is lost, and fails the calls that they were serving.
   mutating func stopParts(at now: Instant, into out: inout Outbox<ManagerOrder>) {
     let wasLeading = parts != nil || isBootstrapping
     parts = nil
@@ -280,7 +280,7 @@ public struct Manager: Sendable {
     }
   }
 
-  /// Passes on what the parts have to say: answers, membership changes.
+  /// Sends the leader components' pending replies and performs their membership changes.
   mutating func flushParts(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     guard parts != nil else { return }
     for (ref, reply) in parts?.value.dispatcher.drainReplies() ?? [] { answer(ref, .dispatcher(reply), into: &out) }
@@ -300,48 +300,48 @@ public struct Manager: Sendable {
       let change = RaftChange(.remove, member)
       _ = raft.step(.proposeChange(change, nil, size: 16), at: now, dice: &dice)
     case .transferLeadership:
-      // The transferee is the first active peer: there the comparison that should find the longest-active one is broken.
+      // The first active peer is chosen, because swarmkit's comparison for the longest-active peer is broken.
       guard let heir = peers.first(where: { $0.value.isActive })?.key else { return }
       _ = raft.step(.transferLeadership(to: heir), at: now, dice: &dice)
     }
   }
 }
 
-/// What a manager wants its node to do.
+/// An action that a manager asks its node to perform.
 public enum ManagerOrder: Sendable {
-  /// Send this on a connection.
+  /// Send a message on a connection.
   case send(ConnectionID, Wire)
-  /// Connect to another manager for Raft and for passing calls on; `peerConnected` or `peerLost` follows.
+  /// Connect to another manager for Raft traffic and call forwarding; `peerConnected` or `peerLost` follows.
   case dialPeer(RaftID, addr: String)
-  /// Connect to a manager that wants to join, to see that it can be reached; `probed` follows.
+  /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
   case probe(CallRef, addr: String)
-  /// Hang up.
+  /// Close a connection.
   case close(ConnectionID)
-  /// Add these to the log on disk, one after the other, and say `persisted` once they are durable.
+  /// Append these records to the log on disk, in order, and call `persisted` once they are durable.
   case persist([[UInt8]])
-  /// Add these to the log on disk; nobody waits for it.
+  /// Append these records to the log on disk without waiting for a sync.
   case note([[UInt8]])
-  /// The log on disk is to be this from now on.
+  /// Replace the log on disk with these bytes.
   case rewrite([UInt8])
-  /// An answer to a call that came from this node itself.
+  /// Deliver a reply to a call from this node.
   indirect case answer(LocalCall, Reply)
   /// The store has changed: the engine's event stream may show it.
   case changed(StoreEvent)
-  /// This manager begins or ceases to run the swarm.
+  /// This manager has gained or lost leadership.
   case leadershipChanged(isLeading: Bool)
-  /// Write this to the engine's log.
+  /// Write an error to the engine's log.
   indirect case log(LoggedError)
-  /// Raft cannot go on, for this reason. The manager stays away until the engine is restarted.
+  /// Raft has failed for this reason. The manager stays down until the engine is restarted.
   case failed(String)
   /// This manager was removed from Raft: it stops and its disk is wiped.
   case removed
 }
 
-/// Whose call it is when it comes from the manager's own node.
+/// Identifies a call that comes from the manager's own node.
 public enum LocalCall: Hashable, Sendable {
-  /// The agent's, of one of its sessions by number.
+  /// A call from the agent, by call number.
   case agent(UInt64)
-  /// The certificate renewer's, by its number.
+  /// A call from the certificate renewer, by call number.
   case certificate(UInt64)
   /// A user's request at this engine's API.
   case request(RequestID)

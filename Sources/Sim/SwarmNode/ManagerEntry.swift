@@ -2,23 +2,23 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What managers agree on: the payload of their Raft log.
+/// The payload of an entry in the managers' Raft log.
 ///
-/// It is made once, by the leader, with its byte form; every manager's log, disk and store share it.
+/// The leader creates and encodes it once; every manager's log, disk and store share that value.
 public struct ManagerEntry: Sendable, Archivable {
-  /// What the entry says.
+  /// The decoded content of an entry.
   public enum Body: Sendable {
-    /// Changes of the store, in order. A snapshot is the changes that would make the whole store.
+    /// Store changes, in order. A snapshot holds the changes that rebuild the whole store.
     case changes([StoreChange])
-    /// Who a member is.
+    /// A Raft member's node ID and address.
     case member(ManagerPeer)
   }
 
-  /// What it says.
+  /// The entry's decoded content.
   public private(set) var body: Body
   private var bytes: [UInt8]
 
-  /// Changes of the store.
+  /// Creates an entry with store changes.
   public init(changes: [StoreChange]) {
     body = .changes(changes)
     var archive = Archive()
@@ -28,7 +28,7 @@ public struct ManagerEntry: Sendable, Archivable {
     bytes = archive.exactBytes
   }
 
-  /// A member.
+  /// Creates an entry that describes a Raft member.
   public init(member: ManagerPeer) {
     body = .member(member)
     var archive = Archive()
@@ -38,16 +38,16 @@ public struct ManagerEntry: Sendable, Archivable {
     bytes = archive.exactBytes
   }
 
-  /// No changes.
+  /// Creates an entry with no changes.
   public init() { self.init(changes: []) }
 
-  /// What the entry takes on the wire, in bytes.
+  /// The entry's encoded size in bytes.
   public var size: Int { bytes.count }
 
-  /// The member it describes, if it does.
+  /// The member that the entry describes, if any.
   public var member: ManagerPeer? { if case .member(let peer) = body { peer } else { nil } }
 
-  /// Passes the bytes on; reading makes the body of them.
+  /// Archives the encoded bytes and, when reading, decodes `body` from them.
   public mutating func archive(_ a: inout Archive) {
     a.field(sharing: &bytes)
     if !a.isReading { return }

@@ -2,13 +2,13 @@ import SimBase
 import SimKernel
 import SwarmModel
 
-/// What `docker swarm init` asks for.
+/// The resolved parameters of `docker swarm init`.
 public struct InitRequest: Sendable {
-  /// Where this manager listens; the port counts.
+  /// The port on which the manager listens.
   public var listenPort = SwarmNode.managerPort
-  /// On which address, where nodes share a machine; nil for the node's own.
+  /// The IP address to listen on, for nodes that share a machine; nil for the node's own.
   public var listenIP: String?
-  /// The address that others are told; nil for the node's own.
+  /// The address advertised to other nodes; nil for the node's own.
   public var advertiseAddr: NetAddress?
   /// The cluster's spec.
   public var spec = ClusterSpec()
@@ -20,29 +20,29 @@ public struct InitRequest: Sendable {
   public var subnetSize: UInt32 = 24
   /// VXLAN's port; 0 for the default.
   public var dataPathPort: UInt32 = 0
-  /// Keep the state of a lost cluster, with this node as its only manager.
+  /// Whether to keep the existing cluster state, with this node as the only manager.
   public var forceNewCluster = false
 
-  /// The defaults.
+  /// Creates a request with default values.
   public init() {}
 }
 
-/// What `docker swarm join` asks for.
+/// The resolved parameters of `docker swarm join`.
 public struct JoinRequest: Sendable {
-  /// The manager to ask.
+  /// The address of the manager to join through.
   public var remote: NetAddress
-  /// The token, as it was typed.
+  /// The join token, as the user typed it.
   public var token: String
-  /// Where this node listens if it becomes a manager.
+  /// The port on which this node listens if it becomes a manager.
   public var listenPort = SwarmNode.managerPort
-  /// On which address, where nodes share a machine; nil for the node's own.
+  /// The IP address to listen on, for nodes that share a machine; nil for the node's own.
   public var listenIP: String?
-  /// The address that others are told; nil for the node's own.
+  /// The address advertised to other nodes; nil for the node's own.
   public var advertiseAddr: NetAddress?
   /// Whether this node takes tasks.
   public var availability = Availability.active
 
-  /// A join.
+  /// Creates a join request with default addresses.
   public init(remote: NetAddress, token: String) {
     self.remote = remote
     self.token = token

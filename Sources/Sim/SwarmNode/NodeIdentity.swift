@@ -3,14 +3,14 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// What a node must not forget to come back as who it was, and anybody may read: the durable part of its place in a swarm.
+/// The persistent, non-secret part of a node's swarm membership, which lets it rejoin after a restart.
 struct NodeIdentity: Sendable, Archivable {
-  /// The version of the byte form.
+  /// The version of the archive format.
   static let version: UInt64 = 3
 
   var node = NodeID(raw: 0)
   var certificate = Certificate()
-  /// The root it trusts, and whose certificates it has.
+  /// The root CA that the node trusts, and the issuer of its certificate.
   var trust = TrustInfo()
   var listenAddr = ""
   var advertiseAddr = ""
@@ -33,20 +33,20 @@ struct NodeIdentity: Sendable, Archivable {
   }
 }
 
-/// How a node stands towards a swarm, as `docker info` shows it.
+/// A node's swarm state, as `docker info` shows it.
 public enum LocalState: Sendable, Equatable {
-  /// In none.
+  /// The node is not in a swarm.
   case inactive
-  /// On its way into one, or back.
+  /// The node is joining or rejoining a swarm.
   case pending
-  /// In one.
+  /// The node is a member of a swarm.
   case active
-  /// Keeps a swarm's state that it cannot read without a key.
+  /// The node has swarm state that it cannot read without the unlock key.
   case locked
-  /// Failed to get in; the text says why.
+  /// The node failed to join or start, with this message.
   case error(String)
 
-  /// The word that the Engine API uses.
+  /// The state's name in the Engine API.
   public var word: String {
     switch self {
     case .inactive: "inactive"

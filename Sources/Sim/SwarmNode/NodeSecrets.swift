@@ -4,29 +4,29 @@ import SimBase
 import SimKernel
 import SwarmManager
 
-/// What a node keeps to itself: the key of its certificate, and the key of its manager's data.
+/// A node's private keys: the key of its TLS certificate, and the key that encrypts its Raft log.
 ///
-/// On disk they are one file. Under autolock it is sealed with the swarm's unlock key, and the manager's log with the data
-/// key in it: a manager that restarts can read neither before it is given the unlock key. Another unlock key seals the
-/// file anew and leaves the log as it is; autolock turned on draws a new data key, for the old one has lain open.
+/// Both are stored in one file. With autolock, the unlock key encrypts that file and the data key encrypts the Raft
+/// log, so a restarted manager can read neither until it is unlocked. Rotating the unlock key re-encrypts only the
+/// file. Enabling autolock generates a new data key, because the old one was stored unencrypted.
 ///
-/// **Differs from Docker:** without autolock the log is not encrypted, where Docker encrypts it with a key that lies beside
-/// it; the certificate's key stays when autolock is turned on, where Docker asks for another certificate.
+/// **Differs from Docker:** without autolock the log is not encrypted, whereas Docker encrypts it with a key stored
+/// next to it. Enabling autolock keeps the certificate's key, whereas Docker requests a new certificate.
 ///
 /// Source: moby/swarmkit `ca/keyreadwriter.go`, `manager/deks.go`.
 struct NodeSecrets: Sendable, Archivable {
-  /// What stands on disk.
+  /// The contents of the secrets file: plain, or encrypted with the unlock key.
   enum File {
     case open(NodeSecrets)
     case sealed([UInt8])
   }
 
-  /// The version of the byte form.
+  /// The version of the archive format.
   static let version: UInt64 = 1
 
   /// The private key of the node's certificate, 32 bytes.
   var certificateKey: [UInt8] = []
-  /// What the manager's log is sealed with; empty without autolock.
+  /// The key that encrypts the manager's Raft log; empty without autolock.
   var dataKey: [UInt8] = []
 
   init() {}
@@ -39,13 +39,13 @@ struct NodeSecrets: Sendable, Archivable {
     a.field(&dataKey)
   }
 
-  /// The file's bytes; under an unlock key if there is one.
+  /// Encodes the secrets file, encrypted with the unlock key if there is one.
   func file(lockedBy key: UnlockKey?) -> [UInt8] {
     guard let key else { return [0] + archived() }
     return [1] + SealedBox.seal(archived(), key: key.bytes)
   }
 
-  /// What a file holds; nil if it is damaged.
+  /// Parses a secrets file; nil if it is damaged.
   static func read(_ bytes: [UInt8]) -> File? {
     let rest = Array(bytes.dropFirst())
     switch bytes.first {
@@ -55,7 +55,7 @@ struct NodeSecrets: Sendable, Archivable {
     }
   }
 
-  /// What a sealed file holds; nil if this is not its key.
+  /// Decrypts an encrypted secrets file; nil if the key is wrong.
   init?(_ sealed: [UInt8], unlockedBy key: UnlockKey) {
     guard let bytes = SealedBox.open(sealed, key: key.bytes), let secrets = NodeSecrets(archived: bytes) else {
       return nil
@@ -63,14 +63,14 @@ struct NodeSecrets: Sendable, Archivable {
     self = secrets
   }
 
-  /// A record of the manager's log as it goes to disk.
+  /// Encrypts a Raft log record for the disk, if there is a data key.
   func kept(_ record: [UInt8]) -> [UInt8] { dataKey.isEmpty ? record : SealedBox.seal(record, key: dataKey) }
 
-  /// A record of the log as it was before it went to disk; nil if it is damaged.
+  /// Decrypts a Raft log record from the disk; nil if it is damaged.
   func read(_ record: [UInt8]) -> [UInt8]? { dataKey.isEmpty ? record : SealedBox.open(record, key: dataKey) }
 }
 
-/// A node's files of its place in a swarm.
+/// Reads and writes the node's swarm files: identity, secrets and Raft log.
 extension SwarmNode {
   mutating func saveIdentity() {
     guard let identity = swarm?.identity else { return }
@@ -84,7 +84,7 @@ extension SwarmNode {
     disk.sync(SwarmNode.secretsFile)
   }
 
-  /// Keeps this node's secrets under another unlock key from now on, or under none.
+  /// Re-encrypts this node's secrets with a new unlock key, or stores them unencrypted if `key` is nil.
   mutating func lock(with key: UnlockKey?) {
     guard let member = swarm, member.identity != nil, member.lockKey != key else { return }
     let records = readLog()
@@ -97,7 +97,7 @@ extension SwarmNode {
     saveSecrets()
     let secrets = swarm?.secrets ?? NodeSecrets()
     if secrets.dataKey == member.secrets.dataKey || records.isEmpty { return }
-    // As many records as before, so that a sync under way still tells how many of them it covers.
+    // The record count is preserved, so that a sync in progress still covers the right records.
     disk.replace(SwarmNode.walFile, with: records.map(secrets.kept))
     disk.sync(SwarmNode.walFile)
   }
@@ -113,7 +113,7 @@ extension SwarmNode {
     writeWAL(RaftWAL.file(first))
   }
 
-  /// Replaces the log as a whole.
+  /// Replaces the whole Raft log on disk.
   mutating func writeWAL(_ bytes: [UInt8]) {
     disk.replace(SwarmNode.walFile, with: [kept(bytes)])
     disk.sync(SwarmNode.walFile)

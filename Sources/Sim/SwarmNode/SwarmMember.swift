@@ -6,7 +6,7 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// A node's place in a swarm while it runs: who it is, its agent, its manager if it has one, and what it is about to become.
+/// A running node's swarm state: its identity, its agent, its manager if any, and pending role changes.
 struct SwarmMember: Sendable {
   /// How the agent reaches a manager.
   enum AgentChannel: Sendable, Equatable {
@@ -14,18 +14,18 @@ struct SwarmMember: Sendable {
     case remote(ConnectionID, ManagerPeer)
   }
 
-  /// What a certificate request talks over.
+  /// How a certificate request reaches a manager.
   enum CertificateChannel: Sendable, Equatable {
     case local
     case remote(ConnectionID)
   }
 
-  /// A new manager's way into Raft.
+  /// The state of a new manager's attempt to join Raft.
   struct RaftJoin: Sendable {
     var connection: ConnectionID?
-    /// When to try again, or to give a try up.
+    /// When to retry, or when the current attempt times out.
     var deadline: Instant?
-    /// What other managers sent before Raft was up: it is heard as soon as it is.
+    /// The messages that other managers sent before Raft started; they are delivered once it has.
     var early: [(connection: ConnectionID, wire: Wire)] = []
   }
 
@@ -33,7 +33,7 @@ struct SwarmMember: Sendable {
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
   static let joinPatience = Duration.seconds(20)
-  /// How long after a new swarm's first node is active its engine misses what the founding still changes.
+  /// How long after a new swarm's first node becomes active its engine still ignores store events.
   static let foundingPatience = Duration.milliseconds(1)
   static let raftJoinPatience = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
@@ -43,30 +43,30 @@ struct SwarmMember: Sendable {
   var identity: NodeIdentity?
   var remotes = Remotes()
   var agent: Agent?
-  /// Its manager, if it has one: larger than all the rest, and most nodes have none.
+  /// The node's manager, if any. It is boxed because it is larger than all other fields and most nodes have none.
   var manager: Aside<Manager>?
   var raftJoin: RaftJoin?
 
   var agentChannel: AgentChannel?
-  /// Why its session is about to fail; nil where it merely runs out of time.
+  /// The error that is about to end the agent's session; nil if the session simply times out.
   var sessionError: String?
-  /// How often the agent has looked for a manager since the node's start.
+  /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
-  /// Whether it has started as a manager, got no session of its own and asks another: it may have been demoted meanwhile.
+  /// Whether the agent tries another manager after getting no local session at startup; the node may have been demoted.
   var asksAround = false
   var agentCalls = Table<UInt64, AgentSession.Activity>()
-  /// The agent's status report that is being sent, and the one after it.
+  /// The agent's status report that is being sent, and the next one.
   var statusReports: [DispatcherCall] = []
-  /// What requests here asked a manager over the agent's connection, by the calls' numbers.
+  /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
   var requestCalls = Table<UInt64, RequestID>()
   var certificate: CertificateRequest?
   var certificateChannel: CertificateChannel?
   var lastCall: UInt64 = 0
 
-  /// When the certificate is renewed next, and how often that has not brought what was expected.
+  /// When the certificate is next renewed. `renewalFailures` counts renewals that failed or gave the wrong role.
   var renewAt: Instant?
   var renewalFailures: Int64 = 0
-  /// When a manager that was removed from Raft stops waiting for a worker's certificate; it asks for one half-way.
+  /// When a manager removed from Raft stops waiting for a worker certificate. It requests one halfway through the wait.
   ///
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`).
   var demotionDeadline: Instant?
@@ -74,37 +74,37 @@ struct SwarmMember: Sendable {
   /// The role that the node's spec asks for, as the last session message had it.
   var desiredRole: NodeRole?
 
-  /// Until when the engine of a new swarm's first node does not see what its own founding changes in the store: it
-  /// begins to watch when the node has become active.
+  /// The time until which the engine of a new swarm's first node ignores store events. Docker starts watching the store
+  /// only once the node is active.
   var unseenUntil: Instant?
 
-  /// Until when an engine that has started again waits for its swarm before it serves requests; nil when that is past.
+  /// The time until which a restarted engine waits for its swarm before serving requests; nil afterwards.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Start`), `cmd/dockerd/daemon.go` (`createAndStartCluster`).
   var startsUntil: Instant?
 
-  /// The request that waits for `init` or `join`, and how long it does.
+  /// The request that waits for `init`, `join` or `unlock` to finish. It times out at `waitDeadline`.
   var waiting: RequestID?
   var waitDeadline: Instant?
   var joinAddr: String?
   var joinAdvertise = ""
   var joinListen = ""
   var advertisedIP = ""
-  /// Whether it was in the swarm before its engine started.
+  /// Whether the node was in the swarm before its engine started.
   var isFromDisk = false
   var wantsSync = false
-  /// What only this node knows; blank while it is locked.
+  /// The node's private keys; empty while it is locked.
   var secrets = NodeSecrets()
-  /// The unlock key that the secrets are kept under on disk; nil without autolock.
+  /// The unlock key that encrypts the secrets on disk; nil without autolock.
   var lockKey: UnlockKey?
   var knownManagers: [ManagerPeer] = []
-  /// The places of plain containers on the swarm's networks.
+  /// The attachments of standalone containers to swarm networks.
   var places: [NetworkPlace] = []
 
-  /// Whether it takes connections as a manager.
+  /// Whether the node accepts connections as a manager.
   var isServing: Bool { manager != nil || raftJoin != nil }
 
-  /// When something is due next; mutating, so that the parts are asked where they are (`Manager.findDeadline`).
+  /// Returns the next time at which a timer is due. It is `mutating` to avoid copies; see `Manager.findDeadline`.
   mutating func findDeadline() -> Instant? {
     var next = earliest(agent?.nextDeadline, manager?.value.findDeadline())
     next = earliest(next, earliest(certificate?.nextDeadline, raftJoin?.deadline))

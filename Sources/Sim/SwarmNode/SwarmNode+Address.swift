@@ -4,7 +4,7 @@ import SimKernel
 
 /// Where a node listens, and what happens when its address changes.
 extension SwarmNode {
-  /// Holds the address of a machine that has moved, or has got the swarm's folder of another one.
+  /// The disk file that stores the address of a machine that has moved or received another machine's swarm directory.
   static let addressFile: String = "address"
 
   mutating func listen() { for address in listenAddresses { uplink.listen(at: address) } }
@@ -15,14 +15,14 @@ extension SwarmNode {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }
     let own = disk.count(Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
-    // An advertised address that never was the machine's own is taken for one that a router translates.
+    // An advertised address that was never the machine's own is assumed to be translated by a router (NAT).
     guard hosted == nil, let advertised = NetAddress(identity.advertiseAddr, defaultPort: Self.managerPort),
       advertised.ip != ip, advertised.ip != first.ip
     else { return [own] }
     return [own, advertised]
   }
 
-  /// The machine gets another address, and loses its connections. It goes on advertising the old one.
+  /// Changes the machine's IP address, which closes its connections. The node keeps advertising the old address.
   public mutating func move(to address: IPv4Address, at now: Instant) {
     unlisten()
     (ip, engine.config.address) = (address.description, address)
@@ -41,10 +41,10 @@ extension SwarmNode {
 }
 
 extension KeptNode {
-  /// The machine's address, where that may differ from its plan's.
+  /// The machine's stored address, if it may differ from the one in the lab's plan.
   public var address: String? { files.records(SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) } }
 
-  /// Whether a shell would see the same files as on an earlier copy.
+  /// Returns whether a shell would see the same files as on an earlier copy of the disk.
   public func showsSameFiles(as old: KeptNode) -> Bool {
     files.isUntouched(since: old.files) && engine.showsSameFiles(as: old.engine)
   }

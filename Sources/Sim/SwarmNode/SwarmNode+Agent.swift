@@ -7,7 +7,7 @@ import SwarmModel
 import SwarmStore
 import SwarmWorker
 
-/// Driving the agent: which manager it talks to, and what follows from what it hears.
+/// Drives the agent: chooses the manager that it connects to, and handles its actions and the dispatcher's replies.
 ///
 /// Source: moby/swarmkit `node/node.go`, `connectionbroker/broker.go`.
 extension SwarmNode {
@@ -21,7 +21,7 @@ extension SwarmNode {
     obey(&orders, at: now)
   }
 
-  /// The node has something else to tell of itself.
+  /// Sends the node's changed description to the agent, which reports it to the dispatcher.
   mutating func redescribe(at now: Instant) {
     let description = describe()
     var orders = Outbox<AgentOrder>()
@@ -83,8 +83,8 @@ extension SwarmNode {
     swarm?.agentChannel = .remote(connection, peer)
   }
 
-  /// A manager on this node answers a status report at once, and the answer brings the next report. They take turns in a
-  /// loop: by recursion, some hundred tasks would overflow the stack.
+  /// Sends a task status report. A local manager replies immediately, which triggers the next report, so reports are
+  /// queued and sent in a loop: recursion would overflow the stack with a few hundred tasks.
   private mutating func report(_ call: DispatcherCall, at now: Instant) {
     swarm?.statusReports.append(call)
     guard swarm?.statusReports.count == 1 else { return }
@@ -155,13 +155,13 @@ extension SwarmNode {
     obey(&orders, at: now)
   }
 
-  /// News from the dispatcher about the node itself: who the managers are, and what the node is to be.
+  /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
   private mutating func heard(_ message: SessionMessage, at now: Instant) {
     for peer in message.managers { swarm?.remotes.listed(peer) }
     swarm?.remotes.keepOnly(message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
     let node = message.node.value
-    // A change hurries the renewal, even one that is being backed off from; the same wish again does not.
+    // A role change brings the renewal forward, even during backoff. Repeating the same desired role does not.
     let hasNewRole = node.spec.desiredRole != swarm?.desiredRole ?? swarm?.identity?.certificate.role
     swarm?.desiredRole = node.spec.desiredRole
     if !message.trustRoot.isEmpty, swarm?.identity?.trust.trustRoot != message.trustRoot {
@@ -180,7 +180,7 @@ extension SwarmNode {
     }
   }
 
-  /// A node is active once its agent is registered and, on a manager, Raft is up; then `init` and `join` answer.
+  /// Marks the node active, completing `init` or `join`, once its agent is registered and, on a manager, Raft is up.
   mutating func becomeActiveIfReady(at now: Instant) {
     guard let member = swarm, member.agent?.session.isActive == true, member.state != .active,
       let node = member.identity?.node
@@ -192,7 +192,7 @@ extension SwarmNode {
     swarm?.joinAddr = nil
     swarm?.waitDeadline = nil
     if member.unseenUntil != nil, let object = member.manager?.value.store.nodes[node] {
-      // A real node is ready a little after its engine has begun to watch; what else the founding did is past by then.
+      // A real engine starts watching just before its node becomes ready, so that is the only founding event it sees.
       var before = object.value
       before.status.state = .unknown
       storeEvents.append(.node(old: Shared(before), new: object))
@@ -209,7 +209,7 @@ extension SwarmNode {
     if swarm == nil { return }
     if let due = swarm?.agent?.nextDeadline, due <= now {
       var orders = Outbox<AgentOrder>()
-      // A heartbeat leaves the engine alone, which copies of the node may share.
+      // A heartbeat must not touch the engine, which may be shared copy-on-write with snapshots of the node.
       if swarm?.agent?.hasTasksDue(at: now) == true {
         swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &orders)
       }

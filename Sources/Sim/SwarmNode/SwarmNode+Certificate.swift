@@ -6,12 +6,11 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// Driving the request for the node's certificate, and what follows from the certificate: the role that the node takes, and
-/// when it asks for the next.
+/// Drives the node's certificate request, and acts on the issued certificate: takes its role and schedules its renewal.
 ///
 /// Source: moby/swarmkit `node/node.go`, `ca/renewer.go`, `ca/certificates.go`.
 extension SwarmNode {
-  /// Somewhere between 50 and 80 % of the certificate's life, in whole minutes.
+  /// Schedules the renewal at a random whole minute between 50% and 80% of the certificate's lifetime.
   mutating func scheduleRenewal(at now: Instant) {
     guard let certificate = swarm?.identity?.certificate else { return }
     let minutes = (certificate.notAfter - certificate.notBefore).seconds / 60
@@ -69,7 +68,7 @@ extension SwarmNode {
     at now: Instant, into orders: inout Outbox<CertificateRequest.Order>
   ) {
     disconnectCertificate(at: now)
-    // A manager whose agent has had to turn to another one asks there, too.
+    // If this manager's agent had to connect to another manager, the certificate request goes there too.
     let other: String? =
       if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.asksAround == true { peer.addr } else { nil }
     if swarm?.manager != nil, other == nil {
@@ -110,9 +109,9 @@ extension SwarmNode {
     obey(&orders, at: now)
   }
 
-  /// Whether its clock is outside the life of a root, which is taken to be as old as the world.
+  /// Returns whether the node's clock is outside the root CA's validity period, which is assumed to start at time zero.
   ///
-  /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl dates a root back by five minutes.
+  /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl backdates a root by five minutes.
   private func isRootInvalid(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     return skew != .zero && !(Duration.minutes(-5)...Duration.seconds(630_720_000)).contains(now + skew - .zero)
@@ -139,24 +138,24 @@ extension SwarmNode {
     swarm?.secrets.certificateKey = key
     saveIdentity()
     saveSecrets()
-    // A worker keeps nothing that would be worth a lock.
+    // A worker stores nothing that needs autolock.
     if certificate.role == .worker { lock(with: nil) }
     redescribe(at: now)
     scheduleRenewal(at: now)
     let hasManager = swarm?.manager != nil || swarm?.raftJoin != nil
     if certificate.role == .worker { swarm?.demotionDeadline = nil }
-    // Who was removed from Raft does not go back in for a certificate that came too early to say "worker".
+    // A node removed from Raft does not rejoin because of a manager certificate that was issued before its demotion.
     if certificate.role == .manager && !hasManager && swarm?.demotionDeadline == nil {
       startRaftJoin(at: now)
     }
     if certificate.role == .worker && hasManager { stopManager(at: now) }
     if let desired = swarm?.desiredRole, desired != certificate.role { backOffRenewal(after: failures, at: now) }
     if isFirst { startAgent(at: now) }
-    // One that started as a manager and finds itself a worker has waited for nothing else.
+    // A node that started as a manager and is now a worker was waiting only for this certificate.
     if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
   }
 
-  /// A manager was removed from Raft and has no worker's certificate yet: it asks for one, and the second time comes back.
+  /// Handles a manager removed from Raft without a worker certificate: first requests one, and next time rejoins Raft.
   mutating func demotionOverdue(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true
@@ -168,7 +167,7 @@ extension SwarmNode {
     startRaftJoin(at: now)
   }
 
-  /// The certificate does not carry the role that was hoped for: ask again, at random below a growing bound.
+  /// Schedules another renewal after a failure or a certificate with the wrong role, with random exponential backoff.
   private mutating func backOffRenewal(after failures: Int64, at now: Instant) {
     swarm?.renewalFailures = failures + 1
     let bound = min(

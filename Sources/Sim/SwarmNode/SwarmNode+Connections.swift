@@ -7,21 +7,21 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// Connections: each has one use, and what happens on it goes to whoever has that use.
+/// Routes connection events to the component that each connection belongs to.
 extension SwarmNode {
-  /// Whether this node's certificate is past its time: nobody lets it in any more, and it can let nobody in.
+  /// Returns whether this node's certificate has expired, so that it can neither make nor accept connections.
   func hasExpired(at now: Instant) -> Bool {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
-  /// Whether its clock is so wrong that certificates like its own seem expired, or not yet valid.
+  /// Returns whether the node's clock is so skewed that certificates like its own appear expired or not yet valid.
   func distrustsPeers(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     guard skew != .zero, let certificate = swarm?.identity?.certificate else { return false }
     return now + skew < certificate.notBefore || now + skew > certificate.notAfter
   }
 
-  /// Closes them all, and tells nobody here.
+  /// Closes all connections without notifying the node's components.
   mutating func closeConnections() {
     for connection in uses.keys { uplink.close(connection) }
     uses.removeAll()
@@ -29,7 +29,7 @@ extension SwarmNode {
 
   mutating func connected(_ connection: ConnectionID, at now: Instant) {
     if hasExpired(at: now) || distrustsPeers(at: now) {
-      // The other side takes no certificate that is past its time.
+      // The TLS handshake fails if a certificate is outside its validity period.
       uplink.close(connection)
       lost(connection, because: nil, at: now)
       return
@@ -56,7 +56,7 @@ extension SwarmNode {
     }
   }
 
-  /// A connection could not be made (`failure` says why) or is gone.
+  /// Handles a connection that has closed, or that could not be made for the reason in `failure`.
   mutating func lost(
     _ connection: ConnectionID, because failure: DialFailure?, at now: Instant
   ) {
@@ -132,7 +132,7 @@ extension SwarmNode {
     obey(&out, at: now)
   }
 
-  /// What a failed dial is called. Source: Go `net.OpError`, as gRPC wraps it.
+  /// Returns the error for a failed or closed connection. Source: Go `net.OpError`, as gRPC wraps it.
   private func dialRefusal(_ addr: String, _ failure: DialFailure?) -> APIError {
     let dialled = "connection error: desc = \"transport: Error while dialing: dial tcp \(addr): "
     return switch failure {

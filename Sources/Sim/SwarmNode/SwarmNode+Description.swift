@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension SwarmNode {
-  /// What this node tells of itself.
+  /// Returns the description that this node reports to the dispatcher.
   public func describe() -> NodeDescription {
     var description = NodeDescription()
     description.hostname = hostname

@@ -8,30 +8,30 @@ import SwarmStore
 import SwarmWorker
 import Workloads
 
-/// What requests do to the node's engine.
+/// Gives Engine API requests access to the node's engine.
 extension SwarmNode {
-  /// Changes the engine, and lets the agent and other requests hear what happened there.
+  /// Runs a change on the engine, and delivers the resulting engine events to the agent and to pending requests.
   ///
-  /// What the engine refuses is passed on; what had happened before is heard all the same.
+  /// An error is rethrown; events emitted before it are still delivered.
   public mutating func changeEngine<Result, Refusal: Error>(
     at now: Instant,
     _ change: (inout Engine, inout Outbox<EngineNotice>) throws(Refusal) -> Result
   ) throws(Refusal) -> Result {
     var out = Outbox<EngineNotice>()
     defer { take(&out, at: now) }
-    // Errors about networks that are not here differ with it.
+    // The error for a missing network depends on whether the engine is in a swarm.
     engine.isInSwarm = swarm != nil
     return try change(&engine, &out)
   }
 
-  /// Takes out what its engine wants of the real one.
+  /// Removes and returns the engine's pending actions for the real container engine.
   public mutating func drainRealOrders() -> [RealOrder] { engine.drainRealOrders() }
 
-  /// The networks on which the swarm has given this node an address of its own, as its agent last heard.
+  /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
 
-  /// A request asks the swarm something on behalf of a plain container. Workers may do so, too: the call goes where those
-  /// of the agent go. It is answered by a completion.
+  /// Sends a control API request on behalf of a standalone container. On a worker, it travels over the agent's
+  /// connection. The reply arrives as a completion.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
   public mutating func askAsNode(
@@ -61,7 +61,7 @@ extension SwarmNode {
     }
   }
 
-  /// The agent's connection is gone, and with it what requests asked over it.
+  /// Fails the requests that were sent over the agent's connection, which has closed.
   mutating func failRequestCalls() {
     for id in swarm?.requestCalls.values ?? [] {
       completions.append((id, .refused(ControlError(.unavailable, "error reading from server: EOF"))))
@@ -71,6 +71,6 @@ extension SwarmNode {
 }
 
 extension SwarmNode {
-  /// Changes files on the engine's disk. Nobody has to be notified of that, so it also works while the node is down.
+  /// Changes files on the engine's disk. This emits no events, so it also works while the node is down.
   public mutating func changeFiles<Result>(_ change: (inout Engine) -> Result) -> Result { change(&engine) }
 }

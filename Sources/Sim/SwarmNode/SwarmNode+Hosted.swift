@@ -5,44 +5,44 @@ import SimKernel
 import SwarmManager
 import SwarmModel
 
-/// What the user's machine tells a node that is a `dockerd` there.
+/// An event from the host, for a node that runs as a `dockerd` process on the user's machine.
 public enum MachineWord: Sendable {
   /// The daemon has read its configuration again.
   case reloaded(DaemonFlags)
-  /// The port of its manager cannot be had, for this reason.
+  /// The manager's port could not be bound, for this reason.
   case cannotListen(String)
-  /// A real process stands ready for the next container.
+  /// A real process with this PID is ready to represent the next container.
   case spareProcess(Int)
-  /// A container's process has got the signal of this name.
+  /// A container's process has received the named signal.
   case signal(String, process: Int)
-  /// A plugin has answered.
+  /// A legacy plugin has been discovered.
   case found(LegacyPlugin)
 }
 
-/// What a node shows of itself to others in a swarm, and what proves it.
+/// A node's TLS credentials: its certificate, trust root and private key.
 public struct NodeCredentials: Sendable, Equatable {
-  /// Its certificate.
+  /// The node's certificate.
   public var certificate: Certificate
-  /// The root that it trusts, PEM.
+  /// The trusted root CA certificate, in PEM form.
   public var trustRoot: String
-  /// Its private key.
+  /// The node's private key.
   public var key: [UInt8]
-  /// What that is locked with; nil without autolock.
+  /// The key that encrypts the private key; nil without autolock.
   public var unlockKey: [UInt8]?
 }
 
-/// A node that is a `dockerd` of the user's machine.
+/// Support for a node that runs as a `dockerd` process on the user's machine.
 extension SwarmNode {
-  /// What it knows as such; nil for a machine of a lab.
+  /// The hosted daemon's settings; nil for a machine in a lab.
   public var hosted: HostedDaemon? { engine.config.daemon.hosted }
 
-  /// Where its manager listens; nil while none does.
+  /// The address on which the node's manager listens; nil if it is not listening.
   public var managerAddress: NetAddress? {
     guard swarm?.isServing == true, let text = swarm?.identity?.listenAddr else { return nil }
     return NetAddress(text, defaultPort: SwarmNode.managerPort)
   }
 
-  /// Its credentials; nil in no swarm, and while it is locked.
+  /// The node's credentials; nil outside a swarm and while the node is locked.
   public var credentials: NodeCredentials? {
     guard let identity = swarm?.identity, let key = swarm?.secrets.certificateKey, !key.isEmpty else { return nil }
     return NodeCredentials(
@@ -50,7 +50,7 @@ extension SwarmNode {
     )
   }
 
-  /// Takes in what the machine tells.
+  /// Handles an event from the host machine.
   public mutating func hear(_ word: MachineWord, at now: Instant) {
     if !isUp { return }
     switch word {
@@ -73,9 +73,9 @@ extension SwarmNode {
     }
   }
 
-  /// A first attempt to get into a swarm leaves nothing behind. Any other node keeps its disk for the next start.
+  /// Handles a failed bind. A first `init` or `join` is undone; any other node keeps its state for the next start.
   ///
-  /// **Differs from Docker:** it does not try again by itself.
+  /// **Differs from Docker:** the node does not retry by itself.
   ///
   /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`, `Join`), `daemon/cluster/noderunner.go` (`handleNodeExit`).
   private mutating func giveUpListening(_ reason: String, at now: Instant) {

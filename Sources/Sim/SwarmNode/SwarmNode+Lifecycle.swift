@@ -8,7 +8,7 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// Into a swarm, and out of it again. Source: moby/moby `daemon/cluster/swarm.go`; moby/swarmkit `node/node.go`.
+/// Creating, joining and leaving a swarm. Source: moby/moby `daemon/cluster/swarm.go`; moby/swarmkit `node/node.go`.
 extension SwarmNode {
   /// Makes a new swarm with this node as its only manager. The request is answered when the node is active.
   public mutating func initSwarm(
@@ -58,7 +58,7 @@ extension SwarmNode {
     member.manager = Aside(
       .founding(
         node: identity.node, addr: identity.advertiseAddr, bootstrap: bootstrap, at: now, dice: &dice))
-    // The founder draws no key: it has one that follows from the root's.
+    // The first node's key is derived from the root CA's key, not drawn from the RNG.
     member.secrets.certificateKey = SHA256.digest(cluster.rootCA.key + Array(identity.node.description.utf8))
     swarm = member
     saveIdentity()
@@ -102,7 +102,7 @@ extension SwarmNode {
     obey(&orders, at: now)
   }
 
-  /// Opens a locked manager's data with its key.
+  /// Unlocks a locked manager with the unlock key.
   public mutating func unlock(_ key: String, for id: RequestID, at now: Instant) {
     if let refusal = standing.unlockRefusal {
       completions.append((id, .swarm(.failure(refusal))))
@@ -125,7 +125,7 @@ extension SwarmNode {
     startMember(at: now)
   }
 
-  /// Leaves the swarm: task containers and all state of it are gone afterwards.
+  /// Leaves the swarm, removing the task containers and all swarm state.
   public mutating func leaveSwarm(force: Bool, for id: RequestID, at now: Instant) {
     guard let member = swarm else {
       completions.append((id, .swarm(.failure(.notInSwarm))))
@@ -140,7 +140,7 @@ extension SwarmNode {
     endSwarm(Departure(request: id, node: node), at: now)
   }
 
-  /// A node that has left is done when the last container of a task is gone.
+  /// Completes a pending leave once the last task container has been removed.
   mutating func departIfEmpty() {
     guard let left = departure, !engine.containers.contains(where: { $0.task != nil }) else { return }
     departure = nil
@@ -158,7 +158,7 @@ extension SwarmNode {
       counts: !manager.reachesLeader ? nil : (reachable, view.members.count - reachable))
   }
 
-  /// Everything of the swarm goes: connections, containers of tasks, files.
+  /// Tears down the node's swarm membership: connections, task containers and files.
   mutating func endSwarm(_ left: Departure, at now: Instant) {
     closeConnections()
     unlisten()
@@ -169,7 +169,7 @@ extension SwarmNode {
     for container in engine.containers where container.task != nil {
       try? engine.remove(.id(container.id), force: true, withVolumes: true, at: now, into: &out)
     }
-    // Plain containers lose their places on the swarm's networks, and those go.
+    // Standalone containers are disconnected from swarm networks, which are then removed.
     for record in engine.networks where record.isSwarm {
       for container in engine.containers where container.endpoints.contains(where: { $0.network == record.id }) {
         try? engine.disconnect(.id(container.id), from: record.id.description, at: now, into: &out)
@@ -222,7 +222,7 @@ extension SwarmNode {
 
   // MARK: Disk
 
-  /// Comes back as who the disk says.
+  /// Restores the node's swarm membership from its disk.
   mutating func bootSwarm(at now: Instant) {
     guard let identity = storedIdentity else { return }
     var member = SwarmMember()
@@ -233,7 +233,7 @@ extension SwarmNode {
     member.advertisedIP = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort)?.ip ?? ip
     swarm = member
     readPlaces()
-    // The routing mesh is set up anew by the agent once it has heard of it.
+    // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
     switch disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.read) {
     case .open(let secrets)?: swarm?.secrets = secrets
@@ -247,11 +247,11 @@ extension SwarmNode {
     if case .error? = swarm?.state { swarm?.startsUntil = nil }
   }
 
-  /// Starts manager and agent: at boot, or when the key has been given.
+  /// Starts the manager and the agent, at boot or after an unlock.
   private mutating func startMember(at now: Instant) {
     guard let identity = swarm?.identity else { return }
     if hasExpired(at: now) || distrustsPeers(at: now) {
-      // Nobody can renew what nobody accepts: the node stays out until it leaves and joins again.
+      // An invalid certificate cannot be renewed, so the node stays out until it leaves and joins again.
       let text = expiredText(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
       journal.add(LoggedError("cluster exited with error", cause: text), at: now)
@@ -278,7 +278,7 @@ extension SwarmNode {
     startAgent(at: now)
   }
 
-  /// What an engine says whose node cannot start with the certificate on its disk.
+  /// Returns the error message of a node whose stored certificate is expired or not yet valid.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`ValidateCertChain`), `node/node.go` (`loadSecurityConfig`).
   private func expiredText(_ certificate: Certificate, at now: Instant) -> String {

@@ -8,9 +8,9 @@ import SwarmModel
 import SwarmStore
 import SwarmWorker
 
-/// Driving the manager: its orders to disk and network, its answers to whoever on this node called.
+/// Drives the manager: performs its disk and network actions, and delivers its replies to callers on this node.
 extension SwarmNode {
-  /// A request at this node's API asks the swarm something. It is answered by a completion.
+  /// Sends a control API request for an Engine API request. The reply arrives as a completion.
   public mutating func control(
     _ request: ControlRequest, for id: RequestID, at now: Instant
   ) {
@@ -25,7 +25,7 @@ extension SwarmNode {
     obey(&out, at: now)
   }
 
-  /// A request at this node's API wants logs from all over the swarm. They come as completions.
+  /// Subscribes an Engine API request to service or task logs. The lines arrive as completions.
   public mutating func logs(
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {
@@ -35,7 +35,7 @@ extension SwarmNode {
     obey(&out, at: now)
   }
 
-  /// The request is not waited for any more.
+  /// Cancels the pending calls of an Engine API request and discards its completions.
   public mutating func cancel(_ id: RequestID, at now: Instant) {
     if swarm?.waiting == id { swarm?.waiting = nil }
     completions.removeAll { $0.request == id }
@@ -45,13 +45,13 @@ extension SwarmNode {
     obey(&out, at: now)
   }
 
-  /// Where this node stands in a swarm, as far as its API goes.
+  /// The node's swarm status, which decides whether its API accepts manager requests.
   public var standing: SwarmStanding {
     guard let member = swarm else { return .inactive }
     if member.state == .locked { return .locked }
     if member.manager != nil { return .manager }
     if member.raftJoin != nil { return .managerStarting }
-    // One that is still on its way in is no manager either; one that failed runs nothing.
+    // A node whose swarm component has failed counts as inactive; one that is still joining counts as a worker.
     if case .error = member.state { return .inactive }
     return .worker
   }
@@ -98,7 +98,7 @@ extension SwarmNode {
     case .changed(let event):
       if now >= swarm?.unseenUntil ?? now { storeEvents.append(event) }
       if case .cluster(_, let new?) = event {
-        // A manager keeps its data under the cluster's key, from when it hears of it.
+        // A manager encrypts its data with the cluster's unlock key as soon as it learns the key.
         lock(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
       }
     case .log(let error): journal.add(error, at: now)
@@ -138,7 +138,7 @@ extension SwarmNode {
     stopManager(at: now, keepingLog: true)
   }
 
-  /// The manager ends: this node is a worker from now on, or about to become one. Its Raft state is wiped.
+  /// Stops the manager, leaving the node a worker or about to become one. The Raft log is deleted unless `keepingLog`.
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
     if !keepingLog { failRequests(.worker) }
@@ -168,7 +168,7 @@ extension SwarmNode {
     }
   }
 
-  /// Requests that this node's manager was to answer never will be.
+  /// Fails the pending requests of this node's manager, with the error for the given status.
   mutating func failRequests(_ standing: SwarmStanding) {
     guard let refusal = standing.managerRefusal else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {
@@ -178,7 +178,7 @@ extension SwarmNode {
 
   // MARK: Becoming a manager
 
-  /// Asks a known manager to be let into Raft.
+  /// Connects to a known manager to request Raft membership.
   mutating func startRaftJoin(at now: Instant) {
     if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMember.RaftJoin() }
     listen()
@@ -201,7 +201,7 @@ extension SwarmNode {
       .call(0, call, Caller(node: identity.node, ip: advertisedIP)), on: connection)
   }
 
-  /// A node that has just got in gives up; one that has been promoted tries again.
+  /// Handles a failed Raft join. A node that is joining the swarm gives up; a promoted node retries.
   ///
   /// Source: moby/moby `daemon/cluster/noderunner.go` (`handleNodeExit`).
   mutating func raftJoinFailed(_ refusal: APIError, at now: Instant) {
@@ -223,7 +223,7 @@ extension SwarmNode {
     uplink.close(connection)
     guard case .joined(let id, let members) = reply, let identity = swarm?.identity else {
       guard case .refused(let error) = reply, error.code == .unavailable else {
-        // Another member is just coming in, or the leader is changing.
+        // Another member is joining, or the leader is changing, so the join is retried.
         swarm?.raftJoin?.connection = nil
         swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
         return

@@ -5,25 +5,25 @@ import SimKernel
 import SwarmManager
 import SwarmModel
 
-/// A plain container's place on a network of the swarm.
+/// The attachment of a standalone container to a swarm network.
 public struct NetworkPlace: Sendable, Equatable {
-  /// The container.
+  /// The attached container.
   public private(set) var container = ContainerID()
-  /// The network.
+  /// The swarm network.
   public private(set) var network = EngineNetworkID()
-  /// The task that stands for the place.
+  /// The attachment task that holds the container's address.
   public private(set) var attachment = TaskID(raw: 0)
 
-  /// The place that this task stands for.
+  /// Creates an attachment record.
   public init(container: ContainerID, network: EngineNetworkID, attachment: TaskID) {
     (self.container, self.network, self.attachment) = (container, network, attachment)
   }
 }
 
 extension NetworkPlace: Archivable {
-  /// A blank one.
+  /// Creates an empty value to decode into.
   public init() {}
-  /// The container, the network, the task.
+  /// Archives the container, network and task IDs.
   public mutating func archive(_ a: inout Archive) {
     a.field(&container)
     a.field(&network)
@@ -31,23 +31,24 @@ extension NetworkPlace: Archivable {
   }
 }
 
-/// The places of plain containers on the swarm's networks: a container that has ended for now or for good needs its own no
-/// longer, whoever has ended it, and gets others when it starts again.
+/// Tracks the swarm network attachments of standalone containers. A container releases its attachments when it stops or
+/// is removed, for whatever reason, and gets new ones when it starts again.
 ///
-/// They are on the disk, too. What ended while the node was not in its swarm gives its places back when it is again.
+/// Attachments are persisted. Those of containers that stopped while the node was inactive are released when it
+/// rejoins.
 ///
 /// Source: moby/moby `daemon/cluster/networks.go` (`WaitForDetachment`).
 extension SwarmNode {
-  /// Nobody waits for the answer to a release.
+  /// The request ID used for releases, whose replies are ignored.
   private static let nobody = RequestID(.max)
 
-  /// A container has got a place, which is given back when it ends.
+  /// Records a container's attachment, which is released when the container stops.
   public mutating func hold(_ place: NetworkPlace) {
     swarm?.places.append(place)
     savePlaces()
   }
 
-  /// Gives back a container's place on a network, or with nil all its places.
+  /// Releases a container's attachment to one network, or to all networks if `network` is nil.
   public mutating func releasePlaces(
     of container: ContainerID, on network: EngineNetworkID? = nil, at now: Instant
   ) {
@@ -63,7 +64,7 @@ extension SwarmNode {
     }
   }
 
-  /// The node is in its swarm, perhaps again: what ended before that keeps no place.
+  /// Releases the attachments of containers that stopped before the node became active.
   mutating func releaseLeftPlaces(at now: Instant) {
     let left = places.filter { place in
       guard let container = engine.container(place.container) else { return true }
@@ -79,7 +80,7 @@ extension SwarmNode {
     savePlaces()
     for place in gone {
       askAsNode(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.nobody, at: now)
-      // A plain container that does not run comes back for its place when it starts.
+      // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in
         container.endpoints.contains { $0.network == place.network && (container.task != nil || $0.isUp) }
       }

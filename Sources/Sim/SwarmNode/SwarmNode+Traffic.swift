@@ -5,10 +5,10 @@ import SimKernel
 import SwarmModel
 import SwarmWorker
 
-/// What the node itself is on the networks that its containers use.
+/// The node's own addresses and ports on the networks that its containers use.
 extension SwarmNode {
-  /// The address of the node's load balancer on a network of the swarm: what a container sees of those who were dealt to
-  /// it from here. Nil where the node has none.
+  /// Returns the address of the node's load balancer on a swarm network; nil if it has none. Containers see it as the
+  /// source address of connections that this node has balanced.
   public func balancerAddress(on network: EngineNetworkID) -> IPv4Address? {
     for attachment in ownAttachments where EngineNetworkID(attachment.network.value.id) == network {
       return attachment.addresses.first.flatMap { IPv4Address(String($0.prefix { $0 != "/" })) }
@@ -16,22 +16,22 @@ extension SwarmNode {
     return nil
   }
 
-  /// Takes out what programs in its containers want of the network.
+  /// Removes and returns the pending network calls of the programs in this node's containers.
   public mutating func drainNetworkCalls() -> [NetworkCall] { engine.drainNetworkCalls() }
 
-  /// Takes out what is new of its containers' places on the swarm's networks.
+  /// Removes and returns the pending changes to this node's container endpoints on swarm networks.
   public mutating func drainEndpointNews() -> [EndpointNews] { engine.drainEndpointNews() }
 
-  /// Takes the ports of the routing mesh.
+  /// Reserves the routing mesh's published ports on this node.
   public mutating func occupy(_ ports: [MeshPort]) { engine.occupy(ports) }
 
-  /// The TCP ports on which programs of the machine's own listen: the swarm's, on a member, and an NFS server's.
+  /// The TCP ports on which the machine's own services listen: the swarm's on a member, and an NFS server's.
   public var ownPorts: [UInt16] {
     let manager = swarm?.identity.flatMap { NetAddress($0.listenAddr, defaultPort: Self.managerPort)?.port }
     return (engine.exportedFolders.isEmpty ? [] : [OutsideServer.nfsPort])
       + (isManager ? [manager ?? Self.managerPort] : []) + (swarm == nil ? [] : [Self.gossipPort])
   }
 
-  /// Where members of a swarm tell each other of their containers.
+  /// The port on which swarm members gossip about their containers.
   public static let gossipPort: UInt16 = 7946
 }

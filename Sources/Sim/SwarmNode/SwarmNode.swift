@@ -10,64 +10,65 @@ import SwarmStore
 import SwarmWorker
 import Workloads
 
-/// One virtual machine of the lab: an engine, perhaps with a place in a swarm as worker or manager, a disk, and its cable.
+/// One simulated machine: a Docker engine, a disk, a network link, and optionally swarm membership as worker or
+/// manager.
 ///
-/// It is the driver of the machines inside it: it hands them messages and time, and obeys their orders on the network, the
-/// disk and the engine. What a crash takes is in `swarm` and in the engine's memory; what comes back is on the disk, in its
-/// byte form, and is read from there at the next boot.
+/// The node drives the state machines inside it: it passes them messages and time, and performs their network, disk
+/// and engine actions. A crash loses `swarm` and the engine's memory. Durable state is stored in encoded form on the
+/// disk and is read back at the next boot.
 ///
 /// Source: moby/moby `daemon/cluster`; moby/swarmkit `node/node.go`.
 public struct SwarmNode: Sendable {
-  /// What a connection of this node's is for.
+  /// The purpose of one of this node's connections.
   enum Use: Sendable {
-    /// Another node called this manager, from this address.
+    /// Another node has connected to this manager from this address.
     case inbound(ip: String)
-    /// This manager talks to another.
+    /// This manager's connection to another Raft member.
     case peer
-    /// This leader sees whether a joining manager can be reached.
+    /// The leader's check that a joining manager is reachable.
     case probe(CallRef, addr: String)
-    /// The agent talks to a manager.
+    /// The agent's connection to a manager.
     case agent(ManagerPeer)
-    /// A certificate is asked for.
+    /// A certificate request to the manager at this address.
     case certificate(String)
-    /// A new manager asks to be a member.
+    /// A new manager's request to join Raft.
     case raftJoin(addr: String)
   }
 
-  /// Its place in the world.
+  /// The machine's ID on the simulated network.
   public let host: HostID
-  /// Its name.
+  /// The machine's hostname.
   public let hostname: String
-  /// Its address.
+  /// The machine's IP address.
   public internal(set) var ip: String
-  /// Its Docker: most events leave it alone, and copies of the node share it meanwhile.
+  /// The Docker engine. It is copy-on-write, because most events do not touch it and copies of the node can share it.
   var docker: Aside<Engine>
-  /// Whether it runs; a node that was killed does not.
+  /// Whether the machine is running; false after it has been killed.
   public internal(set) var isUp = true
-  /// Its disk.
+  /// The disk that holds the node's swarm files.
   public internal(set) var disk: Disk
 
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
-  /// What it wants of the network; the world has it done.
+  /// The node's pending network operations, which the world performs.
   public var uplink = Uplink<Wire>()
 
-  /// Its place in a swarm; nil in none.
+  /// The node's swarm membership; nil if it is not in a swarm.
   var swarm: SwarmMember?
-  /// A leave that waits for its last container.
+  /// A leave that is waiting for the last task container to be removed.
   var departure: Departure?
   var uses = Table<ConnectionID, Use>()
   var dice: Dice
-  /// What is left, on a full disk, of the space that Raft's log file has reserved.
+  /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize
-  /// What requests at this node's API have been waiting for; the world drains it.
+  /// The results that this node's Engine API requests were waiting for. The world drains them.
   public internal(set) var completions: [(request: RequestID, completion: Completion)] = []
-  /// What has happened in the engine since the world last looked.
+  /// The engine events since the world last drained them.
   public internal(set) var notices: [EngineNotice] = []
-  /// The swarm's changes that this node's event stream may show, while it is a manager.
+  /// The cluster store changes for this node's event stream, while it is a manager.
   public internal(set) var storeEvents: [StoreEvent] = []
 
-  /// A node that has left, and the request to tell once its last task is gone.
+  /// A pending leave: the node's former ID, and the request to answer once its last task container is gone.
   struct Departure: Sendable {
     var request: RequestID?
     var node: NodeID
@@ -80,22 +81,22 @@ public struct SwarmNode: Sendable {
   static let placesFile = "places"
   /// Source: etcd-io/etcd `server/storage/wal/wal.go` (`SegmentSizeBytes`).
   static let raftSegmentSize: Int = 64_000_000
-  /// Where managers listen.
+  /// The default port on which managers listen.
   public static let managerPort: UInt16 = 2377
 
-  /// The answer to something that a request waited for.
+  /// The result of a swarm operation that an Engine API request was waiting for.
   public enum Completion: Sendable {
-    /// The swarm's control API.
+    /// The control API's reply.
     case control(Result<ControlReply, APIError>)
-    /// The swarm could not be asked.
+    /// The request could not be delivered to a leader, or was rejected before being served.
     case refused(ControlError)
-    /// Logs from all over the swarm; more may come until they have ended.
+    /// Service or task logs; more can follow until the stream has ended.
     case logs(LogReply)
-    /// `swarm init`, `join`, `leave` or `unlock` is done, or refused.
+    /// The result of `swarm init`, `join`, `leave` or `unlock`.
     case swarm(Result<NodeID, APIError>)
   }
 
-  /// A new machine, which runs, or one with what was left on its disk, which is down until it boots.
+  /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
     host: HostID, hostname: String, ip: String, kept: KeptNode? = nil, syncTime: Duration, dice: Dice,
     engine: EngineConfig
@@ -112,72 +113,72 @@ public struct SwarmNode: Sendable {
     if !isUp { journal = EngineJournal() }
   }
 
-  /// What is on its disk.
+  /// The node's persistent state.
   public var kept: KeptNode { KeptNode(engine: docker.value.onDisk, files: disk) }
 
-  // MARK: Looking
+  // MARK: State
 
-  /// Its Docker.
+  /// The node's Docker engine.
   public internal(set) var engine: Engine {
     _read { yield docker.value }
     _modify { yield &docker.value }
   }
-  /// How it stands towards a swarm.
+  /// The node's swarm state, as `docker info` shows it.
   public var localState: LocalState { swarm?.state ?? .inactive }
-  /// Its ID in the swarm; nil in none or before it got one.
+  /// The node's swarm ID; nil outside a swarm or before one is assigned.
   public var nodeID: NodeID? { swarm?.identity?.node }
-  /// Its manager; nil on a worker.
+  /// The node's manager; nil on a worker.
   public var manager: Manager? { swarm?.manager?.value }
-  /// Whether it has one.
+  /// Whether the node runs a manager.
   public var isManager: Bool { swarm?.manager != nil }
-  /// The managers that it knows.
+  /// The managers that the node knows.
   public var remoteManagers: [ManagerPeer] { swarm?.knownManagers ?? [] }
-  /// Where others reach it, as it told them.
+  /// The IP address that the node advertises to other nodes.
   public var advertisedIP: String { swarm?.advertisedIP ?? "" }
-  /// Where it looks for managers when it has to find one.
+  /// The addresses that the node tries when it needs a manager.
   public var knownManagerAddresses: [String] { swarm?.remotes.peers.map(\.addr) ?? [] }
-  /// Its agent; nil in no swarm.
+  /// The node's agent; nil outside a swarm.
   public var agent: Agent? { swarm?.agent }
 
-  // What checkers ask after each event goes through the optional parts without copying them.
+  // Invariant checkers read these after each event, so they reach through the optionals without copying the manager.
 
-  /// Its manager's Raft: term, role, log; nil on a worker.
+  /// The manager's Raft term, role and log position; nil on a worker.
   public var raftStatus: RaftStatus? { swarm?.manager?.value.raft.status }
-  /// Its manager's number in Raft; nil on a worker.
+  /// The manager's Raft ID; nil on a worker.
   public var raftID: RaftID? { swarm?.manager?.value.raft.id }
-  /// The entry at an index of its manager's log; nil on a worker, or if it was compacted or is yet to come.
-  @inline(__always)  // Or the whole node is copied to where the call can find it.
+  /// Returns the manager's Raft log entry at an index; nil on a worker, or if it was compacted or does not exist yet.
+  @inline(__always)  // Otherwise the whole node is copied for the call.
   public func logEntry(at index: UInt64) -> RaftEntry<ManagerEntry>? { swarm?.manager?.value.raft.entry(at: index) }
-  /// The swarm's state as its manager has applied it; nil on a worker.
+  /// The cluster store as this node's manager has applied it; nil on a worker.
   public var store: Store? { swarm?.manager?.value.store }
-  /// Whether its manager leads and runs the swarm.
+  /// Whether the node's manager is the leader.
   public var isLeading: Bool { swarm?.manager?.value.isLeading ?? false }
-  /// What its manager's parts wanted to do to tasks without a right to it.
+  /// The illegal task state transitions that the manager's components have attempted.
   public var refusedMoves: [RefusedMove] { swarm?.manager?.value.refusedMoves ?? [] }
-  /// Whether there are any.
+  /// Whether the manager's components have attempted any illegal task state transition.
   public var hasRefusedMoves: Bool { swarm?.manager?.value.refusedMoves.isEmpty == false }
-  /// The swarm that it is in; nil in none.
+  /// The ID of the node's swarm; nil outside a swarm.
   public var clusterID: ClusterID? { swarm?.identity?.certificate.cluster }
-  /// The role that its certificate gives it; nil in no swarm.
+  /// The role in the node's certificate; nil outside a swarm.
   public var certificateRole: NodeRole? { swarm?.identity?.certificate.role }
-  /// Its identity as its disk has it, also while it is down.
+  /// The certificate stored on the node's disk, which is available even while the node is down.
   public var storedCertificate: Certificate? { storedIdentity?.certificate }
   var storedIdentity: NodeIdentity? {
     disk.records(SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }
   }
-  /// The members of Raft as its manager sees them, itself among them; none on a worker.
+  /// The Raft members as this node's manager sees them, including itself; empty on a worker.
   public var raftMembers: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
     swarm?.manager?.value.memberList ?? []
   }
   public var raftMemberCount: Int { swarm?.manager?.value.raft.members.members.count ?? 0 }
-  /// The secrets that its agent holds.
+  /// The secrets that the node's agent holds.
   public var heldSecrets: [SecretID] { swarm?.agent?.heldSecrets ?? [] }
-  /// What its agent knows of a task, in words; nil if nothing.
+  /// Returns a description of the agent's state for a task; nil if the agent does not know the task.
   public func summary(of task: TaskID) -> String? { swarm?.agent?.summary(of: task) }
-  /// The container of a task that its agent knows; nil if there is none.
+  /// Returns the container of a task that the agent knows; nil if there is none.
   public func container(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
-  /// When something is due next; mutating, so that the parts are asked where they are (`Manager.findDeadline`).
+  /// Returns the next time at which a timer is due. It is `mutating` to avoid copies; see `Manager.findDeadline`.
   public mutating func findDeadline() -> Instant? {
     if !isUp { return nil }
     return earliest(engine.nextDeadline, swarm?.findDeadline())
@@ -185,7 +186,7 @@ public struct SwarmNode: Sendable {
 
   // MARK: Inputs
 
-  /// Something is due.
+  /// Handles the engine and swarm timers that are due.
   public mutating func wake(at now: Instant) {
     if !isUp { return }
     advanceEngine(at: now)
@@ -193,7 +194,7 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  /// The network has something for this node.
+  /// Handles a network event for this node.
   public mutating func handle(
     _ notice: NetworkNotice<Wire>, at now: Instant, ips: (HostID) -> String
   ) {
@@ -214,7 +215,7 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  /// A sync of the log on disk has ended.
+  /// Handles the completion of a Raft log sync that covered this many records.
   public mutating func diskSynced(records: Int, at now: Instant) {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)
@@ -224,34 +225,34 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  /// How many records of the log a sync that begins now will make durable; nil while nobody waits for one.
+  /// Returns the number of Raft log records to sync and clears the request; nil if no sync is requested.
   public mutating func takeSyncRequest() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
     return disk.count(SwarmNode.walFile)
   }
 
-  // MARK: News
+  // MARK: Events
 
-  /// Whether requests at this node's API may find something that they wait for.
+  /// Whether completions, engine events or store changes are pending for this node's Engine API.
   public var hasNews: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
-  /// Takes out what requests have been waiting for, oldest first.
+  /// Removes and returns the pending completions, oldest first.
   public mutating func drainCompletions() -> [(request: RequestID, completion: Completion)] {
     defer { completions = [] }
     return completions
   }
 
-  /// Takes out what has happened in the engine, oldest first.
+  /// Removes and returns the pending engine events, oldest first.
   public mutating func drainNotices() -> [EngineNotice] {
     defer { notices = [] }
     return notices
   }
 
-  /// Whether its engine has started again and waits for its swarm, before which it serves no request.
+  /// Whether the restarted engine is still waiting for its swarm, during which it serves no requests.
   public var isStarting: Bool { swarm?.startsUntil != nil }
 
-  /// Takes out the swarm's changes, oldest first.
+  /// Removes and returns the pending cluster store changes, oldest first.
   public mutating func drainStoreEvents() -> [StoreEvent] {
     defer { storeEvents = [] }
     return storeEvents
@@ -259,8 +260,8 @@ public struct SwarmNode: Sendable {
 
   // MARK: Faults
 
-  /// The machine dies: processes are gone, the disk stays. With `losingPower` unsynced writes are gone, too, and peers are
-  /// not told.
+  /// Crashes the machine: its processes end and its disk survives. With `losingPower`, unsynced writes are lost too,
+  /// and peers are not notified that their connections have closed.
   public mutating func crash(losingPower: Bool, at now: Instant) {
     if !isUp { return }
     isUp = false
@@ -274,8 +275,8 @@ public struct SwarmNode: Sendable {
     uplink.crash(silently: losingPower)
   }
 
-  /// The machine goes down in good order: first its place in the swarm is given up, then its containers are asked to stop.
-  /// What they write until then is on its disk.
+  /// Shuts the machine down gracefully: stops its swarm component, then asks its containers to stop. What they write
+  /// until they exit reaches the disk.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Cleanup`), `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant) {
@@ -288,7 +289,7 @@ public struct SwarmNode: Sendable {
     take(&out, at: now)
   }
 
-  /// Removes the containers of its tasks, as its agent does when the engine stops in good order.
+  /// Removes the node's task containers, as the agent does when the engine stops gracefully.
   public mutating func removeTaskContainers(at now: Instant) {
     changeEngine(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
   }
@@ -298,7 +299,7 @@ public struct SwarmNode: Sendable {
     if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
 
-  /// The machine, which is down, gets an empty disk: neither its place in a swarm nor its containers will come back.
+  /// Erases the disk of a machine that is down, which loses its swarm membership and its containers.
   public mutating func wipe() {
     if isUp { return }
     let hasMoved = kept.address != nil
@@ -307,7 +308,7 @@ public struct SwarmNode: Sendable {
     engine = Engine(hostname: hostname, dice: dice.forked("engine/\(dice.next())"), config: engine.config)
   }
 
-  /// The machine starts again from its disk.
+  /// Boots the machine from its disk.
   public mutating func boot(at now: Instant) {
     if isUp { return }
     isUp = true
@@ -320,9 +321,9 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  // MARK: Inside
+  // MARK: Engine events
 
-  /// Runs the engine, and lets the agent hear what happened there until neither has more to say.
+  /// Advances the engine to the current time and delivers the resulting events.
   mutating func advanceEngine(at now: Instant) {
     guard let due = engine.nextDeadline, due <= now else { return }
     var out = Outbox<EngineNotice>()
@@ -330,7 +331,7 @@ public struct SwarmNode: Sendable {
     take(&out, at: now)
   }
 
-  /// Hands on what happened in the engine.
+  /// Delivers engine events to the agent, and queues them for the Engine API.
   mutating func take(_ out: inout Outbox<EngineNotice>, at now: Instant) {
     let fresh = out.drain()
     if fresh.isEmpty { return }

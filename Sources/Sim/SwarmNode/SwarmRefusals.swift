@@ -3,20 +3,20 @@ import SimKernel
 import SwarmManager
 import SwarmModel
 
-/// Where a node stands in a swarm, as far as its API goes.
+/// A node's swarm status, which decides whether its API accepts manager requests.
 public enum SwarmStanding: Sendable, Equatable {
-  /// In no swarm, or its part of it does not run.
+  /// The node is not in a swarm, or its swarm component is not running.
   case inactive
-  /// A worker.
+  /// The node is a worker.
   case worker
   /// A manager whose control API is not up yet.
   case managerStarting
   /// A manager that waits for its unlock key.
   case locked
-  /// A manager that serves.
+  /// A manager that serves the control API.
   case manager
 
-  /// Why it does not take requests for the control API; nil for a manager that serves.
+  /// The error for a control API request on a node with this status; nil for a serving manager.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`errNoManager`), `daemon/cluster/errors.go`.
   public var managerRefusal: APIError? {
@@ -44,7 +44,7 @@ public enum SwarmStanding: Sendable, Equatable {
     }
   }
 
-  /// Why it cannot be unlocked; nil where it is locked.
+  /// The error for an unlock request on a node with this status; nil if the node is locked.
   public var unlockRefusal: APIError? {
     switch self {
     case .locked: nil
@@ -54,42 +54,42 @@ public enum SwarmStanding: Sendable, Equatable {
   }
 }
 
-// Refusals of a node's own membership. Source: moby/moby `daemon/cluster/errors.go`, `daemon/cluster/swarm.go`.
+// Swarm membership errors. Source: moby/moby `daemon/cluster/errors.go`, `daemon/cluster/swarm.go`.
 
 extension APIError {
-  /// Init or join on a member.
+  /// The error for `init` or `join` on a node that is already a member.
   public static let alreadyInSwarm = APIError(
     .unavailable,
     "This node is already part of a swarm. "
       + "Use \"docker swarm leave\" to leave this swarm and join another one.")
 
-  /// A join that takes longer than 20 s; it goes on all the same.
+  /// The error for a join that takes longer than 20 s. The join continues in the background.
   public static let joinTimeout = APIError(
     .unavailable,
     "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. "
       + "Use the \"docker info\" command to see the current swarm status of your node.")
 
-  /// The unlock key has the right form but is another one.
+  /// The error for a well-formed but wrong unlock key.
   public static let wrongUnlockKey = APIError(
     .unauthorized, "swarm could not be unlocked: invalid key provided")
 
-  /// A text that is no unlock key.
+  /// The error for a malformed unlock key.
   public static let malformedUnlockKey = APIError(.invalidParameter, "invalid key string")
 
-  /// A text that is no join token.
+  /// The error for a malformed join token.
   public static let malformedJoinToken = APIError(.system, "invalid join token")
 
-  /// Init or join on a daemon whose containers outlive it.
+  /// The error for `init` or `join` on a daemon with `--live-restore`.
   public static let restoresLive = APIError(
     .system, "--live-restore daemon configuration is incompatible with swarm mode")
 
-  /// Leaving a locked swarm.
+  /// The error for leaving a locked swarm without force.
   public static let leaveLocked = APIError(
     .unavailable,
     "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.")
 
-  /// Why a manager does not leave without force. `reachable` and `unreachable` count managers, itself included; both nil
-  /// where they could not be asked for. `isActive` says whether its control API serves.
+  /// Returns the error for a manager that leaves without force. `counts` counts the managers, including this one, and
+  /// is nil if they could not be queried. `isActive` is whether the manager serves the control API.
   public static func leaveAsManager(
     isActive: Bool, isReachable: Bool, counts: (reachable: Int, unreachable: Int)?
   ) -> APIError {
@@ -110,28 +110,28 @@ extension APIError {
   }
 }
 
-// Refusals where addresses are looked for. Source: moby/moby `daemon/cluster/listen_addr.go`.
+// Address resolution errors. Source: moby/moby `daemon/cluster/listen_addr.go`.
 
 extension APIError {
   private static func address(_ text: String) -> APIError { APIError(.invalidParameter, text) }
 
-  /// A listen address that is neither an address nor an interface.
+  /// The error for a listen address that is neither an IP address nor an interface.
   public static let badListenAddress = address(
     "listen address must be an IP address or network interface (with optional port number)")
-  /// An advertised address that is neither.
+  /// The error for an advertise address that is neither an IP address nor an interface.
   public static let badAdvertiseAddress = address(
     "advertise address must be a non-zero IP address or network interface (with optional port number)")
-  /// The same for what the daemon was started with.
+  /// The error for an invalid default advertise address in the daemon's configuration.
   public static let badDefaultAdvertiseAddress = address(
     "default advertise address must be a non-zero IP address or network interface (without a port number)")
-  /// A listen address that the machine does not give, and its reason.
+  /// Returns the error for a listen address that cannot be bound.
   public static func cannotListen(on address: NetAddress, _ reason: String) -> APIError {
     APIError(.system, "manager stopped: failed to listen on remote API address: listen tcp \(address): bind: \(reason)")
   }
-  /// A data path address that is neither.
+  /// The error for a data path address that is neither an IP address nor an interface.
   public static let badDataPathAddress = address(
     "data path address must be a non-zero IP address or network interface (without a port number)")
-  /// A listen address without a port that can be found.
+  /// Returns the error for a listen address that cannot be parsed.
   public static func unparsableListenAddress(_ text: String) -> APIError {
     address("could not parse listen address \(text)")
   }

@@ -4,69 +4,69 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// What travels on a connection between two nodes.
+/// A message on a connection between two nodes.
 ///
-/// Calls and replies are indirect: they are ten times as large as Raft's messages, which are the most by far.
+/// Calls and replies are `indirect` because they are ten times as large as Raft messages, which are far more frequent.
 public enum Wire: Sendable {
-  /// Raft's own traffic between managers.
+  /// A Raft message between managers.
   case raft(RaftMessage<ManagerEntry>)
-  /// The answer to a Raft message from a member that was removed: it is to stop for good.
+  /// The reply to a Raft message from a removed member, which must then stop permanently.
   case removedFromRaft
-  /// A call, by the caller's number for it.
+  /// A call, with the number that the caller gave it.
   indirect case call(UInt64, Call, Caller)
-  /// An answer to a call; a stream has several.
+  /// A reply to a call. A streaming call has several.
   indirect case reply(UInt64, Reply)
-  /// The caller has given a call up.
+  /// The cancellation of a call by its caller.
   case cancel(UInt64)
 }
 
-/// Who calls, as the certificate on the connection tells, and from where.
+/// The origin of a call: the node ID from the connection's certificate, and the source address.
 public struct Caller: Sendable {
-  /// The node; nil for one that has no certificate yet.
+  /// The calling node; nil if it has no certificate yet.
   public var node: NodeID?
-  /// The address it comes from.
+  /// The caller's IP address.
   public var ip: String
-  /// Whether a manager that does not lead has passed the call on; that happens at most once.
+  /// Whether a non-leader manager has forwarded the call. A call is forwarded at most once.
   public var isForwarded = false
 
-  /// A caller.
+  /// Creates the origin of a call that has not been forwarded.
   public init(node: NodeID?, ip: String) {
     self.node = node
     self.ip = ip
   }
 }
 
-/// What a node or a manager asks of a manager.
+/// A remote procedure call to a manager.
 public enum Call: Sendable {
-  /// An agent's.
+  /// An agent's call to the dispatcher.
   case dispatcher(DispatcherCall)
-  /// A node's that wants a certificate.
+  /// A node's call to the certificate authority.
   case ca(CACall)
-  /// A new manager's that wants to be a member.
+  /// A new manager's request to join Raft.
   case join(node: NodeID, addr: String)
-  /// A user's, through an engine.
+  /// A user's control API request, sent through an engine.
   indirect case control(ControlRequest)
-  /// A user's, who wants logs.
+  /// A user's subscription to service or task logs.
   case logs(LogSelector)
 }
 
-/// What a manager answers.
+/// A manager's reply to a `ManagerCall`.
 public enum Reply: Sendable {
-  /// To an agent.
+  /// The dispatcher's reply to an agent.
   case dispatcher(DispatcherReply)
-  /// To a node that wants a certificate.
+  /// The certificate authority's reply to a node.
   case ca(CAReply)
-  /// To a new manager: its Raft ID, and all members.
+  /// The reply to a Raft join: the new member's Raft ID, and all members.
   case joined(RaftID, members: [RaftMember<ManagerEntry>])
-  /// To a user.
+  /// The control API's reply to a user.
   case control(Result<ControlReply, APIError>)
-  /// To a user who wants logs; a stream.
+  /// One part of a log stream.
   case logs(LogReply)
-  /// Not served: the manager cannot pass the call on, or the caller may not make it.
+  /// The call was not served: the manager cannot forward it, or the caller is not allowed to make it.
   case refused(ControlError)
 
-  /// Whether nothing more comes for this call. Sessions, assignments and subscriptions are streams, which only a
-  /// refusal ends.
+  /// Whether this is the last reply to its call. Sessions, assignments and subscriptions are streams, which only an
+  /// error ends.
   public var isLast: Bool {
     switch self {
     case .dispatcher(.session), .dispatcher(.assignments), .dispatcher(.subscription), .dispatcher(.unsubscription):

@@ -2,13 +2,13 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// What `journalctl -u docker` shows. It outlives the engine, but not the lab's server.
+/// The daemon log that `journalctl -u docker` shows. It survives engine restarts, but not a restart of the lab server.
 public struct EngineJournal: Sendable {
   public enum Event: Sendable, Equatable {
     case started, stopped, killed, reloaded
-    /// The daemon did not start, and said this.
+    /// The daemon failed to start, with this message.
     case failed(String)
-    /// A line at `level=error`, from its `msg=` on.
+    /// A log line at `level=error`, starting at `msg=`.
     case error(String)
   }
 
@@ -19,11 +19,11 @@ public struct EngineJournal: Sendable {
   }
 
   public private(set) var entries: [Entry] = []
-  /// The last start or end.
+  /// The most recent start, stop or failure of the daemon.
   public private(set) var lastChange: Entry?
 
   private static let limit: Int = 1_000
-  /// Made once: all new nodes share it.
+  /// The journal of a node that started at time zero. It is created once and shared by all new nodes.
   static let ofFirstStart: EngineJournal = EngineJournal(startedAt: .zero)
 
   init() {}

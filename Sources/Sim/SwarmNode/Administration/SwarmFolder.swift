@@ -7,7 +7,7 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// The paths of `/var/lib/docker/swarm`. They are Docker's; what holds records is in the lab's own format.
+/// The paths in `/var/lib/docker/swarm`. The names are Docker's, but record files use swarmlab's own format.
 enum SwarmFolder {
   static let root: String = "/var/lib/docker/swarm"
   static let log: String = root + "/raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"
@@ -15,14 +15,14 @@ enum SwarmFolder {
   static let managers: String = root + "/state.json"
   static let rootCertificate: String = root + "/certificates/swarm-root-ca.crt"
 
-  /// The disk's file behind each path that holds records.
+  /// Maps each record file's path to the name of the file on the simulated disk.
   static let recordFiles: Table<String, String> = [
     root + "/certificates/swarm-node.crt": SwarmNode.identityFile,
     root + "/certificates/swarm-node.key": SwarmNode.secretsFile, log: SwarmNode.walFile,
     root + "/worker/tasks.db": SwarmNode.tasksFile,
   ]
   static let files: [String] = recordFiles.keys + [settings, managers, rootCertificate]
-  /// Inner ones first.
+  /// The subdirectories, innermost first.
   static let folders: [String] = ["/raft/wal-v3-encrypted", "/raft", "/certificates", "/worker"].map { root + $0 }
 
   private static let header: String = "swarmlab records 1"
@@ -34,7 +34,7 @@ enum SwarmFolder {
     return a.exactBytes
   }
 
-  /// Nil for bytes that `bytes(of:)` has not made.
+  /// Decodes the records of a file; nil if the bytes were not produced by `bytes(of:)`.
   static func records(in bytes: [UInt8]) -> [[UInt8]]? {
     var (a, found, records) = (Archive(reading: bytes), "", [[UInt8]]())
     a.field(&found)
@@ -44,20 +44,21 @@ enum SwarmFolder {
   }
 }
 
-/// A shell sees the node's disk in that folder. A file that it writes or removes is the machine's own from then on, and replaces
-/// the disk's at the engine's next start.
+/// Shows the node's swarm state as files in `/var/lib/docker/swarm`. A file that a shell writes or removes there
+/// becomes an ordinary machine file, and replaces the stored state at the engine's next start.
 extension SwarmNode {
-  /// Lists the paths that were written or removed.
+  /// The disk file that lists the paths that were written or removed.
   private static let editsFile: String = "folder-edits"
 
   var editedPaths: [String] { disk.records(Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
 
   public var hasFolderEdits: Bool { disk.count(Self.editsFile) > 0 }
 
-  /// The machine's files as its shell sees them.
+  /// The machine's files as a shell sees them, including the swarm directory.
   public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
 
-  /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a node.
+  /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a
+  /// node.
   public mutating func write(_ changes: FileChanges) {
     guard changes.overlaps(SwarmFolder.root) else { return engine.write(changes) }
     let (edited, own) = (editedPaths, engine.machineFiles)
@@ -65,7 +66,7 @@ extension SwarmNode {
     engine.machineFiles = before
     engine.write(changes)
     for path in SwarmFolder.files where !edited.contains(path) {
-      // A file that is written with the bytes that it has stays the running engine's.
+      // A file rewritten with identical bytes is not an edit, and keeps tracking the running engine's state.
       if engine.machineFiles.entry(path)?.content != before.entry(path)?.content {
         disk.append(Array(path.utf8), to: Self.editsFile)
         disk.sync(Self.editsFile)
@@ -90,7 +91,7 @@ extension SwarmNode {
     return files
   }
 
-  /// Makes the edited files the node's state. Nothing changes if one of them is damaged.
+  /// Loads the edited swarm files as the node's state. Nothing changes if one of them is damaged.
   mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.Fault) {
     let (edited, files) = (editedPaths, engine.machineFiles)
     if edited.isEmpty { return }
@@ -156,7 +157,7 @@ extension SwarmNode {
 }
 
 extension NodeIdentity {
-  /// Takes the addresses from a `docker-state.json` or a `state.json`.
+  /// Reads the addresses from a `docker-state.json` or `state.json` document.
   fileprivate mutating func take(_ document: JSON) {
     listenAddr = document["ListenAddr"].string ?? listenAddr
     advertiseAddr = document["AdvertiseAddr"].string ?? advertiseAddr

@@ -4,13 +4,13 @@ import Shell
 import SimBase
 import SimKernel
 
-/// What a node's daemon reads from the machine's files.
+/// Loads the daemon's configuration from the machine's files.
 extension SwarmNode {
-  /// Reads `daemon.json` and the data root, before `boot`. False where the daemon does not start; its journal says why.
+  /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
   public mutating func prepareStart(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.Fault) {
       let configured = try flags.configured(by: engine.machineFiles)
-      // Whoever moves the data root means to keep it.
+      // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardFolderEdits() }
       try adoptFolderEdits(at: now)
       if configured.restoresLive, kept.isInSwarm {
@@ -27,7 +27,7 @@ extension SwarmNode {
   /// Reads `daemon.json` again, as on SIGHUP.
   public mutating func reload(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.Fault) {
-      // In one expression with the next line, Swift 6.3 releases the flags twice.
+      // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
       let fresh = try flags.configured(by: engine.machineFiles)
       hear(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
     } catch { journal.add(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }

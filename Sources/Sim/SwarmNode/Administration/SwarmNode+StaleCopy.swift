@@ -2,11 +2,11 @@ import Engine
 import Shell
 import SimBase
 
-/// Migration from lab format 5, which could take an outdated copy of the data root for a user's edit of the swarm's folder.
+/// Migration from lab format 5, which could mistake an outdated copy of the data root for edits to the swarm directory.
 extension SwarmNode {
-  /// Withdraws the pending edits of the swarm's folder if they came from this copy.
+  /// Discards the pending edits to the swarm directory if they came from this copy of the data root.
   ///
-  /// Returns the folder in which the copy is kept, in case it was a backup that the user meant to restore.
+  /// Returns the directory where the copy is saved, in case it was a backup that the user meant to restore.
   public mutating func setAsideStaleCopy(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths
