@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-// Writing bytes without making strings first: every answer and every line of a log does it.
+// Appends formatted values without creating strings first, because every response and log line does this.
 
 extension [UInt8] {
-  /// Adds an address: `10.0.0.2`.
+  /// Appends an IPv4 address in dotted form: `10.0.0.2`.
   mutating func append(address: IPv4Address) {
     for shift in stride(from: UInt32(24), through: 0, by: -8) {
       append(decimal: Int(address.raw >> shift & 255))
@@ -12,7 +12,7 @@ extension [UInt8] {
     }
   }
 
-  /// Adds a header's line.
+  /// Appends an HTTP header line.
   mutating func append(header name: StaticString, _ value: some Sequence<UInt8>) {
     append(static: name)
     append(UInt8(ascii: ":"))
@@ -22,14 +22,14 @@ extension [UInt8] {
     append(10)
   }
 
-  /// Adds bytes if they are there, and says whether they are.
+  /// Appends the bytes unless they are nil, and returns whether it did.
   mutating func append(optional bytes: (some Sequence<UInt8>)?) -> Bool {
     guard let bytes else { return false }
     append(contentsOf: bytes)
     return true
   }
 
-  /// Adds a date as web servers write it in their logs: `01/Jan/2026:00:00:10 +0000`.
+  /// Appends a date in access log format: `01/Jan/2026:00:00:10 +0000`.
   mutating func append(logTime date: Timestamp, separator: UInt8, zone: StaticString) {
     let c = date.calendar
     append(twoDigits: c.day)

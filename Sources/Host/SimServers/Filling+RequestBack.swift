@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-// What traefik/whoami tells. Source: traefik/whoami `app.go`; Go `net/http/request.go` (`Request.Write`).
+// The responses of traefik/whoami. Source: traefik/whoami `app.go`; Go `net/http/request.go` (`Request.Write`).
 
 extension Filling {
-  /// The host name, the addresses, and the request as Go writes one: the headers sorted, with line ends of the wire.
+  /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
   func writeRequestBack(to bytes: inout [UInt8]) {
     if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
       bytes.append(contentsOf: "Name: \(name)\n".utf8)
@@ -24,7 +24,7 @@ extension Filling {
     bytes.append(contentsOf: request.body)
   }
 
-  /// The same as JSON.
+  /// Writes the host name, the IP addresses and the request as JSON.
   func writeRequestBackJSON(to bytes: inout [UInt8]) {
     func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
     var fields = ["\"hostname\":\(quoted(place.hostname))"]
@@ -43,7 +43,7 @@ extension Filling {
     bytes.append(contentsOf: ("{" + fields.joined(separator: ",") + "}\n").utf8)
   }
 
-  /// As many bytes as the query's `size` and `unit` say, 100 MiB at most: `|`, letters over and over, `|`.
+  /// Writes as many filler bytes as the query's `size` and `unit` request, up to 100 MiB: repeated letters between `|`.
   func writeFiller(to bytes: inout [UInt8]) {
     let query = FormText.query(of: request?.target ?? "")
     func word(_ name: String) -> String { String(decoding: FormText.value(of: name, in: query) ?? [], as: UTF8.self) }
@@ -52,10 +52,10 @@ extension Filling {
     let size = wanted.overflow ? 100 << 20 : min(wanted.partialValue, 100 << 20)
     let letters = Array("-ABCDEFGHIJKLMNOPQRSTUVWXYZ".utf8)
     bytes.reserveCapacity(bytes.count + size)
-    for place in 0..<size { bytes.append(place == 0 || place == size - 1 ? UInt8(ascii: "|") : letters[place % 27]) }
+    for index in 0..<size { bytes.append(index == 0 || index == size - 1 ? UInt8(ascii: "|") : letters[index % 27]) }
   }
 
-  /// The request's headers as Go keeps them: `X-Real-Ip`, sorted by name.
+  /// The request's headers with Go's canonical names, such as `X-Real-Ip`, sorted by name.
   private var goHeaders: [WebMessage.Header] {
     let named = (request?.headers ?? []).map { WebMessage.Header(Filling.goName($0.name), $0.value) }
     return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)

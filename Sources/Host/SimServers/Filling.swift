@@ -1,21 +1,21 @@
 import SimBase
 import SimSockets
 
-/// What a template's places are filled from: the container, the request, and what calls have brought.
+/// The values for a template's placeholders: the container, the request and the results of service calls.
 struct Filling {
   var place: NetPlace
   var now: Instant
   var request: WebMessage?
   var remote: SocketAddress?
-  /// How many requests, or jobs, there have been with this one.
+  /// The number of requests or jobs so far, including this one.
   var number = 0
-  /// Path parts and what calls have brought; of one name, the last counts.
+  /// The path parameters and service call results. If a name occurs twice, the last value wins.
   var results: [NamedBytes] = []
-  /// What was answered: for lines of the log.
+  /// The status of the response, for access log lines.
   var status = 0
   var size = 0
 
-  /// The text, filled.
+  /// Renders a template as bytes.
   func bytes(_ template: Template) -> [UInt8] {
     if template.pieces.count == 1, case .text(let bytes) = template.pieces[0] { return bytes }
     var bytes: [UInt8] = []
@@ -24,27 +24,27 @@ struct Filling {
     return bytes
   }
 
-  /// The text, filled, as a string.
+  /// Renders a template as a string.
   func text(_ template: Template) -> String { String(decoding: bytes(template), as: UTF8.self) }
 
-  /// Adds the text, filled.
+  /// Renders a template and appends the result.
   func write(_ template: Template, to bytes: inout [UInt8]) {
     for piece in template.pieces {
       switch piece {
       case .text(let text): bytes.append(contentsOf: text)
       case .value(let values, let otherwise, .plain):
         if !values.contains(where: { write($0, to: &bytes) }) { bytes.append(contentsOf: otherwise) }
-      case .value(let values, let otherwise, let manner):
+      case .value(let values, let otherwise, let escaping):
         var value: [UInt8] = []
         if !values.contains(where: { write($0, to: &value) }) { value = otherwise }
-        bytes.append(contentsOf: manner == .json ? JSONText.quoted(value) : FormText.html(value))
+        bytes.append(contentsOf: escaping == .json ? JSONText.quoted(value) : FormText.html(value))
       }
     }
   }
 
-  /// Adds a value; false if it is not there.
+  /// Appends the value of a placeholder. Returns false if it has no value.
   private func write(_ value: Template.Value, to bytes: inout [UInt8]) -> Bool {
-    // `/users/{id}` means its own part by `{id}`, and a call's result may be called `body`.
+    // Path parameters and call results override built-in names such as `{id}` and `{body}`.
     if !results.isEmpty, let own = value.word.flatMap(result) {
       bytes.append(contentsOf: own)
       return true
@@ -86,7 +86,7 @@ struct Filling {
 
   private func result(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
 
-  /// Sixteen hexadecimal digits that no other request has: they stand for what a real program draws at random.
+  /// A unique request ID of sixteen hexadecimal digits, in place of one that a real program would generate randomly.
   private var identity: String {
     var hash = FNV.hash(place.hostname)
     for word in [UInt64(number), UInt64(bitPattern: now.nanoseconds)] {
@@ -97,14 +97,14 @@ struct Filling {
   }
 }
 
-/// Bytes that go by a name.
+/// A named value for a template: a path parameter or the result of a service call.
 struct NamedBytes: Hashable, Sendable {
   var name: String
   var bytes: [UInt8]
 }
 
 extension NetPlace {
-  /// The value of `-name=value` or `-name value` among the first process's words, with one dash or two.
+  /// Returns the value of `-name=value` or `-name value` in the container's command line, with one or two dashes.
   func option(_ name: String) -> String? { NetPlace.option(name, in: arguments) }
 
   static func option(_ name: String, in words: [String]) -> String? {

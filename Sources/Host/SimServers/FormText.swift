@@ -1,15 +1,15 @@
 import SimBase
 import SimSockets
 
-/// Reads what forms, queries and cookies say: `vote=a&next=%2Fhome`.
+/// Parses URL-encoded forms, queries and cookies, such as `vote=a&next=%2Fhome`.
 package enum FormText {
-  /// What stands after the question mark.
+  /// Returns the query of a request target: the part after the question mark.
   static func query(of target: String) -> ArraySlice<UInt8> {
     let bytes = Array(target.utf8)
     return bytes.firstIndex(of: UInt8(ascii: "?")).map { bytes[($0 + 1)...] } ?? []
   }
 
-  /// The first value of a name; nil where there is none.
+  /// Returns the first value of a form field, or nil if the field is absent.
   static func value(of name: String, in form: ArraySlice<UInt8>) -> [UInt8]? {
     for pair in form.split(separator: UInt8(ascii: "&")) {
       let halves = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
@@ -20,7 +20,7 @@ package enum FormText {
     return nil
   }
 
-  /// The value of a cookie; nil where it is not sent.
+  /// Returns the value of a cookie, or nil if the request does not have it.
   static func cookie(_ name: String, in request: WebMessage) -> [UInt8]? {
     for pair in (request.header("Cookie") ?? "").utf8.split(separator: UInt8(ascii: ";")) {
       let bare = pair.drop { $0 == 32 }
@@ -31,7 +31,7 @@ package enum FormText {
     return nil
   }
 
-  /// The bytes as text on a page.
+  /// Escapes text for HTML.
   package static func html(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { byte -> [UInt8] in
       switch byte {
@@ -44,7 +44,7 @@ package enum FormText {
     }
   }
 
-  /// The bytes with every `%2F` put right. What is no such code stays.
+  /// Decodes percent escapes such as `%2F`. Invalid escapes are left unchanged.
   static func decoded(_ bytes: some Collection<UInt8>, plusIsBlank: Bool = false) -> [UInt8] {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
@@ -64,9 +64,9 @@ package enum FormText {
   }
 }
 
-/// Finds one field of a JSON object, and writes text as JSON.
+/// Minimal JSON helpers that extract one field of an object and quote strings.
 enum JSONText {
-  /// The value of a field of the outermost object: a text without its quotes, anything else as it stands; nil if it has none.
+  /// Returns a top-level field of a JSON object: a string unquoted, any other value as raw JSON. Nil if it is absent.
   static func field(_ name: String, of json: [UInt8]) -> [UInt8]? {
     var depth = 0
     var key: [UInt8]?
@@ -109,7 +109,7 @@ enum JSONText {
     return Array(json[start..<index])
   }
 
-  /// The text that begins with the quote at `start`, and where it is over.
+  /// Parses the JSON string whose opening quote is at `start`. Returns its text and the offset after it.
   private static func string(_ json: [UInt8], from start: Int) -> (text: [UInt8], end: Int) {
     var text: [UInt8] = []
     var index = start + 1
@@ -136,7 +136,7 @@ enum JSONText {
     return (text, index + 1)
   }
 
-  /// The text in quotes.
+  /// Encodes text as a JSON string.
   static func quoted(_ text: some Sequence<UInt8>) -> [UInt8] {
     var result: [UInt8] = [34]
     for byte in text {

@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// What a registry of images answers, of the images that its machine says it has.
+/// Serves the catalog and tag list endpoints of a simulated image registry.
 ///
-/// They stand in the file `/var/lib/registry/catalog`, one line `repository tag` each, in any order. Manifests and layers
-/// are not handed out here: a simulated engine carries images itself.
+/// The images are listed in `/var/lib/registry/catalog`, one `repository tag` line each, in any order. Manifests and
+/// layers are not served here, because simulated engines transfer images themselves.
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
 enum ImageCatalog {

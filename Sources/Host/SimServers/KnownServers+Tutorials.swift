@@ -17,7 +17,7 @@ extension KnownServers {
     (["board-service-sidecar"], [Known(5_678, .site(spring())), Known(8_766, .site(spring()))]),
   ]
 
-  /// The page of Docker's first tutorial. Without a redis it says so and goes on.
+  /// The `friendlyhello` app of Docker's first tutorial. Without Redis, the page says that the counter is disabled.
   static let friendlyHello: WebSite = {
     let count = ServiceCall.redis(
       "visits", "INCR counter", otherwise: "<i>cannot connect to Redis, counter disabled</i>")
@@ -25,9 +25,9 @@ extension KnownServers {
     return WebSite(.flask, routes: [WebRoute("GET", "/", .html(page), calls: [count])], log: .python)
   }()
 
-  /// The accounts 10000 to 10099. Beside a `quotes-service`, each comes with a quote, and one account tells `vipservice`.
+  /// Serves accounts 10000 to 10099, each with a quote if `quotes-service` runs. Account 10000 notifies `vipservice`.
   ///
-  /// **Differs from Docker**: the real one tells `vipservice` through RabbitMQ.
+  /// **Differs from Docker**: the real service notifies `vipservice` through RabbitMQ.
   ///
   /// Source: callistaenterprise/goblog.
   static let accounts: WebSite = {
@@ -36,11 +36,11 @@ extension KnownServers {
     let health = WebRoute("GET", "/health", WebReply(type: "application/json", "{\"result\":\"OK\"}"))
     let routes = (0..<100).map { number in
       let account = "\"id\":\"\(10_000 + number)\",\"name\":\"Person_\(number)\""
-      let tell = ServiceCall.web(
+      let notifyVIP = ServiceCall.web(
         "vip", "POST", "http://vipservice:6868/messages", body: Template("{\(account)}"), otherwise: "")
       return WebRoute(
         "GET", WebPath("/accounts/\(10_000 + number)"), .json(Template("{\(account){quote}}")),
-        calls: number == 0 ? [quote, tell] : [quote])
+        calls: number == 0 ? [quote, notifyVIP] : [quote])
     }
     return WebSite(.go, routes: [health] + routes + [WebRoute("GET", "/accounts/{id}", WebReply(404, type: ""))])
   }()
@@ -55,19 +55,19 @@ extension KnownServers {
   }()
 
   static let vips: WebSite = {
-    var heard = WebReply(202, type: "")
-    heard.line = "Received a message: {body}"
+    var accepted = WebReply(202, type: "")
+    accepted.line = "Received a message: {body}"
     let health = WebReply(type: "application/json", "{\"result\":\"OK\"}")
-    return WebSite(.go, routes: [WebRoute("GET", "/health", health), WebRoute("POST", "/messages", heard)])
+    return WebSite(.go, routes: [WebRoute("GET", "/health", health), WebRoute("POST", "/messages", accepted)])
   }()
 
-  /// A Spring Boot service of which only its health is known.
+  /// Returns a Spring Boot service that has only health endpoints.
   static func spring() -> WebSite {
     let health = WebReply(type: "application/vnd.spring-boot.actuator.v1+json;charset=UTF-8", "{\"status\":\"UP\"}")
     return WebSite(.spring, routes: ["/health", "/actuator/health"].map { WebRoute("GET", WebPath($0), health) })
   }
 
-  /// A registry of services where nobody has registered: the services of the tutorial's images do not.
+  /// An empty Eureka service registry; the simulated tutorial services never register.
   static let eureka: WebSite = {
     var site = spring()
     let apps: Template =

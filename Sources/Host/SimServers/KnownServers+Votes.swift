@@ -1,8 +1,8 @@
 import SimBase
 import SimSockets
 
-// Docker's example voting app: votes go from the page to a list in redis, from there to the database, and from there to the
-// page with the result. Source: dockersamples/example-voting-app.
+// Docker's example voting app: the vote page pushes votes to a Redis list, the worker moves them to the database, and
+// the result page reads them. Source: dockersamples/example-voting-app.
 
 extension KnownServers {
   static let votes: [([String], [Known])] = [
@@ -46,10 +46,10 @@ extension KnownServers {
       .init(.redis("redis", "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
     ],
     job: {
-      // It asks again after a while, so that it notices a redis that went away without a word.
-      var take = ServiceCall.redis("job", "BLPOP votes 30")
-      take.patience = .seconds(35)
-      return take
+      // BLPOP has a timeout, so that the worker notices a Redis that disappeared without closing the connection.
+      var pop = ServiceCall.redis("job", "BLPOP votes 30")
+      pop.patience = .seconds(35)
+      return pop
     }(),
     work: [.rows("saved", "PUT votes {job.voter_id} {job.vote}")],
     line: "Processing vote for '{job.vote}' by '{job.voter_id}'")

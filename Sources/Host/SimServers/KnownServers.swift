@@ -1,26 +1,25 @@
 import SimBase
 import SimSockets
 
-/// What well-known images serve, by their names.
+/// The simulated servers of well-known images, by image name.
 public enum KnownServers {
-  /// One of an image's servers.
+  /// One server of an image, with its default port.
   public struct Known: Hashable, Sendable {
-    /// Its usual port; nil for a program without one.
+    /// The default port; nil for a program that does not listen.
     public var port: UInt16?
-    /// What answers there.
+    /// The server that listens on the port.
     public var server: ServerDescription
 
-    /// A server on a port.
     public init(_ port: UInt16?, _ server: ServerDescription) {
       self.port = port
       self.server = server
     }
   }
 
-  /// What an image serves, by its name without a tag; empty where nobody knows it.
+  /// Returns the servers of an image, given its name without a tag; empty for an unknown image.
   ///
-  /// Tutorials copy images to registries of their own, so the last part of the name decides: `me/get-started` is `get-started`.
-  /// Only `lab/whoami` is another than `traefik/whoami`.
+  /// Tutorials copy images to their own registries, so only the last path component counts: `me/get-started` is
+  /// `get-started`. The exception is `lab/whoami`, which differs from `traefik/whoami`.
   public static func servers(of image: String) -> [Known] {
     let parts = image.split(separator: "/")
     guard let last = parts.last else { return [] }
@@ -28,7 +27,7 @@ public enum KnownServers {
     return all[isLab ? image : String(last)] ?? []
   }
 
-  /// The names that are known, in order.
+  /// The known image names, sorted.
   public static var names: [String] { all.keys }
 
   private static let all: Table<String, [Known]> = {
@@ -46,7 +45,7 @@ public enum KnownServers {
     return all
   }()
 
-  /// What serves in an image of a reverse proxy that the lab knows by its name alone; nil for other images.
+  /// Returns the server for a reverse proxy image that is recognised only by its name, or nil for other images.
   public static func proxy(of image: String) -> ServerDescription? {
     if image == "caddy" { return proxy(.caddy) }
     if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return proxy(.haproxy) }
@@ -67,7 +66,7 @@ public enum KnownServers {
     (3306, ["mysql", "mariadb"]), (27017, ["mongo"]), (5672, ["rabbitmq"]), (11211, ["memcached"]),
   ]
 
-  /// nginx with the configuration of its image: files, and bodies of 1 MiB at most.
+  /// nginx with its image's default configuration: static files, and request bodies of at most 1 MiB.
   public static let nginx: WebSite = {
     var site = WebSite(.nginx, folder: WebFolder("/usr/share/nginx/html"), log: .nginx)
     (site.bodyLimit, site.proxyKind) = (1 << 20, .nginx)
@@ -79,7 +78,7 @@ public enum KnownServers {
     .apache, folder: WebFolder("/usr/local/apache2/htdocs", date: Timestamp(year: 2007, month: 6, day: 11, hour: 18)),
     log: .common)
 
-  /// A busybox `httpd` with one script, which says who answers and who asks.
+  /// A busybox `httpd` with one CGI script, which prints the server's host name and the client's address.
   public static let labWhoami = WebSite(
     .busybox,
     routes: [WebRoute(nil, "/cgi-bin/who", WebReply(type: "text/plain", "{hostname} sees [::ffff:{remote-ip}]\n"))])
@@ -96,7 +95,7 @@ public enum KnownServers {
     return WebSite(style, routes: [WebRoute("GET", "/", .html(Template(page)))])
   }
 
-  /// The page that nginx's image brings along, at `/usr/share/nginx/html/index.html`.
+  /// The default page of the nginx image, at `/usr/share/nginx/html/index.html`.
   public static let nginxPage = """
     <!DOCTYPE html>
     <html>

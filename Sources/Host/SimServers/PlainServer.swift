@@ -1,11 +1,11 @@
 import SimBase
 
-/// What answers for a program of which nothing is known, and on which ports the images of such programs declare that they listen.
+/// The fallback server for images that are not simulated in detail, and the ports that such images expose.
 public enum PlainServer {
-  /// A line that says who answers, on every path.
+  /// Responds on every path with one line that contains the container's host name.
   public static let page = ServerDescription.page("hello from {hostname}\n", type: "text/plain; charset=utf-8")
 
-  /// The ports that an image declares, by its name without a tag; none where nobody knows them.
+  /// Returns the ports that an image exposes, given its name without a tag; empty for an unknown image.
   ///
   /// Source: the `EXPOSE` lines of these images on Docker Hub, 2025.
   public static func ports(of image: String) -> [UInt16] {

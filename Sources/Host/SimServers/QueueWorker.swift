@@ -1,22 +1,22 @@
 import SimBase
 import SimSockets
 
-/// A program without a port: takes job after job from a queue, and carries each to where it belongs.
+/// Describes a worker: a program that listens on no port, takes jobs from a queue and processes them with service
+/// calls.
 ///
-/// First it makes its checks, in their order and until each succeeds. Then it asks for a job; an empty answer means that there
-/// was none. Each job goes through all the work; where a call fails, the same one is made again after a pause, so no job is lost
-/// while its place is away.
+/// The worker first repeats each startup check, in order, until it succeeds. Then it polls for jobs; an empty result
+/// means that there is none. Each job runs through all `work` calls. A failed call is retried after a pause, so no job
+/// is lost while a dependency is down.
 public struct QueueWorker: Hashable, Sendable {
-  /// Something that must answer before it begins.
+  /// A dependency that must respond before the worker starts.
   public struct Check: Hashable, Sendable {
-    /// What is asked.
+    /// The call that tests the dependency.
     public var call: ServiceCall
-    /// The line on standard output when it has answered.
+    /// The line written to standard output when the call succeeds.
     public var success: Template
-    /// The line on standard error when it has not.
+    /// The line written to standard error when the call fails.
     public var failure: Template
 
-    /// A check.
     public init(_ call: ServiceCall, success: Template, failure: Template) {
       self.call = call
       self.success = success
@@ -24,18 +24,17 @@ public struct QueueWorker: Hashable, Sendable {
     }
   }
 
-  /// What must answer first.
+  /// The dependencies to check at startup, in order.
   public var checks: [Check]
-  /// How it gets a job: `BLPOP votes 30`. Templates know the job by the call's name.
+  /// The call that fetches a job, such as `BLPOP votes 30`. Templates refer to the job by this call's name.
   public var job: ServiceCall
-  /// What it does with one.
+  /// The calls that process each job.
   public var work: [ServiceCall]
-  /// The line on standard output about each job.
+  /// The line written to standard output for each job.
   public var line: Template?
-  /// How long it waits after a failure, and where there is no job.
+  /// The delay after a failed call, or when there is no job.
   public var pause = Duration.seconds(1)
 
-  /// A worker.
   public init(checks: [Check] = [], job: ServiceCall, work: [ServiceCall], line: Template? = nil) {
     self.checks = checks
     self.job = job
@@ -81,7 +80,7 @@ struct WorkerProgram: Sendable {
     Filling(place: place, now: now, number: number, results: results)
   }
 
-  /// Makes the call of this stage, unless one is on its way or it pauses.
+  /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
   private mutating func proceed(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     if call != nil || pausesUntil != nil { return }
     if case .check(let index) = stage, index == worker.checks.count { stage = .job }
@@ -92,7 +91,7 @@ struct WorkerProgram: Sendable {
     case .work(let index): next = worker.work[index]
     }
     call = caller.begin(next, filling(place, now), into: &out)
-    // What makes no sense now may do so later, when a name or a variable is there.
+    // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }
 

@@ -1,13 +1,13 @@
 import SimBase
 import SimSockets
 
-/// What is known of a redis command before it runs: how many words it takes, and whether it brings data.
+/// The metadata of a Redis command: its arity, and whether it can add data.
 ///
 /// Source: redis `src/commands/*.json` (`arity`, `command_flags`).
 struct RedisCommand: Sendable {
-  /// The number of words with its name; negative for "at least".
+  /// The number of arguments, including the command name; a negative value is a minimum.
   var arity: Int
-  /// Whether it is refused while the memory is full.
+  /// Whether the command can add data, and so is rejected when memory is full (Redis's `denyoom` flag).
   var brings = false
 
   func takes(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
@@ -47,18 +47,18 @@ struct RedisCommand: Sendable {
   ]
 }
 
-/// A command that is being run: its words, who asked, and when.
+/// A Redis command being executed, with its arguments, database and time.
 struct RedisRequest {
-  /// In lower case.
+  /// The command name in lower case.
   var name: String
   var words: [[UInt8]]
   var database: UInt8
   var now: Instant
 
-  /// The key at a place.
+  /// Returns the argument at this index as a key.
   func key(_ place: Int = 1) -> RedisKey { RedisKey(words[place], in: database) }
 
-  /// A word in upper case, for options.
+  /// Returns the argument at this index in upper case, for comparing with option names.
   func option(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
 
   func integer(_ place: Int) throws(RedisFault) -> Int {
@@ -67,7 +67,7 @@ struct RedisRequest {
     return number
   }
 
-  /// A span or a date in milliseconds as the moment that it means.
+  /// Parses an argument as an expiry time: a duration in `unit`, or with `isDate` a Unix time in `unit`.
   func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisFault) -> Instant {
     let number = try integer(place)
     let (span, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
@@ -81,23 +81,23 @@ struct RedisRequest {
     return number
   }
 
-  /// A number as redis writes it: `3`, `2.5`.
+  /// Formats a number as Redis does: `3`, `2.5`.
   static func text(_ number: Double) -> [UInt8] {
-    // Rounding would take the C library's mathematics along.
+    // Avoid `rounded()`, which would link the C math library.
     if abs(number) < 1e17, Double(Int64(number)) == number { return Array(String(Int64(number)).utf8) }
     return Array((number.isInfinite ? number < 0 ? "-inf" : "inf" : "\(number)").utf8)
   }
 
-  /// The range that two indexes mean in a list of so many entries; the second one is included, negative ones count from the end.
+  /// Converts Redis's inclusive start and stop indexes to a range. Negative indexes count from the end.
   static func range(_ first: Int, _ last: Int, of count: Int) -> Range<Int> {
     let start = max(0, first < 0 ? max(first, -count) + count : first)
     let end = min(count, (last < 0 ? max(last, -count - 1) + count : min(last, count)) + 1)
     return start < end ? start..<end : 0..<0
   }
 
-  /// Whether a text fits a pattern of `*`, `?`, `[a-c]`, `[^a]` and `\`.
+  /// Returns whether text matches a Redis glob pattern with `*`, `?`, `[a-c]`, `[^a]` and `\`.
   ///
-  /// It goes back to the last `*` alone, so that no pattern takes more than the product of the lengths.
+  /// It backtracks only to the last `*`, so the time is bounded by the product of the two lengths.
   static func fits(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
     var (at, place) = (0, 0)
     var star: (pattern: Int, text: Int)?
@@ -118,7 +118,7 @@ struct RedisRequest {
     return pattern[place...].allSatisfy { $0 == UInt8(ascii: "*") }
   }
 
-  /// Where the pattern goes on if its piece at `place` takes this byte.
+  /// Matches one byte against the pattern element at this index. Returns the index of the next element, or nil.
   private static func step(_ byte: UInt8, _ pattern: [UInt8], _ place: Int) -> Int? {
     guard place < pattern.count else { return nil }
     switch pattern[place] {

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// When and where a redis writes its data. Source: redis `redis.conf`.
+/// The persistence settings of a Redis server: when and where it saves its data. Source: redis `redis.conf`.
 struct RedisPersistence: Sendable {
   var appendsOnly: Bool
   /// Pairs of seconds and changes, as `save` has them.
@@ -22,13 +22,13 @@ struct RedisPersistence: Sendable {
   var dumpPath: String { folder + "/" + dumpName }
   var logPath: String { folder + "/appendonly.aof" }
 
-  /// Nil unless the words are pairs of numbers.
+  /// Parses `save` rules. Returns nil unless the arguments are pairs of numbers.
   static func rules(_ words: [String]) -> [Int64]? {
     let numbers = words.compactMap { UInt32($0) }.map(Int64.init)
     return numbers.count == words.count && numbers.count % 2 == 0 ? numbers : nil
   }
 
-  /// How long after the last dump the next one is due, with so many changes.
+  /// Returns the time from the last dump to the next, given the number of changes; nil if no rule applies.
   func dumpDelay(after changes: Int) -> Duration? {
     if changes == 0 { return nil }
     return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }
@@ -37,13 +37,13 @@ struct RedisPersistence: Sendable {
 }
 
 extension RedisServer {
-  /// CONFIG SET.
+  /// Applies one setting of `CONFIG SET`.
   mutating func configure(_ name: String, as value: String) throws(RedisFault) {
     let refusal = RedisFault("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
     switch name {
     case "appendonly":
       if !["yes", "no"].contains(value) { throw refusal }
-      // The first file holds all that there is.
+      // Force a write, so that the first append-only file contains all existing data.
       loggedChanges = -1
       persistence?.appendsOnly = value == "yes"
     case "save":

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisServer {
-  /// Takes bytes of a client, and runs the commands that they complete.
+  /// Parses bytes from a client and runs the commands that are now complete.
   mutating func hear(
     _ bytes: [UInt8], _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
@@ -24,7 +24,7 @@ extension RedisServer {
     }
   }
 
-  /// Runs what stands in a client's line, up to a command that waits. All answers go out as one piece.
+  /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
   mutating func proceed(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     guard clients.contains(socket), !clients[existing: socket].line.isEmpty else { return }
     let line = clients[existing: socket].line
@@ -73,7 +73,7 @@ extension RedisServer {
     }
   }
 
-  /// Runs a command about data.
+  /// Returns the error for an unknown subcommand of a command such as `CONFIG`.
   func unknownSubcommand(_ name: String, _ words: [[UInt8]]) -> RedisFault {
     let word = words.count > 1 ? String(decoding: words[1], as: UTF8.self) : ""
     return RedisFault("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
@@ -97,9 +97,9 @@ extension RedisServer {
     return RedisFault("ERR unknown command '\(texts[0])', with args beginning with: \(rest)")
   }
 
-  // MARK: Waiting for entries
+  // MARK: Blocking pops
 
-  /// `BLPOP key … seconds`: takes an entry at once, or waits for one; nil while it waits.
+  /// Runs `BLPOP` or `BRPOP`. Returns the reply, or nil if the client now blocks.
   mutating func popOrWait(
     _ request: RedisRequest, _ socket: SocketNumber, mayWait: Bool
   ) throws(RedisFault) -> RedisReply? {
@@ -119,7 +119,7 @@ extension RedisServer {
     return nil
   }
 
-  /// Gives new entries to those who wait for them, first come, first served.
+  /// Delivers new list entries to blocked clients, in the order in which they blocked.
   private mutating func feedWaiters(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     var index = 0
     while index < waiters.count {
@@ -131,7 +131,7 @@ extension RedisServer {
       }
       waiters.remove(at: index)
       out.post(.send(waiter.socket, RedisReply.list([key.bytes, value]).bytes))
-      // Its own later commands may push for others, so the search begins anew in there.
+      // The client's queued commands may push entries for others; `runQueuedCommands` then searches again.
       proceed(waiter.socket, in: place, at: now, into: &out)
     }
   }

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisServer {
-  /// What INFO tells: the sections that people look at.
+  /// Returns the text of `INFO`, with only the commonly used sections.
   func info(_ section: String, at now: Instant) -> String {
     let seconds = now.nanoseconds / 1_000_000_000
     var sections = [
@@ -38,7 +38,7 @@ extension RedisServer {
     return wanted.map { "# \($0.0)\r\n" + $0.1.map { $0 + "\r\n" }.joined() }.joined(separator: "\r\n")
   }
 
-  /// CONFIG, COMMAND, CLIENT, and what else tools ask of a server.
+  /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
   mutating func administer(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
     -> RedisReply
   {
@@ -66,7 +66,7 @@ extension RedisServer {
       return .ok
     case ("config", "RESETSTAT"): return .ok
     case ("command", "COUNT"): return .integer(RedisCommand.all.count)
-    // redis-cli asks for help texts as it starts, and does without.
+    // redis-cli requests command documentation at startup, and accepts an empty reply.
     case ("command", _): return .array([])
     case ("client", "SETNAME"):
       clients[existing: socket].name = request.words.last ?? []

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisServer {
-  /// Runs a command about the connection or the server; nil if it is none of them.
+  /// Runs a connection or server command. Returns nil for any other command.
   mutating func talk(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
@@ -80,7 +80,7 @@ extension RedisServer {
     clients[existing: socket].isKnown = true
   }
 
-  /// EXEC: runs what MULTI has gathered.
+  /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runBundle(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) throws(RedisFault) -> RedisReply {
@@ -141,17 +141,17 @@ extension RedisServer {
   }
 
   private func publish(_ channel: [UInt8], _ message: [UInt8], into out: inout Outbox<NetOrder>) -> Int {
-    var heard = 0
+    var receivers = 0
     for (socket, client) in clients {
       if client.channels.contains(RedisKey(channel)) {
         out.post(.send(socket, RedisReply.list([Array("message".utf8), channel, message]).bytes))
-        heard += 1
+        receivers += 1
       }
       for pattern in client.patterns.keys where RedisRequest.fits(channel, pattern.bytes) {
         out.post(.send(socket, RedisReply.list([Array("pmessage".utf8), pattern.bytes, channel, message]).bytes))
-        heard += 1
+        receivers += 1
       }
     }
-    return heard
+    return receivers
   }
 }

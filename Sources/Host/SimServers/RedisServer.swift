@@ -1,14 +1,14 @@
 import SimBase
 import SimSockets
 
-/// A redis: takes commands on its connections, and keeps what they write.
+/// A simulated Redis server.
 ///
-/// A client sends commands, or waits in `BLPOP`, or listens to channels. One that waits is served when somebody pushes, in the
-/// order in which clients came; its later commands stand in line meanwhile. The data is saved as `save` and `appendonly` say.
+/// A client sends commands, blocks in `BLPOP`, or subscribes to channels. Blocked clients are served in arrival order,
+/// and their later commands are queued meanwhile. Data is persisted according to `save` and `appendonly`.
 ///
-/// **Differs from Docker**: its files hold commands that make the data anew, in redis's protocol. The append-only file is
-/// written whole, so a large one only once a second. There is
-/// no replication, no scripts, and no RESP 3. Keys come in order where redis gives them in none.
+/// **Differs from Docker**: both data files hold the RESP commands that recreate the data. The append-only file is
+/// rewritten whole, and at most once a second when it is large. There is no replication, scripting or RESP 3. Keys are
+/// sorted where Redis leaves the order unspecified.
 struct RedisServer: Sendable {
   struct Client: Sendable {
     var remote: SocketAddress
@@ -21,11 +21,11 @@ struct RedisServer: Sendable {
     /// Commands between MULTI and EXEC.
     var bundle: [[[UInt8]]]?
     var isBundleBroken = false
-    /// Commands behind one that waits.
+    /// The commands that are queued behind a blocked command.
     var line: [RedisReply] = []
   }
 
-  /// A client that waits for an entry of one of these lists.
+  /// A client that is blocked until one of these lists has an entry.
   struct Waiter: Sendable {
     var socket: SocketNumber
     var keys: [RedisKey]
@@ -39,17 +39,17 @@ struct RedisServer: Sendable {
   var store = RedisStore()
   var clients: Table<SocketNumber, Client> = [:]
   var waiters: [Waiter] = []
-  /// Nil until it has read its settings and its data.
+  /// The persistence settings; nil until the settings and the saved data have been loaded.
   var persistence: RedisPersistence?
-  /// The value of `store.changes` when the append-only file was written, and when that may be done again.
+  /// The value of `store.changes` when the append-only file was last written.
   var loggedChanges: Int = 0
   private var nextLog: Instant = .zero
-  /// What CONFIG SET was given without effect.
+  /// The settings that `CONFIG SET` accepted but that have no effect.
   var ignoredSettings: [String] = []
   var lastSave = Instant.zero
   var commands = 0
 
-  /// When it saves by itself, or when the first waiting client gives up.
+  /// The time of the next automatic save or of the first blocked client's timeout.
   var nextDeadline: Instant? {
     waiters.reduce(earliest(nextSave, isLogBehind ? nextLog : nil)) { earliest($0, $1.deadline) }
   }
@@ -83,7 +83,7 @@ struct RedisServer: Sendable {
     return clients.removeValue(socket) != nil
   }
 
-  // MARK: The file
+  // MARK: Persistence
 
   private mutating func load(from place: NetPlace, at now: Instant) {
     if persistence != nil { return }
@@ -120,7 +120,7 @@ struct RedisServer: Sendable {
     (loggedChanges, nextLog) = (store.changes, bytes.count > Self.smallLog ? now + .seconds(1) : now)
   }
 
-  /// Saves and ends, with the lines that redis logs.
+  /// Saves the data if required, logs Redis's shutdown messages and exits.
   mutating func stop(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetOrder>) {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
@@ -144,7 +144,7 @@ struct RedisServer: Sendable {
 }
 
 extension RedisStore {
-  /// Runs a command about data; nil if there is no such command.
+  /// Runs a data command. Returns nil if there is no such command.
   mutating func run(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     if let reply = try runTexts(request) { return reply }
     if let reply = try runLists(request) { return reply }
@@ -154,7 +154,7 @@ extension RedisStore {
     return try runScores(request)
   }
 
-  /// All data as commands that make it anew.
+  /// Serializes all data as the RESP commands that recreate it.
   func dump(at now: Instant) -> [UInt8] {
     var bytes: [UInt8] = []
     var database: UInt8 = 0
@@ -165,7 +165,7 @@ extension RedisStore {
         add("select", [Array(String(database).utf8)])
       }
       let (name, words) = RedisStore.making(entry.value)
-      // A command has a limit of words, and all of these take more of them in another.
+      // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: words.count, by: 1_000) {
         add(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
       }

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisStore {
-  /// Runs a command about lists; nil if it is none of them. Who waits for an entry is the server's business.
+  /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
   mutating func runLists(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
@@ -72,13 +72,13 @@ extension RedisStore {
     }
   }
 
-  /// Takes an entry off a list; nil if there is none.
+  /// Removes and returns an entry from one end of a list, or returns nil if the list does not exist.
   mutating func pop(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisFault) -> [UInt8]? {
     if entry(key, at: now) == nil { return nil }
     return try change(.list, key, at: now) { list throws(RedisFault) in list.pop(left: left) }
   }
 
-  /// Runs a command about hashes; nil if it is none of them.
+  /// Runs a hash command, or returns nil for any other command.
   mutating func runHashes(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
@@ -129,7 +129,7 @@ extension RedisStore {
     }
   }
 
-  /// Runs a command about sets; nil if it is none of them.
+  /// Runs a set command, or returns nil for any other command.
   mutating func runSets(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisStore {
-  /// Runs a command about sorted sets; nil if it is none of them.
+  /// Runs a sorted set command, or returns nil for any other command.
   mutating func runScores(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
@@ -44,7 +44,7 @@ extension RedisStore {
 
   private typealias Ranked = (member: [UInt8], score: Double)
 
-  /// The members by score, ties by name. They are sorted when asked for: boards in a lab are small.
+  /// Returns the members by score, with ties by name. Sorting on demand is enough, as sets in a lab are small.
   private mutating func ranking(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisFault) -> [Ranked] {
     let members = try read(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
@@ -70,7 +70,7 @@ extension RedisStore {
     .list(ranked.flatMap { withScores ? [$0.member, RedisRequest.text($0.score)] : [$0.member] })
   }
 
-  /// `5`, `(5`, `-inf`.
+  /// Parses a score bound such as `5`, `(5` or `-inf`.
   private static func bound(_ word: [UInt8]) throws(RedisFault) -> (score: Double, isOpen: Bool) {
     let isOpen = word.first == UInt8(ascii: "(")
     guard let score = try? RedisRequest.float(isOpen ? Array(word.dropFirst()) : word) else {

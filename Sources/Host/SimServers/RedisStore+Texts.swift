@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension RedisStore {
-  /// Runs a command about single values or keys as such; nil if it is none of them.
+  /// Runs a string command, or returns nil for any other command.
   mutating func runTexts(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
@@ -88,7 +88,7 @@ extension RedisStore {
     return answer
   }
 
-  /// Runs a command about keys whatever they hold; nil if it is none of them.
+  /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
   mutating func runKeys(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
@@ -130,7 +130,7 @@ extension RedisStore {
     return .ok
   }
 
-  /// The cursor is the number of keys that were passed.
+  /// Runs `SCAN`. The cursor is the number of keys already visited.
   private func scan(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
     guard let cursor = RedisReader.number(request.words[1]), cursor >= 0 else { throw RedisFault("ERR invalid cursor") }
     var pattern: [UInt8] = [UInt8(ascii: "*")]

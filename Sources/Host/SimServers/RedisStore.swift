@@ -1,6 +1,6 @@
 import SimBase
 
-/// Why a redis command failed: the sentence that the client hears.
+/// The error reply of a failed Redis command.
 struct RedisFault: Error, Hashable {
   var sentence: String
 
@@ -13,9 +13,9 @@ struct RedisFault: Error, Hashable {
   static let outOfMemory = RedisFault("OOM command not allowed when used memory > 'maxmemory'.")
 }
 
-/// What a redis holds: keys, their values, and when they go.
+/// The data of a Redis server: keys, values and expiry times.
 ///
-/// A key whose time has come is gone for whoever looks; it leaves the memory when it is looked at or when memory runs short.
+/// Expiry is lazy: an expired key is invisible, and is freed when it is accessed or when memory runs short.
 struct RedisStore: Sendable {
   struct Entry: Sendable {
     var value: RedisValue
@@ -23,18 +23,18 @@ struct RedisStore: Sendable {
   }
 
   private(set) var entries: Table<RedisKey, Entry> = [:]
-  /// How many writes there were since the data was last saved.
+  /// The number of writes since the last save.
   var changes = 0
-  /// How many bytes it may hold.
+  /// The memory limit in bytes.
   static let limit = 64 << 20
-  /// An estimate from above: every write adds what it brings, and only a count when the limit is near takes off what went.
+  /// An upper bound on memory use. Writes add to it, and it is recomputed only when it exceeds the limit.
   private var weight = 0
-  /// Since when it is known to be full: until something is removed, or a second later, nothing is counted again.
+  /// When memory was last found full. It is not recomputed until a key is removed or a second has passed.
   private var isFullSince: Instant?
 
   var count: Int { entries.count }
 
-  /// The entry of a key that is still there.
+  /// Returns the entry for a key, removing it instead if it has expired.
   mutating func entry(_ key: RedisKey, at now: Instant) -> Entry? {
     guard let entry = entries[key] else { return nil }
     guard let expiry = entry.expiry, expiry <= now else { return entry }
@@ -42,19 +42,19 @@ struct RedisStore: Sendable {
     return nil
   }
 
-  /// Puts a value in place of whatever was there.
+  /// Sets a key, replacing any existing value and expiry.
   mutating func set(_ key: RedisKey, _ value: RedisValue, expiry: Instant? = nil) {
     entries[key] = Entry(value: value, expiry: expiry)
     changes += 1
   }
 
-  /// Sets when a key goes; nil for never.
+  /// Sets a key's expiry time; nil removes the expiry.
   mutating func expire(_ key: RedisKey, at instant: Instant?) {
     entries[existing: key].expiry = instant
     changes += 1
   }
 
-  /// Takes a key away; false if there was none.
+  /// Removes a key. Returns false if it did not exist.
   mutating func remove(_ key: RedisKey, at now: Instant) -> Bool {
     guard entry(key, at: now) != nil else { return false }
     entries[key] = nil
@@ -63,7 +63,7 @@ struct RedisStore: Sendable {
     return true
   }
 
-  /// Forgets a database, or all of them.
+  /// Removes all keys of a database, or of all databases if it is nil.
   mutating func flush(_ database: UInt8?) {
     if let database {
       for key in entries.keys where key.database == database { entries[key] = nil }
@@ -74,7 +74,7 @@ struct RedisStore: Sendable {
     changes += 1
   }
 
-  /// The keys of a database that are still there, in order.
+  /// Returns the unexpired keys of a database, sorted.
   func keys(in database: UInt8, at now: Instant) -> [RedisKey] {
     var keys: [RedisKey] = []
     for (key, entry) in entries.from(RedisKey([], in: database)) {
@@ -84,21 +84,21 @@ struct RedisStore: Sendable {
     return keys
   }
 
-  /// The text of a key; nil if there is none.
+  /// Returns the string value of a key, or nil if the key does not exist.
   mutating func text(_ key: RedisKey, at now: Instant) throws(RedisFault) -> [UInt8]? {
     guard let entry = entry(key, at: now) else { return nil }
     guard case .text(let bytes) = entry.value else { throw .wrongType }
     return bytes
   }
 
-  /// Looks at a collection; an empty one where there is no such key.
+  /// Returns the collection at a key, or an empty one if the key does not exist.
   mutating func read<C>(_ kind: RedisKind<C>, _ key: RedisKey, at now: Instant) throws(RedisFault) -> C {
     guard var value = entry(key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection
   }
 
-  /// Changes a collection in place; one that is not there is made, one that is empty afterwards goes.
+  /// Mutates the collection at a key in place, creating it if needed and removing it if it ends up empty.
   mutating func change<C, Result>(
     _ kind: RedisKind<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisFault) -> Result
   ) throws(RedisFault) -> Result {
@@ -117,7 +117,7 @@ struct RedisStore: Sendable {
     return try body(&collection)
   }
 
-  /// Makes sure that so many bytes more may come.
+  /// Reserves memory for a write, evicting expired keys if needed. Throws if the limit would be exceeded.
   mutating func makeRoom(for bytes: Int, at now: Instant) throws(RedisFault) {
     weight += bytes + 64
     if weight <= RedisStore.limit { return }
@@ -131,6 +131,6 @@ struct RedisStore: Sendable {
     throw .outOfMemory
   }
 
-  /// About how much memory is used, in bytes.
+  /// The approximate memory use in bytes.
   var usedMemory: Int { min(weight, RedisStore.limit) + 1_000_000 }
 }

@@ -1,8 +1,8 @@
 import SimBase
 
-/// Bytes that have an order: redis's keys and members need be no text.
+/// A Redis key or collection member: arbitrary bytes, ordered lexicographically.
 struct RedisKey: Hashable, Comparable, Sendable {
-  /// Which of the sixteen databases; 0 for members.
+  /// The database number, from 0 to 15; always 0 for collection members.
   var database: UInt8 = 0
   var bytes: [UInt8]
 
@@ -16,10 +16,10 @@ struct RedisKey: Hashable, Comparable, Sendable {
   }
 }
 
-/// A list that grows and shrinks at both ends.
+/// A Redis list, stored as a double-ended queue.
 ///
-/// Its front is kept backwards, so both ends are ends of arrays. Where one side runs dry, half of the other moves over: a
-/// queue of n entries moves each a few times at most.
+/// The front half is stored reversed, so both ends are array ends. When one half is empty, half of the other moves
+/// over, which takes amortized constant time.
 struct RedisList: Sendable {
   private var front: [[UInt8]] = []
   private var back: [[UInt8]] = []
@@ -52,7 +52,7 @@ struct RedisList: Sendable {
     return back.popLast()
   }
 
-  /// Keeps what `isKept` says, from the left.
+  /// Keeps only the entries that satisfy the predicate, visiting them from the left.
   mutating func filter(_ isKept: ([UInt8]) -> Bool) {
     back = (0..<count).map { self[$0] }.filter(isKept)
     front = []
@@ -62,7 +62,7 @@ struct RedisList: Sendable {
   func slice(_ range: Range<Int>) -> [[UInt8]] { range.map { self[$0] } }
 }
 
-/// What a key holds.
+/// The value of a Redis key.
 enum RedisValue: Sendable {
   case text([UInt8])
   case list(RedisList)
@@ -70,7 +70,7 @@ enum RedisValue: Sendable {
   case set(Table<RedisKey, Bool>)
   case scores(Table<RedisKey, Double>)
 
-  /// What `TYPE` says.
+  /// The type name that `TYPE` returns.
   var kind: String {
     switch self {
     case .text: "string"
@@ -81,7 +81,7 @@ enum RedisValue: Sendable {
     }
   }
 
-  /// Whether it is a collection with nothing left in it: redis keeps none.
+  /// Whether the value is an empty collection, which Redis deletes.
   var isEmpty: Bool {
     switch self {
     case .text: false
@@ -92,7 +92,7 @@ enum RedisValue: Sendable {
     }
   }
 
-  /// About how much memory it takes, in bytes.
+  /// The approximate memory use in bytes.
   var size: Int {
     switch self {
     case .text(let bytes): bytes.count
@@ -104,9 +104,9 @@ enum RedisValue: Sendable {
   }
 }
 
-/// A kind of collection that a key can hold, and how it comes out of a value and goes back.
+/// A Redis collection type, with functions that move it out of a `RedisValue` and wrap it again.
 ///
-/// Who changes one takes it out first, leaving nothing behind, so that it is changed in place and not copied.
+/// A collection is moved out before it is mutated, so that it is uniquely referenced and not copied.
 struct RedisKind<Collection: Sendable>: Sendable {
   var empty: Collection
   var take: @Sendable (inout RedisValue) -> Collection?

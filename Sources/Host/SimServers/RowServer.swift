@@ -1,17 +1,17 @@
 import SimBase
 import SimSockets
 
-/// A database: keeps rows of a key and a value in named tables.
+/// A minimal stand-in for PostgreSQL, which stores key-value rows in named tables.
 ///
-/// **Differs from Docker**: a real PostgreSQL speaks a protocol of its own, and SQL. This one takes lines, and answers each with
-/// one line: `PUT votes 7f3a a` → `OK`, `GET votes 7f3a` → `a` or nothing, `COUNT votes` → `12`, `COUNT votes a` → `7`,
-/// `CLEAR votes` → `OK`; and `ERROR …` to all else. So the services of a lab can keep what they write, and a `psql` hears nothing.
+/// **Differs from Docker**: instead of SQL and PostgreSQL's wire protocol, it has a line protocol: `PUT votes 7f3a a` →
+/// `OK`, `GET votes 7f3a` → `a` or an empty line, `COUNT votes` → `12`, `COUNT votes a` → `7`, `CLEAR votes` → `OK`,
+/// and `ERROR …` for anything else. Simulated services can store data in it, but `psql` gets no response.
 ///
-/// Rows are saved a second after a change, and when it is stopped.
+/// Rows are saved one second after a change, and when the server is stopped.
 struct RowServer: Sendable {
   static let limit = 64 << 20
 
-  /// Where the rows are saved.
+  /// The path of the file in which the rows are saved.
   let file: String
   private var tables: Table<RedisKey, Table<RedisKey, [UInt8]>> = [:]
   private var clients: Table<SocketNumber, [UInt8]> = [:]
@@ -40,7 +40,7 @@ struct RowServer: Sendable {
       }
       if !answers.isEmpty { out.post(.send(socket, answers)) }
       clients[socket] = buffer
-      // A client of the real protocol never ends a line.
+      // A real PostgreSQL client never sends a complete line.
       if buffer.count > 64 << 10 {
         clients[socket] = nil
         out.post(.close(socket))
@@ -79,7 +79,7 @@ struct RowServer: Sendable {
     }
   }
 
-  /// The file holds the lines that make the rows anew.
+  /// Saves the rows as the `PUT` lines that recreate them.
   private mutating func save(into out: inout Outbox<NetOrder>) {
     nextDeadline = nil
     var bytes: [UInt8] = []

@@ -1,22 +1,22 @@
 import SimBase
 import SimSockets
 
-/// What a container serves, running: a `ServerDescription` with its connections, counters and data.
+/// A running simulated server: a `ServerDescription` with its connections, counters and data.
 ///
-/// It is one program for one description. Who runs it tells it of the connections to its port, and of those that it opens itself;
-/// `.started` comes first. A redis and a database take signals 2 and 15, save, and end with `.exit(0)`; the others leave it to
-/// their container how it stops. Its memory is bounded, and it is a value: a copy of it is a snapshot.
+/// The host delivers `.started` first, then events for incoming and outgoing connections. Redis and the database handle
+/// SIGINT and SIGTERM by saving and exiting with 0; the other servers leave stopping to their container. Memory use is
+/// bounded, and a copy of the value is a snapshot.
 public struct Server: NetProgram {
-  /// What it was made of.
+  /// The description that this server was created from.
   public let description: ServerDescription
 
-  // One of these is there. They are not cases of an enumeration, for each is changed in place.
+  // At most one of these is set. They are not enum cases, so that each can be mutated in place.
   private var web: WebServer?
   private var redis: RedisServer?
   private var rows: RowServer?
   private var worker: WorkerProgram?
 
-  /// A server that nobody has talked to yet.
+  /// Creates a server in its initial state.
   public init(_ description: ServerDescription) {
     self.description = description
     switch description {
@@ -28,12 +28,12 @@ public struct Server: NetProgram {
     }
   }
 
-  /// When it goes on by itself; nil while it only waits.
+  /// The time of the server's next timer; nil if it is only waiting for events.
   public var nextDeadline: Instant? {
     web?.nextDeadline ?? redis?.nextDeadline ?? rows?.nextDeadline ?? worker?.nextDeadline
   }
 
-  /// What it was told to do and the lab does not model.
+  /// Returns descriptions of the configured features that are not modelled.
   public func gaps(in place: NetPlace) -> [String] {
     switch description {
     case .site: return (web?.proxy?.config.gaps ?? []).map { "the proxy answers 501 for \($0)" }
@@ -47,7 +47,7 @@ public struct Server: NetProgram {
     }
   }
 
-  /// Takes what has happened, and says what it wants done.
+  /// Handles an event and posts the resulting actions.
   public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     if web != nil {
       web?.step(event, in: place, at: now, into: &out)

@@ -2,38 +2,37 @@ import SimBase
 import SimSockets
 
 extension ServerDescription {
-  /// The port that it listens on: the usual one, unless the first process's words, its configuration or its variables say
-  /// another.
+  /// Returns the listening port: the default, unless the command line, configuration or environment overrides it.
   public func port(_ usual: UInt16, in place: NetPlace) -> UInt16 {
-    let said: String?
+    let configured: String?
     switch (self, usual) {
     case (.site(let site), _):
       let variable = site.portOption == "port" ? place.variable("WHOAMI_PORT_NUMBER") : nil
-      said =
+      configured =
         site.portOption.flatMap { place.option($0) } ?? variable
         ?? (site.isRegistry ? place.variable("REGISTRY_HTTP_ADDR") : nil)
-    case (.redis, _): said = place.redisSetting("port")
+    case (.redis, _): configured = place.redisSetting("port")
     case (.rows, _):
-      // `-c port=5433` is a setting, `-p 5433` the same.
+      // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
       let setting = place.words.first { $0.hasPrefix("port=") }?.dropFirst(5)
-      said = setting.map(String.init) ?? place.spelled(["p", "port"]) ?? place.variable("PGPORT")
-    case (.opaque, 3_306): said = place.spelled(["port", "P"])
-    case (.opaque, 27_017): said = place.spelled(["port"])
-    case (.opaque, 11_211): said = place.spelled(["p", "port"])
-    case (.opaque, 5_672): said = place.variable("RABBITMQ_NODE_PORT")
-    case (.worker, _), (.opaque, _): said = nil
+      configured = setting.map(String.init) ?? place.spelled(["p", "port"]) ?? place.variable("PGPORT")
+    case (.opaque, 3_306): configured = place.spelled(["port", "P"])
+    case (.opaque, 27_017): configured = place.spelled(["port"])
+    case (.opaque, 11_211): configured = place.spelled(["p", "port"])
+    case (.opaque, 5_672): configured = place.variable("RABBITMQ_NODE_PORT")
+    case (.worker, _), (.opaque, _): configured = nil
     }
-    return said.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? usual
+    return configured.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? usual
   }
 }
 
 extension NetPlace {
-  /// The first process's words, with those that a shell was given as one line taken apart.
+  /// The container's command line, with arguments that contain spaces (such as `sh -c` scripts) split into words.
   fileprivate var words: [String] {
     arguments.flatMap { $0.includes(" ") ? $0.split(separator: " ").map(String.init) : [$0] }
   }
 
-  /// What the first of these options is given; a letter may have its value right behind it: `-p7000`.
+  /// Returns the value of the first of these options that is present. A short option may be joined to it: `-p7000`.
   fileprivate func spelled(_ names: [String]) -> String? {
     let words = words
     for name in names {
@@ -46,13 +45,14 @@ extension NetPlace {
     return nil
   }
 
-  /// A setting of redis: an option, or a line of the configuration file that its words name.
+  /// Returns a Redis setting from the command line, or else from the configuration file that the command line names.
   func redisSetting(_ name: String) -> String? {
     if let value = spelled([name]) { return value }
     return redisValues(name).last?.first
   }
 
-  /// Each time that a setting of redis is given, with its values: in the configuration file first, then as options.
+  /// Returns the values of each occurrence of a Redis setting: first in the configuration file, then on the command
+  /// line.
   func redisValues(_ name: String) -> [[String]] {
     let file = words.first { $0.hasSuffix(".conf") }.flatMap(read).map { SavedText($0).text } ?? ""
     var lines = file.split(whereSeparator: \.isNewline).map {

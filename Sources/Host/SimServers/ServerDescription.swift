@@ -1,27 +1,27 @@
 import SimBase
 import SimSockets
 
-/// What answers on a container's port, or, for a worker, what runs without one.
+/// Describes the simulated program in a container: a server on a port, or a worker without one.
 public enum ServerDescription: Hashable, Sendable {
   /// A web server.
   case site(WebSite)
-  /// A redis.
+  /// A Redis server.
   case redis
-  /// A database that keeps rows in this file: see `RowServer` for what it understands.
+  /// A database that saves its rows in this file. See `DatabaseServer` for its protocol.
   case rows(file: String = "/var/lib/postgresql/data/rows")
   /// A program without a port, which takes jobs from a queue.
   case worker(QueueWorker)
-  /// Something that accepts connections and says nothing that we know.
+  /// A server that accepts connections but whose protocol is not simulated.
   case opaque
 
-  /// One page at `/`, whatever the path for anything but HTML.
+  /// Returns a server with one page: at `/` and `/index.html` for HTML, or on every path for other content types.
   public static func page(_ text: Template, type: String = "text/html; charset=utf-8") -> ServerDescription {
     let reply = WebReply(type: type, text)
     let paths: [WebPath] = type.hasPrefix("text/html") ? ["/", "/index.html"] : ["/*"]
     return .site(WebSite(.go, routes: paths.map { WebRoute(nil, $0, reply) }))
   }
 
-  /// The number of visits, counted in the redis of this name.
+  /// Returns a web app that counts its visits in the Redis server at `host`.
   public static func visits(
     in host: String, counting key: String = "hits", page: String = "Hello World! I have been seen {visits} times.\n",
     otherwise excuse: String? = nil
@@ -31,7 +31,7 @@ public enum ServerDescription: Hashable, Sendable {
     return .site(WebSite(.flask, routes: [route], log: .python))
   }
 
-  /// hashicorp/http-echo: the text of its `-text` option, on every path.
+  /// Simulates hashicorp/http-echo, which responds on every path with the value of its `-text` option.
   public static let echoedText: ServerDescription = {
     let reply = WebReply(
       headers: [.init("X-App-Name", "http-echo"), .init("X-App-Version", "1.0.0")],
@@ -42,7 +42,7 @@ public enum ServerDescription: Hashable, Sendable {
     return .site(site)
   }()
 
-  /// traefik/whoami: who answers, and the request that it was asked.
+  /// Simulates traefik/whoami, which responds with its host name, its addresses and the request.
   public static let requestBack: ServerDescription = {
     var any = WebRoute(nil, "/*", WebReply("{request-back}"))
     any.delayedBy = "wait"
@@ -59,7 +59,7 @@ public enum ServerDescription: Hashable, Sendable {
     return .site(site)
   }()
 
-  /// A registry of the images that its machine has: see `ImageCatalog`.
+  /// Simulates an image registry. See `ImageCatalog`.
   public static let registry: ServerDescription = {
     var site = WebSite(.go)
     site.isRegistry = true

@@ -1,38 +1,38 @@
 import SimBase
 import SimSockets
 
-// Calls as users write them: one line says whom it is for.
+// Parses the one-line service calls that users write; the command determines the protocol.
 
 extension ServiceCall {
-  /// What is wrong with a call that somebody has written.
+  /// An invalid service call in a user's file.
   public enum Fault: Error, Hashable, Sendable {
-    /// Nothing stands there.
+    /// The call is empty.
     case empty
-    /// A quote has no end.
+    /// A quote is not closed.
     case openQuote
-    /// Neither HTTP nor redis nor a database knows this first word.
+    /// The first word is not an HTTP method, a Redis command or a database command.
     case unknownCommand(String)
-    /// A command has too few words, or too many.
+    /// The command has the wrong number of arguments.
     case wrongCount(String)
-    /// What looks like a page's address does not begin like one.
+    /// The URL does not start with `http://`.
     case address(String)
 
-    /// The sentence about it.
+    /// The error message for the user.
     public var sentence: String {
       switch self {
-      case .empty: "a call belongs here: `GET http://quotes:8080/`, `INCR hits` or `COUNT votes`."
-      case .openQuote: "a quote is left open."
+      case .empty: "expected a call, such as `GET http://quotes:8080/`, `INCR hits` or `COUNT votes`."
+      case .openQuote: "a quote is not closed."
       case .unknownCommand(let word):
         "'\(word)' is no command; write `GET http://quotes:8080/`, one of redis such as `INCR hits`, or `COUNT votes`."
-      case .wrongCount("GET"): "GET takes an address (`GET http://quotes:8080/`) or a key of redis (`GET hits`)."
+      case .wrongCount("GET"): "GET takes a URL (`GET http://quotes:8080/`) or a Redis key (`GET hits`)."
       case .wrongCount(let word): "\(word) takes another number of words."
       case .address(let text): "'\(text)' is no address; write it as in `http://quotes:8080/api`."
       }
     }
   }
 
-  /// Reads one line: `GET http://quotes:8080/api/quote`, a command of redis such as `INCR hits`, or one of `RowServer`, as
-  /// `COUNT votes`. No word of a database is one of redis, but for GET, which here takes a table and a key.
+  /// Parses an HTTP request (`GET http://quotes:8080/api/quote`), a Redis command (`INCR hits`) or a `DatabaseServer`
+  /// command (`COUNT votes`). Only `GET` is both a Redis and a database command; the latter takes a table and a key.
   public init(_ name: String, _ text: String, at host: Template? = nil, otherwise: Template? = nil) throws(Fault) {
     let parts = text.split(separator: " ", maxSplits: 2).map(String.init)
     guard let first = parts.first else { throw .empty }
@@ -60,14 +60,15 @@ extension ServiceCall {
     if !command.takes(words.count) { throw .wrongCount(first) }
     self = .redis(name, text, at: host ?? "redis:6379", otherwise: otherwise)
     if ["blpop", "brpop"].contains(first.lowercased()), let last = words.last {
-      // The queue says when it has waited long enough; only one that says nothing any more is given up.
+      // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped
+      // responding.
       let span = Int64(String(decoding: last, as: UTF8.self)) ?? 0
       patience = span == 0 ? .hours(24) : .seconds(min(span, 86_400) + 5)
     }
   }
 
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
-  /// With how many words each goes; a value may have blanks.
+  /// The allowed word count for each database command. The value of `PUT` may contain spaces.
   private static let rowCommands: [String: ClosedRange<Int>] = [
     "PUT": 4...1_000, "GET": 3...3, "COUNT": 2...3, "CLEAR": 2...2,
   ]

@@ -1,23 +1,23 @@
 import SimBase
 import SimSockets
 
-/// What a service asks of another one before it answers, and the name by which templates know the result.
+/// A request that a simulated service makes to another before it responds. Templates refer to the result by name.
 public struct ServiceCall: Hashable, Sendable {
-  /// What is asked, and in which protocol.
+  /// The protocol and content of the request.
   enum Question: Hashable, Sendable {
     case web(method: String, url: Template, body: Template?)
     case redis(host: Template, words: [Template])
-    /// One line to a `RowServer`, and one back.
+    /// One line to a `DatabaseServer`, which replies with one line.
     case rows(host: Template, line: Template)
   }
 
-  /// What templates call the result: `{visits}`.
+  /// The placeholder name for the result in templates, such as `{visits}`.
   public var name: String
-  /// What stands in for the result where the call fails; nil if the whole request then fails.
+  /// The fallback result if the call fails; nil if the whole request should fail instead.
   public var otherwise: Template?
-  /// What templates see in place of the bare result, which goes by the same name in here: `, "quote": {quote}`.
+  /// A template that wraps a non-empty result, and refers to the raw result by the call's name: `, "quote": {quote}`.
   public var shape: Template?
-  /// How long it may take.
+  /// The time after which the call fails.
   public var patience = Duration.seconds(5)
   let question: Question
 
@@ -27,15 +27,15 @@ public struct ServiceCall: Hashable, Sendable {
     self.otherwise = otherwise
   }
 
-  /// A request to a web server, whose body is the result. A status from 400 up is a failure.
+  /// Creates an HTTP call whose result is the response body. A status of 400 or higher is a failure.
   public static func web(
     _ name: String, _ method: String = "GET", _ url: Template, body: Template? = nil, otherwise: Template? = nil
   ) -> ServiceCall {
     ServiceCall(name, .web(method: method, url: url, body: body), otherwise: otherwise)
   }
 
-  /// A command to a redis: `INCR hits`. Its words are split before they are filled, so a value may hold anything; quotes
-  /// hold words together as in redis-cli.
+  /// Creates a Redis call such as `INCR hits`. The command is split, with redis-cli's quoting, before placeholders are
+  /// expanded, so values may contain any bytes.
   public static func redis(
     _ name: String, _ command: String, at host: Template = "redis:6379", otherwise: Template? = nil
   ) -> ServiceCall {
@@ -44,7 +44,7 @@ public struct ServiceCall: Hashable, Sendable {
     return ServiceCall(name, .redis(host: host, words: templates), otherwise: otherwise)
   }
 
-  /// A line to a database of this room: `COUNT votes a`. See `RowServer`.
+  /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.
   public static func rows(_ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil)
     -> ServiceCall
   {

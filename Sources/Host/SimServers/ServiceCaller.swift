@@ -1,15 +1,15 @@
 import SimBase
 import SimSockets
 
-/// Asks other services: finds the name, connects to one address after the other, sends, and reads the one answer.
+/// Performs service calls: resolves the host, tries its addresses in order, sends the request and reads one response.
 ///
-/// A call has a connection of its own, which is closed after it, so a load balancer deals calls out one by one. Its number is
-/// that of its connection. It ends in a result, in nil, or by `cancel`; whoever began it remembers the number.
+/// Each call uses a new connection, so a load balancer distributes calls individually. A call's ID is its socket
+/// number. A call ends with a result, with a failure, or by `cancel`.
 struct ServiceCaller: Sendable {
-  /// Reads an answer in the protocol of the question.
+  /// A response parser for the call's protocol.
   private enum Reader: Sendable {
     case web(WebMessageReader)
-    /// What `BLPOP` brings is the entry; the list's name before it is left out.
+    /// With `takesLast`, the result is the entry of a `BLPOP` reply, without the list's name.
     case redis(RedisReader, takesLast: Bool)
     case line([UInt8])
   }
@@ -23,7 +23,7 @@ struct ServiceCaller: Sendable {
     var deadline: Instant
   }
 
-  /// A call that is over; its result is nil where it failed.
+  /// A finished call; `result` is nil if it failed.
   struct Outcome {
     var call: Int
     var result: [UInt8]?
@@ -32,10 +32,10 @@ struct ServiceCaller: Sendable {
   private var calls: Table<Int, Call> = [:]
   private var last = 0
 
-  /// When the first of them has waited long enough. There are few calls at a time.
+  /// The earliest timeout of the calls in flight. A linear search is enough, because there are few.
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
-  /// Begins a call; nil if what it asks makes no sense.
+  /// Starts a call and returns its ID, or nil if its URL or address is invalid.
   mutating func begin(_ call: ServiceCall, _ filling: Filling, into out: inout Outbox<NetOrder>) -> Int? {
     let host: String
     let question: [UInt8]
@@ -59,7 +59,7 @@ struct ServiceCaller: Sendable {
     case .rows(let address, let line):
       host = filling.text(address)
       usualPort = 5432
-      // A value that somebody has sent must not become another line.
+      // Strip control characters, so that a client's value cannot inject another line.
       question = filling.bytes(line).filter { $0 >= 32 } + [10]
       reader = .line([])
     }
@@ -72,7 +72,7 @@ struct ServiceCaller: Sendable {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
     } else {
       let question = NameQuestion(String(name))
-      // One question serves all calls that wait for it.
+      // One DNS query serves all calls that are waiting for the same name.
       if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
       began.host = question
     }
@@ -80,12 +80,12 @@ struct ServiceCaller: Sendable {
     return last
   }
 
-  /// Forgets a call and closes its connection.
+  /// Cancels a call and closes its connection.
   mutating func cancel(_ call: Int, into out: inout Outbox<NetOrder>) {
     if let left = calls.removeValue(call), left.host == nil { out.post(.close(.own(call))) }
   }
 
-  /// Takes an event, and gives the calls that ended with it, in their order.
+  /// Handles an event and returns the calls that it finished, in order.
   mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetOrder>) -> [Outcome] {
     switch event {
     case .resolved(let question, let answer):
@@ -129,14 +129,14 @@ struct ServiceCaller: Sendable {
     return Outcome(call: number, result: result)
   }
 
-  /// Tries the next address; false if none is left.
+  /// Connects to the call's next address. Returns false if none is left.
   private mutating func dial(_ number: Int, into out: inout Outbox<NetOrder>) -> Bool {
     guard let address = calls[existing: number].addresses.popFirst() else { return false }
     out.post(.dial(.own(number), to: SocketAddress(address, calls[existing: number].port)))
     return true
   }
 
-  /// Reads on; nil while the answer is not all there.
+  /// Parses more response bytes. Returns nil while the response is incomplete.
   private static func read(_ bytes: [UInt8], with reader: inout Reader) -> (result: [UInt8]?, Void)? {
     switch reader {
     case .web(var web):
@@ -157,7 +157,7 @@ struct ServiceCaller: Sendable {
   }
 
   private static func result(_ answer: WebMessage) -> [UInt8]? {
-    // What a page is made of needs no line end of another page's.
+    // Drop the trailing newline, because the result is embedded in another page.
     (answer.status ?? 500) >= 400 ? nil : answer.body.last == 10 ? answer.body.dropLast() : answer.body
   }
 

@@ -1,29 +1,28 @@
 import SimBase
 
 extension Template {
-  /// Who fills a text: which names it may use.
+  /// The placeholder names that are available where a template is used.
   public struct Scope: Sendable {
-    /// Parts of the path, and what calls bring.
+    /// The names of path parameters and service call results.
     public var names: [String]
     /// Whether there is a request; a worker has none.
     public var hasRequest: Bool
 
-    /// A text in an answer, where these names are known.
     public init(names: [String] = [], hasRequest: Bool = true) {
       self.names = names
       self.hasRequest = hasRequest
     }
   }
 
-  /// What a text has between braces where nobody will put anything: `{hostnam}`.
+  /// A placeholder that will never get a value, usually a typo such as `{hostnam}`.
   public struct Slip: Hashable, Sendable {
-    /// The word.
+    /// The placeholder's name as it was written.
     public var word: String
-    /// What may have been meant.
+    /// A similar known name, if there is one.
     public var suggestion: String?
   }
 
-  /// The first place that looks as if it were to be filled and names nothing in this scope.
+  /// Returns the first placeholder that has no value in this scope, or nil if there is none.
   public func slip(in scope: Scope) -> Slip? {
     for piece in pieces {
       switch piece {
@@ -39,7 +38,7 @@ extension Template {
     switch value {
     case .named(let name), .field(of: let name, _):
       if scope.names.contains(name) { return nil }
-      // Short names are near to everything.
+      // Make no suggestion for a short name, because it is similar to too many others.
       return Slip(word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + words) : nil)
     case .header(let name): return scope.hasRequest ? nil : Slip(word: "header:\(name)")
     case .query(let name): return scope.hasRequest ? nil : Slip(word: "query:\(name)")
@@ -51,7 +50,7 @@ extension Template {
     }
   }
 
-  /// `{hedaer:Host}`: braces that stay as they are, but look like a value. A style sheet's `{color:red}` does not.
+  /// Finds a placeholder with a misspelled prefix, such as `{hedaer:Host}`, but not CSS such as `{color:red}`.
   private static func slip(in text: [UInt8]) -> Slip? {
     for part in text.split(separator: UInt8(ascii: "{")).dropFirst(text.first == UInt8(ascii: "{") ? 0 : 1) {
       guard let end = part.firstIndex(of: UInt8(ascii: "}")), let colon = part[..<end].firstIndex(of: UInt8(ascii: ":"))

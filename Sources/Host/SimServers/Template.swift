@@ -1,14 +1,13 @@
 import SimBase
 import SimSockets
 
-/// Text with places to fill: `{hostname} has seen {visits} visits`.
+/// A text with placeholders: `{hostname} has seen {visits} visits`.
 ///
-/// Between braces stands a value, several with `?` between them, of which the first that is there counts, and after `|` what
-/// to write where none is: `{cookie:voter_id?id}`, `{env:TITLE|Welcome}`. `json:` before them writes a JSON text with its
-/// quotes, `html:` a text in which no tag is one. Braces around anything else stay as they are, so
-/// JSON and CSS need no escapes.
+/// A placeholder names a value, or several separated by `?`, of which the first that exists is used. A default follows
+/// `|`: `{cookie:voter_id?id}`, `{env:TITLE|Welcome}`. The prefix `json:` writes a quoted JSON string, and `html:`
+/// escapes the value for HTML. Any other braces are literal, so JSON and CSS need no escaping.
 public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
-  /// What may stand between braces.
+  /// A value that a placeholder can name.
   enum Value: Hashable, Sendable {
     case hostname, address, method, path, target, remote, remoteIP, number, identity, body
     case requestLine, status, size, time, plainTime, isoTime, goTime
@@ -19,16 +18,16 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     case cookie(String)
     case environment(String)
     case argument(String)
-    /// A part of the path, or what a call brought.
+    /// A path parameter or the result of a service call.
     case named(String)
-    /// A field of a JSON object that a call brought.
+    /// A field of the JSON object that a service call returned.
     case field(of: String, String)
 
-    /// The word for it between braces, where it needs no name besides.
+    /// The placeholder name of a built-in value; nil for values that take a parameter.
     var word: String? { Template.plainWords[self] }
   }
 
-  /// How a value is written where the text around it has rules of its own.
+  /// The escaping that is applied to a placeholder's value.
   enum Manner: Hashable, Sendable {
     case plain, json, html
   }
@@ -40,7 +39,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
 
   let pieces: [Piece]
 
-  /// Reads a text.
+  /// Parses a template.
   public init(_ text: String) {
     var pieces: [Piece] = []
     var plain: [UInt8] = []
@@ -65,17 +64,16 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     self.pieces = pieces
   }
 
-  /// A text in which nothing is to be filled.
+  /// Creates a template that is literal text, without placeholders.
   init(verbatim bytes: [UInt8]) { pieces = bytes.isEmpty ? [] : [.text(bytes)] }
 
-  /// Reads a literal.
   public init(stringLiteral text: String) { self.init(text) }
 
-  /// What stands between two braces; nil if it names nothing.
+  /// Parses the text between two braces. Returns nil if it is not a placeholder.
   private static func piece(_ bytes: ArraySlice<UInt8>) -> Piece? {
-    var (rest, manner) = (bytes, Manner.plain)
+    var (rest, escaping) = (bytes, Manner.plain)
     for (prefix, other) in [("json:", Manner.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
-      (rest, manner) = (bytes.dropFirst(5), other)
+      (rest, escaping) = (bytes.dropFirst(5), other)
     }
     let halves = rest.split(separator: UInt8(ascii: "|"), maxSplits: 1, omittingEmptySubsequences: false)
     var values: [Value] = []
@@ -83,12 +81,12 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
       guard let value = value(String(decoding: word, as: UTF8.self)) else { return nil }
       values.append(value)
     }
-    if halves.count > 1 { return .value(values, otherwise: Array(halves[1]), manner) }
-    // A bare name that nobody brings stays as it was written.
+    if halves.count > 1 { return .value(values, otherwise: Array(halves[1]), escaping) }
+    // A plain name without a value is written back literally, with its braces.
     if case .named? = values.last {
       return .value(values, otherwise: [UInt8(ascii: "{")] + bytes + [UInt8(ascii: "}")], .plain)
     }
-    return .value(values, otherwise: [], manner)
+    return .value(values, otherwise: [], escaping)
   }
 
   private static func value(_ word: String) -> Value? {
@@ -114,7 +112,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     return .field(of: String(word[..<dot]), String(word[word.index(after: dot)...]))
   }
 
-  /// The words for what a text can always use.
+  /// The names of the built-in placeholders.
   static var words: [String] { plain.map(\.word) }
   private static let plainValues = Dictionary(uniqueKeysWithValues: plain.map { ($0.word, $0.value) })
   private static let plainWords = Dictionary(uniqueKeysWithValues: plain.map { ($0.value, $0.word) })

@@ -2,9 +2,9 @@ import SimBase
 import SimSockets
 
 extension WebServer {
-  /// A client's connection: what has come on it and is not answered yet. An idle one holds next to nothing.
+  /// A client connection with its received but unanswered requests. An idle one uses almost no memory.
   struct Connection: Sendable {
-    /// What a connection has for its server to do.
+    /// The next thing that the server must handle on a connection.
     enum Next {
       case request(WebMessage)
       case trouble(WebTrouble)
@@ -13,12 +13,12 @@ extension WebServer {
     }
 
     let remote: SocketAddress
-    /// The server's own port.
+    /// The server port that the client connected to.
     var port: UInt16 = 0
     var reader = WebMessageReader(isAnswer: false)
     private var waiting: [WebMessage] = []
     private var trouble: WebTrouble?
-    /// Whether the client will send nothing more.
+    /// Whether the client has closed its sending side.
     var isEnding = false
     var isIdleSince: Instant
 
@@ -28,7 +28,7 @@ extension WebServer {
       reader.bodyLimit = bodyLimit
     }
 
-    /// Takes bytes, and tells whether the client waits for leave to send a body.
+    /// Parses received bytes. Returns whether the client is waiting for `100 Continue`.
     mutating func hear(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
       read(bytes)
@@ -45,7 +45,8 @@ extension WebServer {
       }
     }
 
-    /// What comes next: requests in their order, then the trouble behind them. Half a request and no more to come is trouble.
+    /// Returns the next request, or after all requests any parse error. An incomplete request at end of input is an
+    /// error.
     mutating func next() -> Next {
       if waiting.isEmpty { read([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }
@@ -54,7 +55,7 @@ extension WebServer {
       return reader.isBetweenMessages ? .end : .trouble(.malformed)
     }
 
-    /// Whether more waits than a client may have waiting.
+    /// Returns whether the pipelined requests exceed 1,000 in number or `limit` bytes of bodies.
     func holdsTooMuch(_ limit: Int) -> Bool {
       !waiting.isEmpty && (waiting.count > 1_000 || waiting.reduce(0) { $0 + $1.body.count } > limit)
     }

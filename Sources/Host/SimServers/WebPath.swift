@@ -1,18 +1,18 @@
-/// A path with parts that may be anything: `/accounts/{id}`, `/static/*`.
+/// A URL path pattern, such as `/accounts/{id}` or `/static/*`.
 ///
-/// `{name}` stands for one part, which templates then know by this name; a `*` at the end for all that follows, or nothing.
+/// `{name}` matches one segment, which templates can use by that name. A final `*` matches any remainder, even none.
 public struct WebPath: Hashable, Sendable, ExpressibleByStringLiteral {
   private enum Part: Hashable, Sendable {
     case exactly([UInt8])
     case any(String)
   }
 
-  /// The whole path where nothing in it is free: most are so, and compare at once.
+  /// The whole path if it has no wildcards. Most paths have none, and are compared directly.
   private let plain: [UInt8]?
   private let parts: [Part]
   private let isOpen: Bool
 
-  /// Reads a path.
+  /// Parses a path pattern.
   public init(_ text: String) {
     var words = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
       String(Substring($0))
@@ -27,10 +27,9 @@ public struct WebPath: Hashable, Sendable, ExpressibleByStringLiteral {
     plain = isPlain ? Array(text.utf8) : nil
   }
 
-  /// Reads a literal.
   public init(stringLiteral text: String) { self.init(text) }
 
-  /// What the free parts are; nil if the path is another.
+  /// Matches a request path. Returns the path parameters, or nil if it does not match.
   func match(_ path: [UInt8]) -> [NamedBytes]? {
     if let plain { return plain == path ? [] : nil }
     var found: [NamedBytes] = []

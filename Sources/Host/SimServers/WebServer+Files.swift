@@ -1,18 +1,18 @@
 import SimBase
 import SimSockets
 
-/// A file as it was answered, with all that its headers say.
+/// A served static file with its response headers, cached for the next request.
 struct WebFile: Sendable {
-  /// What was asked for.
+  /// The request path.
   var path: [UInt8]
-  /// Where it is.
+  /// The file's path in the container.
   var name: String
   var body: [UInt8]
   var head: WebHead
 }
 
 extension WebServer {
-  /// Answers with a file of the folder, as the container has it now.
+  /// Responds with the current contents of a file in the document root.
   mutating func answerFile(
     _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
   ) {
@@ -21,7 +21,7 @@ extension WebServer {
       fail(site.style == .python ? 501 : 405, filling, socket, into: &out)
       return
     }
-    // Comparing a body that has not changed costs next to nothing: mostly it is the same array.
+    // Comparing an unchanged body is cheap, because both usually share the same storage.
     if let file = lastFile, file.path == path, let body = filling.place.read(file.name), body == file.body {
       send(file, filling, socket, into: &out)
       return
@@ -41,7 +41,7 @@ extension WebServer {
       lastFile = file
       send(file, filling, socket, into: &out)
     } else if !isFolder, filling.place.read(folder.path + name + "/" + folder.index) != nil {
-      // A folder is asked for with a slash at its end, so that its pages' links lead where they should.
+      // Redirect a directory to its path with a trailing slash, so that relative links work.
       var page = site.style.errorPage(301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
       reply(page, filling, socket, into: &out)
@@ -50,7 +50,7 @@ extension WebServer {
     }
   }
 
-  /// Sends a file, or a part of it, or word that the client has it already.
+  /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func send(
     _ file: WebFile, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
   ) {
@@ -68,7 +68,7 @@ extension WebServer {
     }
   }
 
-  /// The path without `.`, `..` and doubled slashes; nil where it would leave the folder.
+  /// Normalizes a request path. Returns nil if it is invalid or would escape the document root.
   private static func resolved(_ path: [UInt8]) -> String? {
     guard path.first == UInt8(ascii: "/"), !path.contains(0) else { return nil }
     if path.count == 1 { return "/" }
@@ -85,25 +85,25 @@ extension WebServer {
       + (isFolder ? "/" : "")
   }
 
-  /// A number that changes with the bytes; eight of them at a time, for pages are asked for often.
+  /// Hashes a file's contents, eight bytes at a time because pages are requested often.
   private static func mark(of bytes: [UInt8]) -> UInt64 {
     bytes.withUnsafeBytes { raw in
       var hash = UInt64(raw.count)
-      var place = 0
-      while place + 8 <= raw.count {
-        hash = (hash ^ raw.loadUnaligned(fromByteOffset: place, as: UInt64.self)) &* 0x9E37_79B9_7F4A_7C15
+      var offset = 0
+      while offset + 8 <= raw.count {
+        hash = (hash ^ raw.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) &* 0x9E37_79B9_7F4A_7C15
         hash ^= hash >> 32
-        place += 8
+        offset += 8
       }
-      while place < raw.count {
-        hash = (hash ^ UInt64(raw[place])) &* 0x0000_0100_0000_01B3
-        place += 1
+      while offset < raw.count {
+        hash = (hash ^ UInt64(raw[offset])) &* 0x0000_0100_0000_01B3
+        offset += 1
       }
       return hash ^ hash >> 29
     }
   }
 
-  /// nginx makes it of date and size in seconds, httpd of size and date in microseconds.
+  /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
   private static func tag(size: Int, date: Timestamp, style: WebStyle) -> [UInt8] {
     let text =
       style == .apache
@@ -112,7 +112,7 @@ extension WebServer {
     return Array(text.utf8)
   }
 
-  /// The one range of `bytes=0-99`, `bytes=100-` or `bytes=-10`; nil for all else, which is answered whole.
+  /// Parses one range such as `bytes=0-99`, `bytes=100-` or `bytes=-10`. Returns nil if the whole file should be sent.
   private static func range(_ header: String?, of size: Int) -> Range<Int>? {
     guard let header, header.hasPrefix("bytes="), size > 0 else { return nil }
     let ends = header.dropFirst(6).split(separator: "-", omittingEmptySubsequences: false)

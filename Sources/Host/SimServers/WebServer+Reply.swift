@@ -1,12 +1,12 @@
 import SimBase
 import SimSockets
 
-/// The date header of the running second: most answers of a busy server share it.
+/// Caches the `Date` header for the current second, which most responses of a busy server share.
 struct WebClock: Sendable {
   private var second: Int64 = -1
   private var text: [UInt8] = []
 
-  /// `Thu, 01 Jan 2026 00:00:10 GMT`.
+  /// Returns the `Date` header value, such as `Thu, 01 Jan 2026 00:00:10 GMT`.
   mutating func date(_ now: Instant) -> [UInt8] {
     let current = now.nanoseconds / 1_000_000_000
     if current != second {
@@ -17,18 +17,18 @@ struct WebClock: Sendable {
   }
 }
 
-/// What an answer says beside its body.
+/// The status and headers of an HTTP response.
 struct WebHead: Sendable {
   var status: Int
   var type: String
-  /// Headers of the route's own.
+  /// Additional headers that the route sets.
   var own: [(name: String, value: [UInt8])] = []
   var modified: [UInt8]?
   var tag: [UInt8]?
 }
 
 extension WebServer {
-  /// Fills an answer and sends it.
+  /// Renders a reply's templates and sends the response.
   mutating func reply(_ reply: WebReply, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
     var head = WebHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.own.append((header.name, filling.bytes(header.value))) }
@@ -36,7 +36,7 @@ extension WebServer {
     send(head, filling.bytes(reply.body), filling, socket, into: &out)
   }
 
-  /// Sends the page for a status that no route has made.
+  /// Sends the server's default error page for a status.
   mutating func fail(
     _ status: Int, allowing methods: [String] = [], _ filling: Filling, _ socket: SocketNumber,
     into out: inout Outbox<NetOrder>
@@ -46,7 +46,7 @@ extension WebServer {
     reply(page, filling, socket, into: &out)
   }
 
-  /// Answers what was no request, and hangs up: what follows cannot be understood.
+  /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func refuse(
     _ trouble: WebTrouble, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
@@ -57,7 +57,7 @@ extension WebServer {
     fail(trouble.status, filling, socket, into: &out)
   }
 
-  /// Sends an answer, writes the line of the log, and does what follows: hangs up, or crashes.
+  /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
   mutating func send(
     _ head: WebHead, _ body: [UInt8], _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
   ) {
@@ -66,7 +66,7 @@ extension WebServer {
     let isCrash = site.crash.map { served >= $0.requests } ?? false
     let keepsAlive = site.style.keepsAlive && request.keepsAlive && !isCrash
     var bytes: [UInt8] = []
-    // A large body is sent on its own rather than copied behind its head.
+    // A large body is sent separately, to avoid copying it after the headers.
     let isLarge = body.count > 16 << 10
     bytes.reserveCapacity(384 + (isLarge ? 0 : body.count))
     write(head, length: body.count, request, keepsAlive: keepsAlive, now: filling.now, to: &bytes)
@@ -97,10 +97,10 @@ extension WebServer {
       bytes.append(contentsOf: style.reason(head.status).utf8)
     }
     bytes.append(static: "\r\n")
-    // A script's answer has the head that the script wrote, and no other.
+    // A CGI response has only the headers that the script wrote.
     let isScript = style == .busybox && head.status == 200
     let isBare = head.status == 204 || head.status == 304
-    // Go sends what the program has set before what it finds out itself, and the type may be either.
+    // Go sends the headers that the handler set before the ones it derives; `Content-Type` can be in either group.
     let isSet = style == .go && (head.status != 200 || !head.type.hasPrefix("text/"))
     for field in style.fields {
       switch field {
@@ -126,7 +126,7 @@ extension WebServer {
         for header in head.own {
           bytes.append(contentsOf: header.name.utf8)
           bytes.append(static: ": ")
-          // A value that a client has sent must not become another header.
+          // Strip line breaks, so that a client's value cannot inject another header.
           bytes.append(
             contentsOf: header.value.contains { $0 == 13 || $0 == 10 } ? header.value.filter { $0 >= 32 } : header.value
           )

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 extension WebServer {
-  /// Makes a WebSocket of a connection that asks for one; false if it does not.
+  /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
   mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
     guard request.lists("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else { return false }
     let accept = WebSocketReader.accepting(key)
@@ -17,7 +17,7 @@ extension WebServer {
     return true
   }
 
-  /// Sends back what a WebSocket's client says, frame by frame.
+  /// Echoes a WebSocket client's frames back to it.
   mutating func echo(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
     guard let frames = sockets[existing: socket].take(bytes) else {
       // 1002: a protocol error.

@@ -1,15 +1,15 @@
 import SimBase
 import SimSockets
 
-/// Answers HTTP on connections, as a `WebSite` says.
+/// A simulated HTTP server that serves a `WebSite`.
 ///
-/// A connection is idle, or one request of it is being answered while later ones wait their turn: answers keep the order of
-/// requests (RFC 9112, 9.3.2). A request that needs no others and no time is answered in the step in which it came. One that
-/// does is an *exchange*: it thinks for the route's delay, then makes its calls one by one, then answers. When the client is
-/// gone, its exchange and the call in flight are dropped.
+/// Each connection handles one request at a time, so responses keep the order of pipelined requests (RFC 9112, 9.3.2).
+/// A request with no delay and no service calls is answered in the step in which it arrives. Any other becomes an
+/// `Exchange`, which waits for the route's delay, makes its calls in order and then responds. If the client
+/// disconnects, its exchange and the call in flight are dropped.
 ///
-/// **Differs from Docker**: there are no workers that could run out, and a file's date is made of what it says, so that
-/// a page that changed has another `ETag`.
+/// **Differs from Docker**: there is no limit on workers, and a file's modification time is derived from its contents,
+/// so that a changed page gets a new `ETag`.
 struct WebServer: Sendable {
   struct Exchange: Sendable {
     var request: WebMessage
@@ -17,9 +17,9 @@ struct WebServer: Sendable {
     var results: [NamedBytes]
     var number: Int
     var nextCall = 0
-    /// The call that it waits for.
+    /// The ID of the service call in flight.
     var call: Int?
-    /// When it has thought enough; nil once it has.
+    /// The time at which the route's delay ends; nil once it has.
     var wake: Instant?
   }
 
@@ -28,14 +28,14 @@ struct WebServer: Sendable {
   var exchanges: Table<SocketNumber, Exchange> = [:]
   var sockets: Table<SocketNumber, WebSocketReader> = [:]
   private var caller = ServiceCaller()
-  /// Which connection each call is for.
+  /// The client connection for each service call in flight.
   private var callers: Table<Int, SocketNumber> = [:]
   private var deadlines = DeadlineHeap<SocketNumber>()
-  /// How many requests there have been.
+  /// The number of requests received so far.
   var served = 0
   var clock = WebClock()
   var proxy: ProxyState?
-  /// The file that was asked for last: on most sites it is asked for again.
+  /// The most recently served file, cached because most sites get repeated requests for it.
   var lastFile: WebFile?
 
   init(_ site: WebSite) { (self.site, proxy) = (site, site.proxy.map { ProxyState(config: $0) }) }
@@ -72,7 +72,7 @@ struct WebServer: Sendable {
     }
   }
 
-  /// Drops all that is known of a connection; false if nothing is.
+  /// Removes all state of a connection. Returns false if the connection is unknown.
   mutating func forget(_ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancel(call, into: &out)
@@ -83,7 +83,7 @@ struct WebServer: Sendable {
     return connections.removeValue(socket) != nil || isSocket
   }
 
-  /// Makes sure that the connection is looked at by then. An earlier look that finds nothing to do arms the next.
+  /// Sets a connection's timer, unless an earlier one is set. A timer that fires early sets the next one.
   private mutating func arm(_ socket: SocketNumber, _ instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
@@ -111,7 +111,7 @@ struct WebServer: Sendable {
 
   // MARK: Requests
 
-  /// Answers what waits, up to a request that takes time.
+  /// Handles a connection's pending requests until one has to wait.
   mutating func serve(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
       switch next {
@@ -127,7 +127,7 @@ struct WebServer: Sendable {
       case .nothing: return
       }
     }
-    // Who sends on and on behind a slow request is not let fill the memory.
+    // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
     if connections.update(socket, { $0.holdsTooMuch(limit) }) == true, forget(socket, into: &out) {
       out.post(.reset(socket))
@@ -178,7 +178,7 @@ struct WebServer: Sendable {
     return route.delay + max(.zero, asked)
   }
 
-  /// The path that is asked for, decoded and without the query.
+  /// Returns the request's path, percent-decoded and without the query.
   private static func path(of request: WebMessage) -> [UInt8] {
     let words = request.start.utf8.split(separator: 32, maxSplits: 2)
     guard words.count > 1 else { return [] }
@@ -188,7 +188,7 @@ struct WebServer: Sendable {
 
   // MARK: Exchanges
 
-  /// Makes the next call of an exchange, or answers it.
+  /// Starts the next service call of an exchange, or sends its response if none is left.
   private mutating func proceed(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
@@ -211,7 +211,7 @@ struct WebServer: Sendable {
     }
   }
 
-  /// Goes on with an exchange that waited, and with what waited behind it. The client was not idle meanwhile.
+  /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
   private mutating func resume(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
@@ -220,7 +220,7 @@ struct WebServer: Sendable {
     serve(socket, in: place, at: now, into: &out)
   }
 
-  /// Puts the result of an exchange's call with the others; where it failed and nothing stands in for it, answers so.
+  /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
   private mutating func take(
     _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetOrder>
   ) {

@@ -1,35 +1,35 @@
 import SimBase
 import SimSockets
 
-/// What a web server has: paths, files, a log, and how it fails.
+/// Describes a simulated web server: its routes, static files, access log and failure behaviour.
 ///
-/// A request is answered by the first route that fits; then by the folder; then with 404, or 405 where only the method is wrong.
+/// A request goes to the first matching route, then to the static files. Otherwise it gets 404, or 405 for a wrong
+/// method.
 public struct WebSite: Hashable, Sendable {
-  /// Whose headers and error pages it has.
+  /// The real server whose headers and error pages are imitated.
   public var style: WebStyle
-  /// The `Server` header; nil for the style's own.
+  /// The `Server` header; nil for the style's default.
   public var server: String?
-  /// What it answers, the first that fits.
+  /// The routes; the first match handles a request.
   public var routes: [WebRoute]
-  /// Files that it serves.
+  /// The directory of static files to serve.
   public var folder: WebFolder?
-  /// What it writes of each request.
+  /// The access log format; nil for no log.
   public var log: WebLog?
-  /// After how many requests it ends by itself, and with which code.
+  /// When the server crashes by itself; nil if it never does.
   public var crash: Crash?
-  /// Whether it is a registry of images: see `ImageCatalog`.
+  /// Whether the site is an image registry. See `ImageCatalog`.
   public var isRegistry = false
-  /// The option or variable by which its first process is told another port: `-listen=:8080`.
+  /// The name of the command-line option that overrides the port, such as `listen` for `-listen=:8080`.
   public var portOption: String?
-  /// How large a body may be, in bytes; a larger one is answered with 413.
+  /// The maximum request body size in bytes; a larger body gets 413.
   public var bodyLimit = 64 << 20
-  /// Which reverse proxy it is, and what its container's configuration says. With that, routes and folder do not count.
+  /// The kind of reverse proxy that this site is, if any. When `proxy` is set, `routes` and `folder` are ignored.
   public var proxyKind: ProxyKind?
   public var proxy: ProxyConfig?
-  /// Whether it replaces a server that ran, so that a wrong configuration does not end the container.
+  /// Whether this site replaces a running server, in which case an invalid configuration does not stop the container.
   public var isReloaded: Bool = false
 
-  /// A site.
   public init(
     _ style: WebStyle = .go, routes: [WebRoute] = [], folder: WebFolder? = nil, log: WebLog? = nil, crash: Crash? = nil
   ) {
@@ -40,14 +40,13 @@ public struct WebSite: Hashable, Sendable {
     self.crash = crash
   }
 
-  /// How a server ends by itself.
+  /// A crash of the server after a fixed number of requests.
   public struct Crash: Hashable, Sendable {
     /// The number of the last request that is answered.
     public var requests: Int
     /// The exit code.
     public var code: Int32
 
-    /// A crash after so many requests.
     public init(after requests: Int, code: Int32 = 1) {
       self.requests = requests
       self.code = code
@@ -55,26 +54,26 @@ public struct WebSite: Hashable, Sendable {
   }
 }
 
-/// What a site answers on one path.
+/// A route of a simulated web server: the response for one path pattern.
 public struct WebRoute: Hashable, Sendable {
-  /// The methods that it takes; none at all: every method. GET takes HEAD along.
+  /// The accepted HTTP methods; empty accepts all. `GET` includes `HEAD`.
   public var methods: [String]
-  /// The path.
+  /// The path pattern that the route matches.
   public var path: WebPath
-  /// How long it thinks first.
+  /// The processing delay before the route makes its calls and responds.
   public var delay = Duration.zero
-  /// The name of a value in the query that says how long it thinks: `?wait=2s`.
+  /// The name of a query parameter that adds to the delay, such as `wait` for `?wait=2s`.
   public var delayedBy: String?
-  /// What it asks of others first, one after the other.
+  /// The service calls to make, in order, before responding.
   public var calls: [ServiceCall]
-  /// What it answers.
+  /// The response to send.
   public var reply: WebReply
-  /// What it answers where a call fails; nil for the style's page for 500.
+  /// The response to send if a call fails; nil for the style's 500 page.
   public var failure: WebReply?
-  /// Whether it takes WebSocket connections, and sends back what comes.
+  /// Whether the route accepts WebSocket connections and echoes their frames.
   public var echoesSocket = false
 
-  /// A route.
+  /// Creates a route. A nil `method` accepts every method.
   public init(
     _ method: String? = "GET", _ path: WebPath, _ reply: WebReply, calls: [ServiceCall] = [], failure: WebReply? = nil,
     delay: Duration = .zero
@@ -92,32 +91,29 @@ public struct WebRoute: Hashable, Sendable {
   }
 }
 
-/// An answer with places to fill.
+/// An HTTP response whose body and headers are templates.
 public struct WebReply: Hashable, Sendable, ExpressibleByStringLiteral {
-  /// A header with places to fill: `Set-Cookie: voter_id={id}`.
+  /// A response header whose value is a template: `Set-Cookie: voter_id={id}`.
   public struct Header: Hashable, Sendable {
     var name: String
     var value: Template
 
-    /// A header.
     public init(_ name: String, _ value: Template) {
       self.name = name
       self.value = value
     }
   }
 
-  /// The status.
+  /// The HTTP status code.
   public var status: Int
   /// The `Content-Type`; empty for none.
   public var type: String
-  /// Further headers.
+  /// Additional response headers.
   public var headers: [Header]
-  /// The body.
   public var body: Template
-  /// A line on standard output that goes with it.
+  /// A line that is written to standard output when the response is sent.
   public var line: Template?
 
-  /// An answer.
   public init(
     _ status: Int = 200, type: String = "text/plain; charset=utf-8", headers: [Header] = [], _ body: Template = ""
   ) {
@@ -127,29 +123,28 @@ public struct WebReply: Hashable, Sendable, ExpressibleByStringLiteral {
     self.body = body
   }
 
-  /// A plain text.
+  /// Creates a plain-text response with status 200.
   public init(_ body: Template) { self.init(200, body) }
 
-  /// A plain text.
+  /// Creates a plain-text response with status 200.
   public init(stringLiteral text: String) { self.init(Template(text)) }
 
-  /// A JSON text.
+  /// Creates a JSON response.
   public static func json(_ body: Template) -> WebReply { WebReply(type: "application/json", body) }
 
-  /// A page.
+  /// Creates an HTML response.
   public static func html(_ body: Template) -> WebReply { WebReply(type: "text/html; charset=utf-8", body) }
 }
 
-/// Files that a site serves, as the container has them now: a page that the user wrote or mounted shows.
+/// A directory of static files. They are read from the container on each request, so edits and mounts take effect.
 public struct WebFolder: Hashable, Sendable {
-  /// Where they are: `/usr/share/nginx/html`.
+  /// The document root, such as `/usr/share/nginx/html`.
   public var path: String
-  /// What a folder answers with.
+  /// The name of the file that is served for a directory.
   public var index = "index.html"
-  /// The date of files that came with the image.
+  /// The base date for `Last-Modified`: the date of the image's files.
   public var date: Timestamp
 
-  /// A folder.
   public init(
     _ path: String, date: Timestamp = Timestamp(year: 2025, month: 6, day: 24, hour: 17, minute: 22, second: 41)
   ) {
@@ -158,28 +153,27 @@ public struct WebFolder: Hashable, Sendable {
   }
 }
 
-/// The line that a site writes about each request.
+/// The access log format of a site.
 public struct WebLog: Hashable, Sendable {
-  /// The line, without its end.
+  /// The template for each log line, without the newline.
   public var line: Template
-  /// Where it goes.
+  /// The stream that the log is written to.
   public var output: NetOrder.Output
 
-  /// A line about each request.
   public init(_ line: Template, to output: NetOrder.Output = .output) {
     self.line = line
     self.output = output
   }
 
-  /// nginx's `main` format in its image: the combined one and who the client says it asks for.
+  /// The `main` format of the nginx image: the combined format followed by `X-Forwarded-For`.
   public static let nginx = WebLog(
     "{remote-ip} - - [{time}] \"{request-line}\" {status} {size} \"{header:Referer|-}\" \"{header:User-Agent|-}\" \"{header:X-Forwarded-For|-}\""
   )
-  /// The combined format of httpd and others.
+  /// The Combined Log Format of httpd and other servers.
   public static let combined = WebLog(
     "{remote-ip} - - [{time}] \"{request-line}\" {status} {size} \"{header:Referer|-}\" \"{header:User-Agent|-}\"")
-  /// The common format: httpd's in its image.
+  /// The Common Log Format, which the httpd image uses.
   public static let common = WebLog("{remote-ip} - - [{time}] \"{request-line}\" {status} {size}")
-  /// What Python's servers write on standard error.
+  /// The format that Python's development servers write to standard error.
   public static let python = WebLog("{remote-ip} - - [{plain-time}] \"{request-line}\" {status} -", to: .error)
 }

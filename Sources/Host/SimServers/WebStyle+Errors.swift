@@ -1,7 +1,7 @@
 import SimBase
 
 extension WebStyle {
-  /// The page for a status that no route has made: the texts are those of the real servers.
+  /// Returns the default error page for a status, with the text that the real server uses.
   func errorPage(_ status: Int, server: String?) -> WebReply {
     let reason = self == .nginx ? reason(status) : WebStyle.reasons[status] ?? ""
     switch self {

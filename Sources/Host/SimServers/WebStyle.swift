@@ -1,9 +1,8 @@
 import SimBase
 
-/// Whose manners a web server has: which headers it sends in which order, how its error pages look, how long it keeps a
-/// connection.
+/// The real web server that a site imitates: its headers and their order, its error pages and its keep-alive behaviour.
 ///
-/// Source: answers of the servers' own images to `curl -i`.
+/// Source: the responses of each server's official image to `curl -i`.
 public enum WebStyle: UInt8, Hashable, Sendable {
   /// nginx 1.29.
   case nginx
@@ -22,7 +21,7 @@ public enum WebStyle: UInt8, Hashable, Sendable {
   /// Busybox's `httpd` with a script.
   case busybox
 
-  /// A place in an answer's head.
+  /// A response header, for defining the order of headers.
   enum Field: Sendable {
     case server, date, type, length, modified, connection, tag, ranges
     /// The headers that the route adds.
@@ -66,7 +65,7 @@ public enum WebStyle: UInt8, Hashable, Sendable {
     }
   }
 
-  /// Whether a connection takes a second request. Python's servers speak HTTP/1.0, and busybox's script ends its connection.
+  /// Whether connections are reused. Python's servers speak HTTP/1.0, and busybox closes after a CGI script.
   var keepsAlive: Bool {
     switch self {
     case .nginx, .apache, .go, .spring, .express: true
@@ -74,7 +73,7 @@ public enum WebStyle: UInt8, Hashable, Sendable {
     }
   }
 
-  /// `HTTP/1.1`, or what Python's servers say.
+  /// The HTTP version at the start of the status line, with its trailing space.
   var version: StaticString {
     switch self {
     case .python, .flask: "HTTP/1.0 "
@@ -82,7 +81,7 @@ public enum WebStyle: UInt8, Hashable, Sendable {
     }
   }
 
-  /// How long a connection may be idle; nil for as long as it likes.
+  /// The keep-alive timeout for idle connections; nil if there is none.
   var idleLimit: Duration? {
     switch self {
     case .nginx: .seconds(65)
@@ -92,7 +91,7 @@ public enum WebStyle: UInt8, Hashable, Sendable {
     }
   }
 
-  /// What follows a status: Tomcat leaves the word out.
+  /// Returns the reason phrase for a status. Tomcat sends none.
   func reason(_ status: Int) -> String {
     if self == .spring { return "" }
     if self == .flask { return (WebStyle.reasons[status] ?? "").uppercased() }

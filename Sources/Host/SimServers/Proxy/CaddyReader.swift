@@ -10,7 +10,7 @@ struct CaddyReader {
     var block: [Line] = []
   }
 
-  /// In the order in which Caddy tries them.
+  /// The supported handler directives, in Caddy's evaluation order.
   private static let handlers: [String] = [
     "redir", "handle", "handle_path", "route", "respond", "reverse_proxy", "file_server",
   ]
@@ -21,14 +21,14 @@ struct CaddyReader {
   private static let toHTTPS: ProxyRoute.Action = .redirect(308, to: "https://$host$request_uri")
 
   private var config: ProxyConfig = ProxyConfig(.caddy)
-  /// Whether port 80 sends clients to the sites with TLS.
+  /// Whether port 80 redirects to the HTTPS sites.
   private let redirects: Bool
   private var hasTLSSite: Bool = false
 
   static func configuration(in place: NetPlace) -> ProxyConfig {
     var place = place
     place.arguments = place.arguments(of: "caddy")
-    // `CommandServer` has that one.
+    // `CommandServer` handles `caddy file-server`.
     if place.arguments.contains("file-server") { return ProxyConfig(.caddy) }
     if let command = place.arguments.first, command.first?.isLetter == true,
       !["run", "start", "reverse-proxy"].contains(command)
@@ -56,7 +56,7 @@ struct CaddyReader {
     for (address, site) in addresses.filter({ hasHost($0.0) }) + addresses.filter({ !hasHost($0.0) }) {
       reader.read(site, at: address, hasHost: hasHost(address))
     }
-    // Also for hosts that it does not know.
+    // Caddy also redirects requests for unknown hosts.
     if reader.hasTLSSite, redirects { reader.config.add(ProxyRoute(port: 80, action: toHTTPS)) }
     return reader.config
   }
@@ -115,8 +115,9 @@ struct CaddyReader {
       var route = ProxyRoute(port: port, match: match, action: .respond(200))
       switch name(line) {
       case "redir":
-        route.action = .redirect(
-          words.count < 2 ? 302 : words[1] == "permanent" ? 301 : Int(words[1]) ?? 302, to: words.first ?? "")
+        var status = 302
+        if words.count > 1 { status = words[1] == "permanent" ? 301 : Int(words[1]) ?? 302 }
+        route.action = .redirect(status, to: words.first ?? "")
       case "respond":
         route.action = .respond(
           words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
@@ -141,7 +142,7 @@ struct CaddyReader {
       }
       routes.append(route)
     }
-    // Where nothing handles a request, Caddy really answers 200.
+    // Real Caddy also responds with 200 when no handler matches.
     return routes + [ProxyRoute(port: port, action: .respond(200))]
   }
 
@@ -178,7 +179,7 @@ struct CaddyReader {
     return known.count == tests.count ? .all(known) : nil
   }
 
-  /// A star stands for one label.
+  /// Returns the matcher for a host pattern, in which `*` matches one DNS label.
   private static func match(host: String) -> ProxyRoute.Match {
     host.contains("*")
       ? .hostRegex("^" + host.lowercased().replacing(".", with: "\\.").replacing("*", with: "[^.]+") + "$")

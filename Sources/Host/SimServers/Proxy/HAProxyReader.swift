@@ -8,10 +8,10 @@ struct HAProxyReader {
   private struct Section {
     let kind: String
     let name: String
-    /// Those of `defaults` first.
+    /// The section's lines, preceded by those inherited from `defaults`.
     var lines: [[String]]
 
-    /// What follows these words, on each line that begins with them.
+    /// Returns the remaining arguments of each line that starts with these keywords.
     func all(_ words: String...) -> [[String]] {
       lines.filter { $0.starts(with: words) }.map { Array($0.dropFirst(words.count)) }
     }
@@ -86,7 +86,7 @@ struct HAProxyReader {
     }
   }
 
-  /// What answers before any server is asked.
+  /// Returns the routes that HAProxy answers itself, before choosing a backend server.
   private func rules(of section: Section, port: UInt16) -> [ProxyRoute] {
     var routes = section.all("monitor-uri").map {
       ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
@@ -143,7 +143,7 @@ struct HAProxyReader {
       answerTimeout: backend.timeout("server"))
   }
 
-  /// What follows `if` or `unless` in a line; nil where it asks something that is not modelled.
+  /// Parses the `if` or `unless` condition of a line. Returns nil if it uses a test that is not modelled.
   private func condition(in words: [String], of section: Section) -> ProxyRoute.Match? {
     guard let start = words.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
     var (rest, alternatives, isNegated) = (words[(start + 1)...], [[ProxyRoute.Match]()], false)

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// Reads nginx's configuration, with the templates that its image fills in.
+/// Reads nginx's configuration, including the templates that its image expands at startup.
 ///
 /// Source: nginx.org/en/docs/http/request_processing.html.
 struct NginxReader {
@@ -9,13 +9,13 @@ struct NginxReader {
     let name: String
     let arguments: [String]
     let block: [Directive]
-    /// `file:line`.
+    /// The directive's location, as `file:line`.
     let origin: String
   }
 
   private struct SyntaxError: Error { let text: String }
 
-  /// Directives that change answers, and are not modelled. All others that are not read below are taken to be tuning.
+  /// Directives that affect responses but are not modelled. Any other unknown directive is ignored as tuning.
   private static let unmodelled: [String] = [
     "rewrite", "if", "auth_basic", "auth_request", "deny", "limit_except", "limit_req", "internal", "autoindex",
     "stub_status",
@@ -24,7 +24,7 @@ struct NginxReader {
   ]
 
   private let place: NetPlace
-  /// Whether the image's own entry point runs.
+  /// Whether the image's default entrypoint runs, which expands the templates.
   private let fillsTemplates: Bool
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
@@ -57,7 +57,7 @@ struct NginxReader {
 
   // MARK: Syntax
 
-  /// The image's entry point fills in each template, and puts it into conf.d.
+  /// Returns a configuration file's text. Like the image's entrypoint, it expands a template into conf.d.
   private func text(_ path: String) -> String? {
     if !fillsTemplates { return place.text(path) }
     let template = place.text(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
@@ -76,7 +76,7 @@ struct NginxReader {
 
   private func parse(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
     guard let text = text(path), depth < 10 else {
-      // The lab's image lacks the files of constants that the real one has.
+      // The simulated image lacks the standard include files of the real one.
       if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
     }
@@ -119,7 +119,7 @@ struct NginxReader {
     return body
   }
 
-  // MARK: Meaning
+  // MARK: Routes
 
   private mutating func read(_ top: [Directive]) throws(SyntaxError) {
     http = top.filter { $0.name == "http" }.flatMap(\.block)
@@ -160,7 +160,8 @@ struct NginxReader {
     UInt16(listen.arguments.first?.split(separator: ":").last ?? "") ?? 80
   }
 
-  /// Exact locations, then prefixes from the longest. A prefix gives way to regular expressions, unless it has `^~`.
+  /// Returns routes in nginx's order: exact locations, then prefixes, longest first. A regex beats a prefix without
+  /// `^~`.
   private mutating func routes(of server: Directive, port: UInt16) -> [ProxyRoute] {
     let outer = [http, server.block]
     if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
@@ -195,7 +196,7 @@ struct NginxReader {
     return exact + ordered + regexes + [route(outer, prefix: nil, port: port)]
   }
 
-  /// What the innermost of some nested blocks does.
+  /// Builds the route for the innermost of these nested blocks.
   private mutating func route(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
     let own = levels.last ?? []
     func inherited(_ name: String) -> [[String]] {

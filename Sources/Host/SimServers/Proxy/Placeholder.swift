@@ -1,13 +1,14 @@
 import SimBase
 import SimSockets
 
-/// What an experiment puts where a stack expects a file that it was not given. A proxy must not take it for its configuration.
+/// The stand-in that an experiment supplies for a missing file of a stack. A proxy must not read it as configuration.
 public enum Placeholder {
   public static let contents: [UInt8] = Array("# supplied by swarmlab experiment\n".utf8)
-  /// The only file of a folder that stands for one.
+  /// The name of the only file in a placeholder directory.
   public static let fileName: String = ".placeholder"
 
-  /// Whether a file is one, or a folder has one that could be a configuration: not a certificate, say.
+  /// Returns whether `path` is a placeholder, or a directory with a placeholder that is named like a configuration
+  /// file.
   static func stands(at path: String, in place: NetPlace) -> Bool {
     let endings = [fileName, "Caddyfile", ".conf", ".cfg", ".template", ".toml", ".yml", ".yaml"]
     let files = place.list(path)?.filter { endings.contains(where: $0.hasSuffix) }.map { path + "/" + $0 }

@@ -5,10 +5,10 @@ import SimSockets
 public enum ProxyKind: Hashable, Sendable {
   case nginx, haproxy, caddy
   case traefik(major: Int)
-  /// One whose configuration is not read, so that none of its answers can be known.
+  /// A proxy whose configuration is not parsed, so its responses cannot be simulated.
   case other(name: String)
 
-  /// Its configuration, as a container has it; nil for an nginx that only serves its usual folder.
+  /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
   public func configuration(in place: NetPlace) -> ProxyConfig? {
     let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
@@ -36,22 +36,22 @@ public enum ProxyKind: Hashable, Sendable {
   }
 }
 
-/// What a reverse proxy does, whichever language it was written in.
+/// A reverse proxy's configuration, in a form that is common to all supported proxies.
 public struct ProxyConfig: Hashable, Sendable {
   let kind: ProxyKind
   public internal(set) var ports: [UInt16] = []
-  /// The first that matches answers.
+  /// The routes in priority order; the first match handles a request.
   var routes: [ProxyRoute] = []
   var upstreams: [Upstream] = []
-  /// Traefik's way to further routes.
+  /// Traefik's provider, which discovers more routes at run time.
   var discovery: TraefikDiscovery?
   public internal(set) var logsRequests: Bool = false
-  /// Why the program does not start, in its own words.
+  /// The error message with which the proxy refuses to start, if any.
   public internal(set) var error: String?
 
   public init(_ kind: ProxyKind, error: String? = nil) { (self.kind, self.error) = (kind, error) }
 
-  /// Its ports are unknown too, so it has port 0, which stands for any.
+  /// Creates a configuration that is not modelled. Its ports are unknown, so it uses port 0, which matches any port.
   init(_ kind: ProxyKind, notModelling what: String) {
     self.init(kind)
     add(ProxyRoute(port: 0, action: .notModelled(what)))
@@ -69,7 +69,7 @@ public struct ProxyConfig: Hashable, Sendable {
     return .forward(upstream)
   }
 
-  /// What its routes need and the lab does not have, each once.
+  /// The features that the routes use but that are not modelled, without duplicates.
   public var gaps: [String] {
     Table(routes.compactMap { if case .notModelled(let what) = $0.action { (what, true) } else { nil } }).keys
   }
@@ -80,11 +80,11 @@ struct ProxyRoute: Hashable, Sendable {
     case all([Match])
     case any([Match])
     case not(Match)
-    /// A name without a port; `*` stands for any text at one end.
+    /// Matches the host name without its port; `*` at either end is a wildcard.
     case host(String)
-    /// The same for the header as it came, with its port.
+    /// Matches the raw `Host` header, including its port; `*` at either end is a wildcard.
     case hostHeader(String)
-    /// `*` stands for any text at one end.
+    /// Matches the path; `*` at either end is a wildcard.
     case path(String)
     case pathRegex(String)
     case hostRegex(String)
@@ -112,7 +112,7 @@ struct ProxyRoute: Hashable, Sendable {
 
   enum Action: Hashable, Sendable {
     case forward(Upstream)
-    /// Without a text, the proxy's own page for the status.
+    /// Responds with a status and a text; without a text, with the proxy's own page for that status.
     case respond(Int, text: String? = nil)
     case redirect(Int, to: String)
     /// The first of `tries` that exists is served. The last may be a status: `=404`.
@@ -123,37 +123,37 @@ struct ProxyRoute: Hashable, Sendable {
   var port: UInt16
   var match: Match = .all([])
   var action: Action
-  /// What is taken from the path's beginning, and what is put there instead.
+  /// The prefix that is removed from the path; `addedPrefix` replaces it.
   var strippedPrefix: String = ""
   var addedPrefix: String = ""
-  /// Headers for the upstream; one with an empty value is removed. Values, like texts, may have nginx's variables.
+  /// Headers to set on the upstream request; an empty value removes the header. Values may use nginx variables.
   var requestHeaders: [WebMessage.Header] = []
   var responseHeaders: [WebMessage.Header] = []
 
-  /// What Caddy and Traefik tell an upstream.
+  /// The `X-Forwarded-*` headers that Caddy and Traefik send upstream.
   static let forwardedHeaders: [WebMessage.Header] = [
     .init("X-Forwarded-For", "$remote_addr"), .init("X-Forwarded-Host", "$http_host"),
     .init("X-Forwarded-Proto", "http"),
   ]
 }
 
-/// Servers that take requests in turn.
+/// A group of backend servers that receive requests round-robin.
 struct Upstream: Hashable, Sendable {
   struct Server: Hashable, Sendable {
     var host: String
     var port: UInt16
-    /// Whether it is looked up for each request, instead of once at the start.
+    /// Whether the host is resolved for each request, instead of once at startup.
     var followsName: Bool = false
-    /// What the proxy says as it exits, if the name is unknown at the start; nil if it starts all the same.
+    /// The error with which the proxy exits if the host does not resolve at startup; nil if it starts anyway.
     var unknownNameError: String?
-    /// Whether it takes requests only when the others have failed.
+    /// Whether the server receives requests only when all others have failed.
     var isBackup: Bool = false
-    /// Whether it stands for all addresses of its name, or only for the first.
+    /// Whether all addresses of the host are used, or only the first.
     var takesAllAddresses: Bool = true
-    /// Whether it is on no network of the proxy's, so that nothing answers.
+    /// Whether the server shares no network with the proxy, so that connections time out.
     var isUnreachable: Bool = false
 
-    /// `http://api:8080`, `api`.
+    /// Parses an address such as `http://api:8080` or `api`.
     init(_ address: some StringProtocol, defaultPort: UInt16 = 80) {
       let parts = String(address).replacing("http://", with: "").prefix { $0 != "/" }.split(
         separator: ":", omittingEmptySubsequences: false)
@@ -166,7 +166,7 @@ struct Upstream: Hashable, Sendable {
 
   var name: String
   var servers: [Server]
-  /// Whether a server that cannot be reached is followed by the next.
+  /// Whether the next server is tried after a connection failure.
   var triesNext: Bool = false
   var connectTimeout: Duration
   var answerTimeout: Duration?
@@ -188,16 +188,16 @@ extension WebMessage {
 }
 
 extension NetPlace {
-  /// A configuration file's text, however it was saved.
+  /// Returns the text of a configuration file, whatever its encoding and line endings.
   func text(_ path: String) -> String? { read(path).map { SavedText($0).text } }
 
-  /// A text with `${NAME}` and `$NAME` replaced, where the container has such a variable.
+  /// Replaces `${NAME}` and `$NAME` with the container's environment variables. Unset names are left unchanged.
   func substitutingVariables(in text: String) -> String {
     text.replacing(/\$(?:\{(\w+)\}|(\w+))/) { variable(String($0.1 ?? $0.2 ?? "")) ?? String($0.0) }
   }
 }
 
-/// The words of a line of HAProxy's or Caddy's: blanks part them, quotes hold them together, and `#` begins a comment.
+/// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments.
 /// For HAProxy, quotes may also begin inside a word.
 func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
   let words = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
@@ -207,10 +207,10 @@ func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = 
 }
 
 extension NetPlace {
-  /// The text of the start script that the first process's words name, and those words.
+  /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
   var startTexts: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
 
-  /// The words that a program is last called with, also by a shell's line or a start script.
+  /// Returns the arguments of the last call of a program in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {
     let words = startTexts.flatMap {
       $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { configurationWords($0) }

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SimSockets
 
-/// Traefik's swarm provider: asks its node's Docker for services and tasks every 15 seconds, and makes routes of their labels.
+/// Traefik's swarm provider, which polls the Docker API every 15 seconds and builds routes from service labels.
 struct TraefikDiscovery: Hashable, Sendable {
   let kind: ProxyKind
   let settings: TraefikSettings
@@ -10,7 +10,7 @@ struct TraefikDiscovery: Hashable, Sendable {
   /// A file of the file provider that cannot be read, as it is a Go template.
   var templateFile: String?
   var nextPoll: Instant?
-  /// The answer about services, while that about tasks is awaited.
+  /// The response to the services request, held until the tasks response arrives.
   private var services: [UInt8]?
 
   init(kind: ProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
@@ -44,7 +44,7 @@ struct TraefikDiscovery: Hashable, Sendable {
     out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
   }
 
-  /// Takes an answer of Docker's. Returns the new configuration once both are there.
+  /// Handles a Docker API response. Returns the new configuration once both services and tasks have arrived.
   fileprivate mutating func take(
     _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) -> ProxyConfig? {
@@ -112,7 +112,7 @@ struct TraefikDiscovery: Hashable, Sendable {
         return server
       }
       if tasks.isEmpty {
-        // A virtual address outlives its tasks.
+        // A service's virtual IP exists even when it has no tasks.
         let all = (service["Endpoint"]["VirtualIPs"].array ?? []).compactMap {
           IPv4Subnet.parse($0["Addr"].string ?? "")
         }
@@ -132,7 +132,7 @@ struct TraefikDiscovery: Hashable, Sendable {
 }
 
 extension ProxyConfig {
-  /// Itself after an answer of Docker's. Without a usable one it keeps its routes.
+  /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
   func discovering(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
     -> ProxyConfig
   {

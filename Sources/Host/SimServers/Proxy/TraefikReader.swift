@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 import YAML
 
-/// Settings by dotted keys in lower case: the one form of Traefik's flags, variables, labels and files.
+/// Traefik settings by lower-case dotted key: the common form of flags, environment variables, labels and files.
 struct TraefikSettings: Hashable, Sendable {
   struct Entry: Hashable, Sendable {
     let key: String
@@ -13,7 +13,7 @@ struct TraefikSettings: Hashable, Sendable {
 
   init(_ pairs: [(String, String)] = []) { entries = pairs.map { Entry(key: $0.lowercased(), value: $1) } }
 
-  /// A file in YAML, or in TOML with one setting on each line.
+  /// Parses a YAML file, or a TOML file with one setting on each line.
   init(file text: String, named path: String) {
     func add(_ field: YAMLField) {
       if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { add($0.value) } }
@@ -44,13 +44,13 @@ struct TraefikSettings: Hashable, Sendable {
 
   func list(_ key: String) -> [String] { self[key]?.split(separator: ",").map { String($0).trimmed() } ?? [] }
 
-  /// The settings below a key.
+  /// Returns the settings under a key, with that prefix removed.
   func section(_ key: String) -> TraefikSettings {
     TraefikSettings(
       entries.filter { $0.key.hasPrefix(key + ".") }.map { (String($0.key.dropFirst(key.count + 1)), $0.value) })
   }
 
-  /// The first parts of its keys, in order.
+  /// The distinct first components of the keys, sorted.
   var names: [String] { Table(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty } }
 
   static func + (a: Self, b: Self) -> Self { Self((a.entries + b.entries).map { ($0.key, $0.value) }) }
@@ -88,7 +88,7 @@ struct TraefikReader {
     return discovery.configuration(labels: TraefikSettings(), upstreams: [])
   }
 
-  /// A file comes before flags, and flags before variables; they are never mixed.
+  /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
   private static func staticSettings(in place: NetPlace) -> TraefikSettings {
     let words = place.arguments.flatMap { configurationWords($0) }
     let flags = TraefikSettings(
@@ -112,7 +112,7 @@ struct TraefikReader {
       })
   }
 
-  /// The routes of entry points and routers. `dynamic` is what stands below `http`.
+  /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
   static func configuration(
     _ kind: ProxyKind, _ settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
   ) -> ProxyConfig {
@@ -172,7 +172,7 @@ struct TraefikReader {
     }
   }
 
-  /// None where Traefik would disable the router, for want of its service or a middleware.
+  /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
   private mutating func routes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
     func bare(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
     guard let match = TraefikRule.match(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
@@ -214,7 +214,7 @@ struct TraefikReader {
     } + [route]
   }
 
-  /// A service of the file provider.
+  /// Returns the upstream for a service that the file provider defines, or nil if there is none.
   private func declared(_ name: String) -> Upstream? {
     let servers = dynamic.section("services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
       entry in
@@ -226,9 +226,9 @@ struct TraefikReader {
   }
 }
 
-/// A router's rule: ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
+/// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
 enum TraefikRule {
-  /// Nil where it uses what is not modelled.
+  /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
   static func match(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
     var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
     if tokens.count > 1_000 { return nil }

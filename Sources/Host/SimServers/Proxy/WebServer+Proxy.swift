@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// A running reverse proxy: its routes, the addresses that it has looked up, and the requests that it has passed on.
+/// The state of a running reverse proxy: its routes, resolved addresses and forwarded requests.
 ///
-/// **Differs from Docker:** each request gets a connection of its own, and an answer is passed on once it is whole. No health
-/// checks run; where a real proxy would avoid a dead server, this one tries the next.
+/// **Differs from Docker:** each request gets its own upstream connection, and a response is relayed only when
+/// complete. There are no health checks; where a real proxy would avoid a dead server, this one tries the next.
 struct ProxyState: Sendable {
   struct Forward: Sendable {
     let client: SocketNumber
@@ -19,10 +19,10 @@ struct ProxyState: Sendable {
 
   var config: ProxyConfig
   var addresses: Table<String, [IPv4Address]> = [:]
-  /// The names that it looks up as it starts.
+  /// The host names that are still being resolved at startup.
   var awaitedNames: [String] = []
   var turns: Table<String, Int> = [:]
-  /// By the number of their present socket.
+  /// The forwarded requests, keyed by the number of their current upstream socket.
   var forwards: Table<Int, Forward> = [:]
   var deadlines: DeadlineHeap<Int> = DeadlineHeap()
   var lastSocket: Int = 0
@@ -32,7 +32,7 @@ struct ProxyState: Sendable {
 }
 
 extension WebServer {
-  /// Takes the events that are the proxy's own; false for those of its clients.
+  /// Handles DNS, upstream and timer events. Returns false if the web server must also handle the event.
   mutating func stepProxy(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
     -> Bool
   {
@@ -221,32 +221,34 @@ extension WebServer {
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let (main, turn) = (addresses(backup: false), proxy?.turns[upstream.name] ?? 0)
-    proxy?.turns[upstream.name] = turn + 1
-    let ordered = main.indices.map { main[(turn + $0) % main.count] } + addresses(backup: true)
+    let (main, counter) = (addresses(backup: false), proxy?.turns[upstream.name] ?? 0)
+    proxy?.turns[upstream.name] = counter + 1
+    let ordered = main.indices.map { main[(counter + $0) % main.count] } + addresses(backup: true)
     proxy?.forwards[existing: number].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
     connectionFailed(number, nil, in: place, at: now, into: &out)
   }
 
-  /// Tries a request's next server, or gives up. Without a failure it has tried none yet.
+  /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func connectionFailed(
     _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
       let cause =
-        failure == .refused
-        ? "connect() failed (111: Connection refused)"
-        : failure == .noRoute
-          ? "connect() failed (113: No route to host)" : "upstream timed out (110: Connection timed out)"
+        switch failure {
+        case .refused: "connect() failed (111: Connection refused)"
+        case .noRoute: "connect() failed (113: No route to host)"
+        case .timedOut: "upstream timed out (110: Connection timed out)"
+        }
       let line =
         "[error] 30#30: *\(number) \(cause) while \(forward.isConnected ? "reading response header from" : "connecting to") upstream\n"
       out.post(.write(.error, Array(line.utf8)))
     }
     if forward.untried.isEmpty || forward.isConnected {
       let isLate = failure == .timedOut && (forward.isConnected || kind != .caddy)
-      let status =
-        kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty ? 503 : isLate ? 504 : 502
+      let isUnavailable = kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty
+      let gatewayStatus = isLate ? 504 : 502
+      let status = isUnavailable ? 503 : gatewayStatus
       _ = relay(nil, failingWith: status, of: number, in: place, at: now, into: &out)
       return
     }
@@ -264,7 +266,7 @@ extension WebServer {
     out.post(.close(.own(number)))
   }
 
-  /// Gives the client an upstream's answer, or the proxy's error where there is none.
+  /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
   private mutating func relay(
     _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
@@ -298,7 +300,7 @@ extension WebServer {
 }
 
 extension Filling {
-  /// A text with nginx's variables filled in.
+  /// Expands the nginx variables in a text.
   fileprivate func expanded(_ text: String, port: UInt16) -> String {
     guard text.utf8.contains(UInt8(ascii: "$")), let request else { return text }
     let client = remote?.ip.description ?? ""
