@@ -3,8 +3,8 @@ import SimSockets
 
 /// Simulates `ab`, the Apache HTTP benchmark, which repeats a request concurrently and reports the timings.
 ///
-/// Each connection starts the next request after its response, and is reused if both sides agree on keep-alive. A refused
-/// or reset connection aborts the run, as does a timeout (30 seconds by default).
+/// Each connection starts the next request after its response, and is reused if both sides agree on keep-alive. A
+/// refused or reset connection aborts the run, as does a timeout (30 seconds by default).
 ///
 /// Source: Apache httpd `support/ab.c`.
 struct Bench: NetProgram {
@@ -151,7 +151,7 @@ struct Bench: NetProgram {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
     count(exchange, now)
     if isKept { report.kept += 1 }
-    if let heartbeat, report.done % heartbeat == 0 { out.complain("Completed \(report.done) requests") }
+    if let interval = heartbeat, report.done % interval == 0 { out.complain("Completed \(report.done) requests") }
     if report.done == options.count { return end(now, code: 0, &out) }
     guard isKept, started < options.count else { return connect(now, &out) }
     started += 1

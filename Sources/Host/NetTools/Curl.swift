@@ -3,8 +3,9 @@ import SimSockets
 
 /// Simulates `curl`, which fetches URLs in order and reuses connections where it can.
 ///
-/// A transfer resolves the host, connects, sends the request and reads the response. A redirect restarts it, and so does
-/// `--retry` after a delay. The `-w` output is printed whether or not it succeeds. curl exits with the last transfer's code.
+/// A transfer resolves the host, connects, sends the request and reads the response. A redirect restarts it, and so
+/// does `--retry` after a delay. The `-w` output is printed whether or not it succeeds. curl exits with the last
+/// transfer's code.
 ///
 /// **Differs from Docker:** there is no TLS, so `https:` is an unsupported protocol. The local port that is shown is
 /// made up, because the simulated network does not report it.

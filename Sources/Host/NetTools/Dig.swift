@@ -3,8 +3,8 @@ import SimSockets
 
 /// Simulates BIND's `dig`, which sends one DNS query and prints the full response.
 ///
-/// **Differs from Docker:** the lab's resolver answers, whichever server is named. The message ID is a hash of the name,
-/// and dates count from 1 January 2026.
+/// **Differs from Docker:** the lab's resolver answers, whichever server is named. The message ID is a hash of the
+/// name, and dates count from 1 January 2026.
 ///
 /// Source: bind9 `bin/dig/dig.c`.
 struct Dig: NetProgram {

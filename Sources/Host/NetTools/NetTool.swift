@@ -21,8 +21,8 @@ public enum NetTool {
   /// The `curl` version in Alpine 3.22 and Debian 13.
   public static let usualCurl = "8.14.1"
 
-  /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says whether
-  /// standard output is a terminal, and `curl` is the curl version to report.
+  /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
+  /// whether standard output is a terminal, and `curl` is the curl version to report.
   public static func program(
     for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = usualCurl
   ) -> (any NetProgram)? {

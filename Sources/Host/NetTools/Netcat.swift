@@ -4,8 +4,8 @@ import SimSockets
 /// Simulates `nc`, which connects to a port and relays standard input and output. With `-z` it only checks whether the
 /// port is open.
 ///
-/// busybox `nc` exits when both sides have closed, OpenBSD's when the peer has. `-w` is the connect timeout and then the
-/// idle timeout.
+/// busybox `nc` exits when both sides have closed, OpenBSD's when the peer has. `-w` is the connect timeout and then
+/// the idle timeout.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct Netcat: NetProgram {

@@ -3,8 +3,8 @@ import SimSockets
 
 /// Simulates `nc -l`, which accepts a connection and relays standard input and output.
 ///
-/// It serves one connection, or with `-k` one after another; other clients wait. busybox `nc` exits when both sides have
-/// closed, OpenBSD's when the peer has.
+/// It serves one connection, or with `-k` one after another; other clients wait. busybox `nc` exits when both sides
+/// have closed, OpenBSD's when the peer has.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct NetcatListener: NetProgram {

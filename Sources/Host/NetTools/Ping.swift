@@ -106,7 +106,7 @@ struct Ping: NetProgram {
   private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let address else { return }
     if let deadline, deadline <= now { return end(&out) }
-    if let lastMoment, lastMoment <= now { return end(&out) }
+    if let limit = lastMoment, limit <= now { return end(&out) }
     guard let due = nextPing, due <= now else { return }
     account.sent(at: now)
     out.post(.echo(account.sent, to: address, hops: hops, size: size))

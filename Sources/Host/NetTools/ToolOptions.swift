@@ -28,8 +28,8 @@ struct ToolOptions {
   /// The arguments that are not options.
   private(set) var operands: [String] = []
 
-  /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each long
-  /// name to its short name and colon. With `stops`, the first operand ends option parsing.
+  /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
+  /// long name to its short name and colon. With `stops`, the first operand ends option parsing.
   init(
     _ words: ArraySlice<String>, short: String, long: Table<String, String> = [:], stops: Bool = false
   ) throws(Fault) {

@@ -3,8 +3,8 @@ import SimSockets
 
 /// Simulates `traceroute`, which finds the routers on the path to a host by sending probes with increasing TTL.
 ///
-/// Each hop gets three probes. busybox sends one at a time; Debian's has sixteen in flight. A hop is printed when all its
-/// probes are answered or timed out. The trace ends at the hop where the host itself answers.
+/// Each hop gets three probes. busybox sends one at a time; Debian's has sixteen in flight. A hop is printed when all
+/// its probes are answered or timed out. The trace ends at the hop where the host itself answers.
 ///
 /// Source: busybox `networking/traceroute.c`; Debian `traceroute`.
 struct Traceroute: NetProgram {

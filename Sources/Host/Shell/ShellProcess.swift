@@ -4,13 +4,13 @@ import SimBase
 ///
 /// The shell expands words, opens files in the tree that it is given, moves bytes through pipes, and runs builtins and
 /// applets itself. It asks its host to run any other command. A `ShellTask` is one process: the shell, a subshell or a
-/// pipeline stage. A task's state is a stack of frames; executing the top frame may push others. Tasks run in process ID
-/// order, each until it blocks on input, pipe space, a child, an external program or a timer. When all are blocked, the
-/// step ends and `nextDeadline` gives the next timer.
+/// pipeline stage. A task's state is a stack of frames; executing the top frame may push others. Tasks run in process
+/// ID order, each until it blocks on input, pipe space, a child, an external program or a timer. When all are blocked,
+/// the step ends and `nextDeadline` gives the next timer.
 ///
 /// A script that never blocks (`while true; do :; done`) is preempted after a bounded amount of work and resumes one
-/// simulated millisecond later, so a busy loop consumes simulated time. The delay grows while it stays busy, to save real
-/// CPU time. Memory is limited too: see `WorkBudget`.
+/// simulated millisecond later, so a busy loop consumes simulated time. The delay grows while it stays busy, to save
+/// real CPU time. Memory is limited too: see `WorkBudget`.
 ///
 /// **Differs from Docker:** containers and nodes all use this one shell. Its language and error messages are those of
 /// busybox `ash`; output follows the GNU tools where the two differ only in whitespace. Applets and pipes take no time.

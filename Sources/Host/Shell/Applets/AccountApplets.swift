@@ -88,7 +88,7 @@ enum AccountApplets {
     while let letter = reader.next() { if letter == "C" { _ = reader.value() } else { letters.append(letter) } }
     let words = reader.operands
     guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
-      return call.fail("the lab's takes `-nb USER PASSWORD` or `[-c] -b FILE USER PASSWORD`", 2)
+      return call.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", 2)
     }
     let user = words[words.count - 2]
     let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"

@@ -62,7 +62,7 @@ struct AwkCompiler {
     case .jumpUnless: code.operations[jump] = .jumpUnless(here)
     case .jumpInRange(let range, _): code.operations[jump] = .jumpInRange(range, to: here)
     case .walkOn(let place, _): code.operations[jump] = .walkOn(place, end: here)
-    default: preconditionFailure("step \(jump) is no jump")
+    default: preconditionFailure("instruction \(jump) is not a jump")
     }
   }
 

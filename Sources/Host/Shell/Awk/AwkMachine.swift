@@ -358,7 +358,8 @@ struct AwkMachine: Sendable {
 
   // MARK: Calls
 
-  /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new one.
+  /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new
+  /// one.
   private mutating func call(_ function: AwkCode.Function, _ given: [AwkArray?]) {
     let values = take(given.count)
     let known = given.map { array in array.map { number(of: $0) } }

@@ -249,7 +249,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
   private mutating func use(_ count: Int) throws(FileError) {
-    if count > 0, let roomForBytes, count > roomForBytes { throw .noSpace }
+    if count > 0, let available = roomForBytes, count > available { throw .noSpace }
     room = room.map { $0 - count }
   }
 
@@ -264,7 +264,7 @@ public struct FileTree: Sendable, Equatable {
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.size(entry, at: real) - bytes
-    if let room, beside > room { throw .noSpace }
+    if let available = room, beside > available { throw .noSpace }
     try use(bytes)
     room = room.map { $0 - beside }
     entries[real] = entry
@@ -274,7 +274,7 @@ public struct FileTree: Sendable, Equatable {
   private mutating func drop(_ real: String) {
     guard let entry = entries.removeValue(real) else { return }
     log(.content, at: real)
-    if let room { self.room = room + FileTree.size(entry, at: real) }
+    if let available = room { room = available + FileTree.size(entry, at: real) }
   }
 
   /// Updates the modification time of `path`, creating an empty file if it does not exist.

@@ -1,11 +1,11 @@
 /// Limits on the real CPU time that a simulated shell may use at one instant of simulated time.
 ///
 /// A lab runs on one thread, so a busy shell would block everything else. Work is therefore estimated in nanoseconds of
-/// real time. A shell that exhausts its budget yields and resumes at a slightly later simulated time, so only that shell
-/// slows down. Frames are counted separately.
+/// real time. A shell that exhausts its budget yields and resumes at a slightly later simulated time, so only that
+/// shell slows down. Frames are counted separately.
 ///
-/// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process that
-/// holds the most is killed.
+/// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process
+/// that holds the most is killed.
 enum Bounds {
   /// The maximum number of frames that a shell executes at one instant.
   static let frames = 20_000

@@ -1,7 +1,7 @@
 /// A FIFO byte buffer that can be read line by line or all at once.
 ///
-/// Consumed bytes are skipped instead of moved, and no byte is searched twice for a line feed, so the cost is linear for
-/// many short lines and for one very long line.
+/// Consumed bytes are skipped instead of moved, and no byte is searched twice for a line feed, so the cost is linear
+/// for many short lines and for one very long line.
 struct ByteQueue: Sendable {
   private var bytes: [UInt8] = []
   /// The index of the first unconsumed byte.

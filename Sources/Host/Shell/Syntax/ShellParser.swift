@@ -2,8 +2,8 @@ import SimBase
 
 /// A recursive-descent parser for shell scripts, which works on bytes without a separate lexer.
 ///
-/// Shell tokens depend on context, so the parser skips blanks and decides from the next byte. A here-document is read as
-/// soon as its `<<` is found, starting on the following line; `resumeAfterLine` records where the script continues.
+/// Shell tokens depend on context, so the parser skips blanks and decides from the next byte. A here-document is read
+/// as soon as its `<<` is found, starting on the following line; `resumeAfterLine` records where the script continues.
 ///
 /// This file has lists, pipelines and shared helpers. `+Commands`, `+Words` and `+Redirections` parse those constructs,
 /// and `+Conditions` parses bash extensions.

@@ -1,7 +1,8 @@
 /// Matches a compiled regular expression against a line.
 ///
-/// It backtracks with an explicit stack, which is fast for almost all expressions and exponential for a few. When its step
-/// limit is exceeded, it falls back to NFA simulation, which takes bounded time but finds only the range of the match.
+/// It backtracks with an explicit stack, which is fast for almost all expressions and exponential for a few. When its
+/// step limit is exceeded, it falls back to NFA simulation, which takes bounded time but finds only the range of the
+/// match.
 struct RegexMatcher {
   /// A backtracking point: an alternative, a shorter repetition, or a saved value to restore.
   private enum Choice {
