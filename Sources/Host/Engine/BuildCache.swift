@@ -1,42 +1,40 @@
 import Shell
 import SimBase
 
-/// What BuildKit's builds have made on an engine, for later builds to find again.
+/// An engine's BuildKit cache: results of earlier builds that later builds can reuse.
 ///
 /// **Differs from Docker:** it is lost when the engine stops.
 public struct BuildCache: Sendable {
-  /// What is kept.
+  /// The payload of a cache record.
   public enum Content: Sendable {
-    /// What a step has changed.
+    /// The layer that a build step produced.
     case layer(Image.Layer)
-    /// What commands have left in a `RUN --mount=type=cache`.
+    /// The contents of a `RUN --mount=type=cache` directory.
     case folder(FileTree)
-    /// A result that nobody wanted among the images, but other builds may begin with.
+    /// A build result that was not exported to the image store but can be the base of other builds.
     case image(Image)
   }
 
-  /// Something that is kept.
+  /// A cache entry with its usage statistics.
   public struct Record: Sendable {
-    /// What it is.
     public let content: Content
-    /// What made it, for people.
+    /// A human-readable description of the step that produced the entry.
     public let description: String
-    /// Its size in bytes.
+    /// The size in bytes.
     public let size: UInt64
-    /// When it was made.
     public let created: Instant
-    /// When a build last had use for it.
+    /// When a build last used the entry.
     public fileprivate(set) var lastUsed: Instant
-    /// How many builds had.
+    /// How many builds have used the entry.
     public fileprivate(set) var useCount = 1
   }
 
-  /// All that is kept, by a digest of what it was made from.
+  /// All cache entries, keyed by a digest of their inputs.
   public private(set) var records = Table<String, Record>()
 
   private static let limitBytes: UInt64 = 512 << 20
 
-  /// What is kept under a key.
+  /// Returns the cache entry for `key` and marks it as used.
   public mutating func use(_ key: String, at now: Instant) -> Record? {
     records.update(key) { record in
       record.lastUsed = now
@@ -45,7 +43,7 @@ public struct BuildCache: Sendable {
     }
   }
 
-  /// Keeps something. What has lain unused for longest makes room for it.
+  /// Adds a cache entry, evicting the least recently used entries to stay within the size limit.
   public mutating func keep(_ content: Content, as key: String, _ description: String, at now: Instant) {
     let size: UInt64 =
       switch content {
@@ -62,12 +60,11 @@ public struct BuildCache: Sendable {
     records[key] = Record(content: content, description: description, size: size, created: now, lastUsed: now)
   }
 
-  /// Forgets something.
   public mutating func remove(_ key: String) { records[key] = nil }
 }
 
 extension Engine {
-  /// What BuildKit's builds have made here.
+  /// This engine's BuildKit cache.
   public var buildCache: BuildCache {
     get { memory.buildCache }
     set { memory.buildCache = newValue }

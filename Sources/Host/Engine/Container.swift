@@ -2,20 +2,16 @@ import Shell
 import SimBase
 import Workloads
 
-/// What makes a container a swarm task's: its labels follow from it, so that thousands of tasks share one config.
+/// Identifies the swarm task that a container runs. The task labels are derived from this, so that thousands of tasks
+/// can share one container config.
 public struct TaskMark: Hashable, Sendable {
-  /// The node's ID.
   public var nodeID: String
-  /// The service's ID.
   public var serviceID: String
-  /// The service's name.
   public var serviceName: String
-  /// The task's ID.
   public var taskID: String
-  /// The task's name, which is the container's as well at first.
+  /// The task's name, which is also the container's initial name.
   public var taskName: String
 
-  /// A mark.
   public init(nodeID: String, serviceID: String, serviceName: String, taskID: String, taskName: String) {
     self.nodeID = nodeID
     self.serviceID = serviceID
@@ -24,7 +20,7 @@ public struct TaskMark: Hashable, Sendable {
     self.taskName = taskName
   }
 
-  /// The six labels, by key.
+  /// The six `com.docker.swarm.*` labels, sorted by key.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`labels`).
   public var labels: [(key: String, value: String)] {
@@ -36,26 +32,23 @@ public struct TaskMark: Hashable, Sendable {
   }
 }
 
-/// Where a container is in its life, as `docker ps` and `inspect` tell it.
+/// A container's lifecycle state, as `docker ps` and `docker inspect` report it.
 public struct ContainerState: Hashable, Sendable {
-  /// The states of Docker.
+  /// Docker's container statuses.
   public enum Status: UInt8, Hashable, Sendable {
-    /// Made, never run, or its start failed.
+    /// The container has never run, or failed to start.
     case created
-    /// Its process runs.
     case running
-    /// Its process is frozen.
+    /// The container's processes are frozen.
     case paused
-    /// It has ended and will be started again.
+    /// The container has exited and its restart policy will start it again.
     case restarting
-    /// It is being removed.
     case removing
-    /// It has ended.
     case exited
-    /// Its removal failed.
+    /// Removing the container failed.
     case dead
 
-    /// Docker's word for it.
+    /// The status as Docker prints it.
     public var text: String {
       switch self {
       case .created: "created"
@@ -69,26 +62,25 @@ public struct ContainerState: Hashable, Sendable {
     }
   }
 
-  /// Where it is.
   public internal(set) var status = Status.created
-  /// The number of its first process on the machine; 0 while there is none.
+  /// The host PID of the main process; 0 if the container is not running.
   public internal(set) var pid = 0
-  /// How its process last ended.
+  /// The exit code of the last run.
   public internal(set) var exitCode: Int32 = 0
-  /// Why its start failed.
+  /// The error message of the last failed start.
   public internal(set) var error = ""
-  /// Whether it was killed for want of memory.
+  /// Whether the container was killed for running out of memory.
   public internal(set) var isOOMKilled = false
-  /// When it last began to run; nil if never.
+  /// When the container last started; nil if it never has.
   public internal(set) var startedAt: Instant?
-  /// When it last ended; nil if never.
+  /// When the container last exited; nil if it never has.
   public internal(set) var finishedAt: Instant?
-  /// How often its restart policy has started it.
+  /// How many times the restart policy has restarted the container.
   public internal(set) var restartCount = 0
-  /// Whether a user stopped it, so that `unless-stopped` leaves it alone.
+  /// Whether a user stopped the container, in which case `unless-stopped` does not restart it.
   public internal(set) var isStoppedByUser = false
 
-  /// A container that never ran.
+  /// Creates the state of a container that has never run.
   public init() {}
 
   /// Docker's `Running`: also true while paused or waiting for a restart.
@@ -96,7 +88,6 @@ public struct ContainerState: Hashable, Sendable {
 }
 
 extension ContainerState: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&status)
     a.field(&pid)
@@ -114,16 +105,16 @@ extension ContainerState: Archivable {
 
 /// A line of a container's output.
 public struct LogLine: Hashable, Sendable {
-  /// When it was written.
+  /// When the line was written.
   public var instant: Instant
-  /// Where to.
+  /// The stream (stdout or stderr) that the line was written to.
   public var stream: OutputStream
-  /// Whether a line feed followed; the last line may lack it, and each piece of a very long one but the last.
+  /// Whether the line ended with a newline. False for an unterminated last line and for the leading fragments of a
+  /// very long line.
   public var isWhole: Bool
   /// The text, without the line feed.
   public var text: String
 
-  /// A line.
   public init(_ text: String, _ stream: OutputStream, at instant: Instant, isWhole: Bool = true) {
     self.text = text
     self.stream = stream
@@ -132,69 +123,65 @@ public struct LogLine: Hashable, Sendable {
   }
 }
 
-/// One container: what an engine keeps of it on disk.
+/// The state of a container that an engine persists on disk.
 ///
-/// Invariant: `endpoints` are in the order in which its networks were given or connected; an endpoint has an address
-/// only while the container has a network of its own, that is, while it runs or starts.
+/// Invariant: `endpoints` are in the order in which the networks were specified or connected. An endpoint has an
+/// address only while the container is starting or running.
 public struct Container: Sendable {
-  /// Its ID.
   public let id: ContainerID
-  /// Its name, without the slash.
+  /// The container's name, without the leading slash.
   public internal(set) var name: String
-  /// When it was made.
   public let created: Instant
-  /// What it is told to be, filled from its image.
+  /// The container's config, merged with its image's defaults.
   public let config: Shared<ContainerConfig>
-  /// What it gets from its machine.
+  /// Docker's `HostConfig`: resource limits, port bindings and mounts.
   public internal(set) var host: Shared<HostConfig>
-  /// What makes it a task's; nil for a plain one.
+  /// The swarm task that the container runs; nil for a standalone container.
   public let task: Shared<TaskMark>?
-  /// Its image.
   public let image: ImageID
-  /// What it sees from outside, volumes by their real names.
+  /// The resolved mounts, with volumes under their actual names.
   public let mounts: [Mount]
-  /// Where it is in its life.
   public internal(set) var state = ContainerState()
-  /// Its footholds on networks.
+  /// The container's network endpoints.
   public internal(set) var endpoints: [Endpoint] = []
-  /// Its foothold on `docker_gwbridge`, its way out while it is on overlays alone.
+  /// The endpoint on `docker_gwbridge`, which carries outbound traffic while the container is only on overlays.
   public internal(set) var gatewayEndpoint: Endpoint?
-  /// Published ports, while it runs.
+  /// The published ports, while the container runs.
   public internal(set) var boundPorts: [BoundPort] = []
-  /// What its health checks found; nil if it has none or never ran.
+  /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
-  /// `files` as a list of one or none: a tree is large, and most containers have none.
+  /// Storage for `files`, as an array of at most one element: a tree is large, and most containers have none.
   var storedFiles: [FileTree] = []
-  /// What it has printed.
+  /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
 
-  /// Its files, once somebody has touched them; before, they are the image's.
+  /// The container's file system; nil until first accessed, when it still equals the image's.
   var files: FileTree? {
     get { storedFiles.first }
     _modify {
-      // Taken out meanwhile, so that a change copies nothing.
+      // Move the tree out during the mutation to avoid a copy-on-write.
       var tree = storedFiles.popLast()
       defer { if let tree { storedFiles.append(tree) } }
       yield &tree
     }
   }
 
-  /// Its host name: as told, else the first twelve digits of its ID.
+  /// The configured host name, or else the first twelve digits of the container ID.
   public var hostname: String { config.value.hostname.isEmpty ? id.short : config.value.hostname }
 
-  /// Its labels by key, those of its task included.
+  /// The container's labels, including its swarm task labels.
   public var labels: Table<String, String> {
     var labels = config.value.labels
     for label in task?.value.labels ?? [] { labels[label.key] = label.value }
     return labels
   }
 
-  /// The program that its first process runs.
+  /// The executable of the container's main process.
   public var path: String { config.value.commandLine.first ?? "" }
-  /// That program's arguments.
+  /// The arguments of the container's main process.
   public var arguments: [String] { Array(config.value.commandLine.dropFirst()) }
 
-  /// It runs no more: its endpoints are down and without addresses, its ports are free.
+  /// Marks the container's endpoints as down and clears their addresses and the published ports.
   mutating func leaveNetworks() {
     for index in endpoints.indices {
       endpoints[index].isUp = false
@@ -210,14 +197,12 @@ public struct Container: Sendable {
 public struct BoundPort: Hashable, Sendable {
   /// The container's port.
   public var port: ContainerPort
-  /// The machine's address; `0.0.0.0` for all.
+  /// The host address; `0.0.0.0` for all addresses.
   public var address: IPv4Address
-  /// The machine's port.
   public var hostPort: UInt16
-  /// Whether it is bound on `[::]` as well, as ports on all addresses are.
+  /// Whether the port is also bound on `[::]`, as every port published on all addresses is.
   public var isOnIPv6: Bool { address == .any }
 
-  /// A bound port.
   public init(_ port: ContainerPort, address: IPv4Address, hostPort: UInt16) {
     self.port = port
     self.address = address

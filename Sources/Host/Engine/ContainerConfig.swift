@@ -1,14 +1,13 @@
 import SimBase
 import Workloads
 
-/// What a container is told to be: the `Config` of Docker's create request, and later, filled from the image, of
-/// inspect.
+/// A container's configuration: the `Config` of Docker's create request and, merged with the image's defaults, of
+/// `docker inspect`.
 public struct ContainerConfig: Equatable, Sendable {
   /// The host name; empty for the first twelve digits of the ID.
   public var hostname = ""
-  /// The domain after it.
   public var domainname = ""
-  /// Who runs it; empty for root.
+  /// The user that the container runs as; empty for root.
   public var user = ""
   /// Whether a client will send input.
   public var attachStdin = false
@@ -16,39 +15,37 @@ public struct ContainerConfig: Equatable, Sendable {
   public var attachStdout = false
   /// Whether a client will read errors.
   public var attachStderr = false
-  /// The ports that it listens on.
+  /// The ports that the container declares it listens on.
   public var exposedPorts: [ContainerPort] = []
-  /// Whether it has a terminal.
+  /// Whether the container has a terminal.
   public var tty = false
-  /// Whether its input stays open while nobody is attached.
+  /// Whether stdin stays open while no client is attached.
   public var openStdin = false
-  /// Whether its input closes after the first client has gone.
+  /// Whether stdin closes when the first attached client disconnects.
   public var stdinOnce = false
-  /// `NAME=value`.
+  /// Environment variables, as `NAME=value`.
   public var env: [String] = []
   /// The command; nil for the image's.
   public var command: [String]?
   /// The health check; nil for the image's.
   public var healthCheck: HealthCheck?
-  /// The image as it was asked for.
+  /// The image reference as the client wrote it.
   public var image = ""
   /// Paths that become anonymous volumes.
   public var volumes: [String] = []
-  /// Where it runs; empty for the root.
+  /// The working directory; empty for `/`.
   public var workingDirectory = ""
-  /// Put before the command; nil for the image's.
+  /// The entrypoint, prepended to the command; nil for the image's.
   public var entrypoint: [String]?
-  /// Its labels.
   public var labels: Table<String, String> = [:]
-  /// The signal that asks it to stop; nil for the image's, or SIGTERM.
+  /// The signal that stops the container; nil for the image's, or SIGTERM.
   public var stopSignal: String?
-  /// How long to wait for it to stop, in seconds; negative for ever, nil for the engine's default.
+  /// Seconds to wait for the container to stop before killing it; negative for no limit, nil for the default.
   public var stopTimeoutSeconds: Int?
 
-  /// A config that says nothing.
   public init() {}
 
-  /// The config with what it leaves open taken from the image's.
+  /// Returns this config with its unset fields taken from the image's config.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
   public func filled(from image: ImageConfig) -> ContainerConfig {
@@ -72,18 +69,17 @@ public struct ContainerConfig: Equatable, Sendable {
       filled.healthCheck = image.healthCheck
     }
     if filled.workingDirectory.isEmpty { filled.workingDirectory = image.workingDirectory }
-    if filled.entrypoint == [""] { filled.entrypoint = nil }  // Said so that the image's does not count.
+    if filled.entrypoint == [""] { filled.entrypoint = nil }  // `[""]` clears the image's entrypoint.
     for path in image.volumes where !filled.volumes.contains(path) { filled.volumes.append(path) }
     if filled.stopSignal == nil { filled.stopSignal = image.stopSignal }
     return filled
   }
 
-  /// The words that its first process is started with.
+  /// The command line of the main process: the entrypoint followed by the command.
   public var commandLine: [String] { (entrypoint ?? []) + (command ?? []) }
 }
 
 extension ContainerConfig: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&hostname)
     a.field(&domainname)

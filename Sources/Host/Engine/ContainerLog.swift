@@ -1,23 +1,23 @@
 import SimBase
 import Workloads
 
-/// What a container has printed: every line, until somebody drops the oldest.
+/// A container's stdout and stderr log. Lines are retained until rotation or a size limit drops the oldest.
 ///
-/// Most logs are a few lines long, some a million. So the newest lines are kept as they came, and those before them in packed
-/// chunks, where a line takes its bytes and a few more. A line never changes its number, and a copy shares all chunks.
+/// Most logs have a few lines and some have a million, so the newest lines are stored as they are and older ones in
+/// packed chunks, which add only a few bytes per line. Line numbers are stable, and copies of a log share all chunks.
 public struct ContainerLog: Sendable {
-  /// How many lines a chunk has. Numbers are counted from the first line, so chunks begin at its multiples.
+  /// The number of lines per chunk. Each chunk begins at a line number that is a multiple of this.
   private static var chunk: Int { 256 }
 
   private var packed: [Shared<PackedLines>] = []
   private var open: [LogLine] = []
   /// How many chunks were dropped.
   private var dropped = 0
-  /// The number of the oldest line that is there.
+  /// The number of the oldest retained line.
   public private(set) var firstNumber = 0
-  /// How many bytes it takes.
+  /// The approximate memory used by the log, in bytes.
   private(set) var size = 0
-  /// The log's files, the oldest first, where they are rotated: see `LogRotation`.
+  /// The simulated log files, oldest first, if the log is rotated. See `LogRotation`.
   private var files: [File] = []
 
   private struct File: Sendable {
@@ -25,10 +25,9 @@ public struct ContainerLog: Sendable {
     var size: Int
   }
 
-  /// An empty log.
   public init() {}
 
-  /// How many lines are there.
+  /// The number of retained lines.
   public var count: Int { endNumber - firstNumber }
   /// The number that the next line will have.
   public var endNumber: Int { openNumber + open.count }
@@ -44,7 +43,7 @@ public struct ContainerLog: Sendable {
     open = []
   }
 
-  /// Adds a line to the newest file; if that is full, to a new one, and the oldest goes where there are too many.
+  /// Appends a line to the newest log file. Starts a new file if that one is full, dropping the oldest over the limit.
   mutating func append(_ line: LogLine, rotation: LogRotation) {
     if files.isEmpty { files = [File(firstNumber: firstNumber, size: 0)] }
     if files[files.count - 1].size >= rotation.fileSize {
@@ -56,7 +55,7 @@ public struct ContainerLog: Sendable {
     append(line)
   }
 
-  /// Forgets the oldest lines until it takes no more than so many bytes; the newest few stay.
+  /// Drops the oldest chunks until the log uses at most `limit` bytes. Lines not yet packed are retained.
   mutating func shrink(to limit: Int) {
     while size > limit, !packed.isEmpty { drop(before: (dropped + 1) * ContainerLog.chunk) }
   }
@@ -70,14 +69,14 @@ public struct ContainerLog: Sendable {
     dropped += gone
   }
 
-  /// The line with this number; nil if it was dropped or is yet to come.
+  /// The line with this number; nil if it was dropped or has not been written yet.
   subscript(number number: Int) -> LogLine? {
     if number < firstNumber || number >= endNumber { return nil }
     if number >= openNumber { return open[number - openNumber] }
     return packed[number / ContainerLog.chunk - dropped].value[number % ContainerLog.chunk]
   }
 
-  /// The lines with these numbers, as far as they are there.
+  /// Returns the retained lines whose numbers are in `range`.
   public func elements(in range: Range<Int>) -> [LogLine] {
     let range = range.clamped(to: firstNumber..<endNumber)
     var lines: [LogLine] = []
@@ -86,12 +85,12 @@ public struct ContainerLog: Sendable {
     return lines
   }
 
-  /// The lines from the one with this number on; from the first one that is there if that was dropped.
+  /// Returns the retained lines starting at line `number`.
   public func elements(from number: Int) -> [LogLine] {
     number < endNumber ? elements(in: number..<endNumber) : []
   }
 
-  /// The number of the first line that was not written before an instant. Lines are in the order of time.
+  /// Returns the number of the first line written at or after `instant`. Lines are in chronological order.
   func firstNumber(notBefore instant: Instant) -> Int {
     var low = firstNumber
     var high = endNumber
@@ -103,12 +102,12 @@ public struct ContainerLog: Sendable {
   }
 }
 
-/// Lines in a row, all their texts in one piece.
+/// Consecutive log lines whose text is stored in one buffer.
 private struct PackedLines: Sendable {
   private let text: [UInt8]
-  /// Where each line's text ends, with its stream and whether it is whole in the two highest bits.
+  /// The end offset of each line's text. The two highest bits hold the line's stream and its `isWhole` flag.
   private let ends: [UInt32]
-  /// Each instant with the first line that was written then: many lines come at once.
+  /// Run-length encoded timestamps: each instant with the index of the first line written at it.
   private let instants: [(first: Int, instant: Instant)]
   let size: Int
 
@@ -116,7 +115,7 @@ private struct PackedLines: Sendable {
   private static var isWhole: UInt32 { 1 << 30 }
   private static var place: UInt32 { isWhole - 1 }
 
-  /// How many bytes a line takes, roughly.
+  /// Returns the approximate number of bytes that a packed line uses.
   static func size(of line: LogLine) -> Int { line.text.utf8.count + 8 }
 
   init(_ lines: [LogLine]) {
@@ -125,11 +124,11 @@ private struct PackedLines: Sendable {
     var ends: [UInt32] = []
     ends.reserveCapacity(lines.count)
     var instants: [(first: Int, instant: Instant)] = []
-    for (place, line) in lines.enumerated() {
+    for (index, line) in lines.enumerated() {
       text += line.text.utf8
       let flags = (line.stream == .error ? PackedLines.isError : 0) | (line.isWhole ? PackedLines.isWhole : 0)
       ends.append(UInt32(text.count) | flags)
-      if instants.last?.instant != line.instant { instants.append((place, line.instant)) }
+      if instants.last?.instant != line.instant { instants.append((index, line.instant)) }
     }
     self.text = text
     self.ends = ends
@@ -152,10 +151,10 @@ private struct PackedLines: Sendable {
   }
 }
 
-/// When a log's file is full, and how many of them there are: `--log-opt max-size` and `max-file`.
+/// The log rotation settings `--log-opt max-size` and `max-file`.
 ///
-/// The file in use is full when a line has taken it to its size or beyond; the next line then begins another one, and the
-/// oldest goes where there are too many. With a single file, which is what `max-size` alone means, all that was there goes.
+/// The current file is full once it reaches its maximum size. The next line starts a new file, and the oldest is
+/// deleted if there are too many. With `max-size` alone there is a single file, so rotation discards the whole log.
 ///
 /// Source: moby/moby `daemon/logger/loggerutils/logfile.go` (`WriteLogEntry`, `rotate`),
 /// `daemon/logger/jsonfilelog/jsonfilelog.go` (`New`), `daemon/logger/local/config.go`.
@@ -163,18 +162,18 @@ struct LogRotation: Sendable, Equatable {
   var fileSize: Int
   var fileCount: Int
 
-  /// Nil where a log grows for ever, as json-file lets it unless it is told otherwise.
+  /// Returns nil if the log is not rotated, which is the default of the json-file driver.
   init?(_ host: HostConfig) {
     let isFile = host.logDriver == "json-file"
     if isFile && host.logOptions.isEmpty { return nil }
-    // What no driver here sends anywhere is read from a copy that is kept as the local driver keeps its own.
+    // Other drivers send nothing here. Their logs are read from a cache with the local driver's defaults.
     let size = host.logOptions["max-size"].flatMap { LogRotation.size(of: $0, unit: isFile ? 1_000 : 1_024) }
     guard let size = size ?? (isFile ? nil : 20 << 20) else { return nil }
     fileSize = size
     fileCount = max(1, host.logOptions["max-file"].flatMap { Int($0) } ?? (isFile ? 1 : 5))
   }
 
-  /// `10m`; nil for nonsense and for `-1`, which means no end.
+  /// Parses a size such as `10m`. Returns nil for invalid text and for `-1`, which means unlimited.
   static func size(of text: String, unit: Int) -> Int? {
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let letter = text.dropFirst(digits.count).first ?? "b"
@@ -184,7 +183,7 @@ struct LogRotation: Sendable, Equatable {
     return size >= 1 && size < 1e15 ? Int(size) : nil
   }
 
-  /// How many bytes a line takes in its file: a JSON object with its text, its stream and its time.
+  /// Returns the size of a line in a json-file log: a JSON object with the text, stream and time.
   static func size(of line: LogLine) -> Int {
     var size = 69 + (line.isWhole ? 2 : 0)
     for byte in line.text.utf8 {

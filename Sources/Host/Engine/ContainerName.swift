@@ -1,8 +1,8 @@
 import SimBase
 
-/// Names of containers.
+/// Validates and generates container names.
 enum ContainerName {
-  /// Whether a name may be given: two characters at least, of a small alphabet.
+  /// Returns whether a container name matches `[a-zA-Z0-9][a-zA-Z0-9_.-]+`.
   ///
   /// Source: moby/moby `daemon/names/names.go`.
   static func isValid(_ name: String) -> Bool {
@@ -10,7 +10,7 @@ enum ContainerName {
     return name.utf8.allSatisfy { isAlphanumeric($0) || [45, 46, 95].contains($0) }
   }
 
-  /// A name for a container that was given none: a mood and a scientist. After a first clash a digit is added.
+  /// Generates a random `adjective_scientist` name. Retries after a name conflict append a digit.
   static func drawn(from dice: inout Dice, attempt: Int) -> String {
     let mood = dice.pick(moods) ?? "calm"
     let person = dice.pick(people) ?? "noether"

@@ -1,56 +1,50 @@
 import SimBase
 
-/// A device of the machine that a container gets: `--device /dev/null:/dev/x:rw`.
+/// A host device mapped into a container: `--device /dev/null:/dev/x:rw`.
 public struct DeviceMapping: Equatable, Sendable {
-  /// Where it is on the machine.
   public var hostPath: String
-  /// Where the container finds it.
   public var containerPath: String
-  /// Of `r`, `w` and `m`, what it may do.
+  /// The cgroup permissions: any combination of `r`, `w` and `m`.
   public var permissions: String
 
-  /// A mapping.
   public init(hostPath: String, containerPath: String, permissions: String) {
     (self.hostPath, self.containerPath, self.permissions) = (hostPath, containerPath, permissions)
   }
 
-  /// The devices that a machine of the lab has.
+  /// The devices that exist on a simulated machine.
   static let known = [
     "/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom", "/dev/tty", "/dev/fuse", "/dev/kmsg",
     "/dev/net/tun", "/dev/vda",
   ]
 }
 
-/// How much of a device a container may use in a second.
+/// A per-second limit on a container's use of a block device.
 public struct DeviceRate: Equatable, Sendable {
-  /// The device.
   public var path: String
-  /// Bytes, or operations, a second.
+  /// Bytes or operations per second.
   public var rate: UInt64
 
-  /// A rate.
   public init(path: String, rate: UInt64) { (self.path, self.rate) = (path, rate) }
 }
 
-/// How fast a container may use block devices; a list is nil for JSON's null.
+/// A container's block I/O rate limits. A nil list represents JSON null.
 ///
-/// Weights are not kept: the kernel of a lab's machines has none, and the engine discards them with a warning.
+/// Weights are not stored: the simulated kernel does not support them, so the engine discards them with a warning.
 public struct BlockIO: Equatable, Sendable {
-  /// Whether weights were given for devices, an empty list of them included.
+  /// Whether the request had a list of device weights, even an empty one.
   public var hasWeights = false
-  /// Bytes read in a second.
+  /// Limits on bytes read per second.
   public var readBytes: [DeviceRate]?
-  /// Bytes written in a second.
+  /// Limits on bytes written per second.
   public var writtenBytes: [DeviceRate]?
-  /// Reads in a second.
+  /// Limits on read operations per second.
   public var reads: [DeviceRate]?
-  /// Writes in a second.
+  /// Limits on write operations per second.
   public var writes: [DeviceRate]?
 
-  /// No limits.
   public init() {}
 
-  /// The first device in them that no machine has.
+  /// The first rate-limited device that does not exist on a simulated machine.
   var unknownDevice: String? {
     for rates in [readBytes, writtenBytes, reads, writes] {
       if let unknown = rates?.first(where: { !DeviceMapping.known.contains($0.path) }) { return unknown.path }
@@ -59,27 +53,24 @@ public struct BlockIO: Equatable, Sendable {
   }
 }
 
-/// Devices that a driver shall give a container: `--gpus all`.
+/// A request for devices from a device driver, such as `--gpus all`.
 public struct DeviceRequest: Equatable, Sendable {
-  /// The driver; empty for any that can.
+  /// The device driver; empty for any suitable driver.
   public var driver = ""
-  /// How many; -1 for all.
+  /// The number of devices; -1 for all.
   public var count: Int64 = 0
-  /// Which, by name; nil is JSON's null.
+  /// The requested device IDs; nil represents JSON null.
   public var deviceIDs: [String]?
-  /// What they must be able to do: one of these lists, all that stands in it.
+  /// Alternative sets of capabilities. A device must have every capability of one set.
   public var capabilities: [[String]] = []
   /// The driver's own options.
   public var options: Table<String, String> = [:]
 
-  /// A request for nothing.
   public init() {}
 }
 
 extension DeviceMapping: Archivable {
-  /// An empty mapping.
   public init() { self.init(hostPath: "", containerPath: "", permissions: "") }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&hostPath)
     a.field(&containerPath)
@@ -88,9 +79,7 @@ extension DeviceMapping: Archivable {
 }
 
 extension DeviceRate: Archivable {
-  /// A rate of nothing.
   public init() { self.init(path: "", rate: 0) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&path)
     a.field(&rate)
@@ -98,7 +87,6 @@ extension DeviceRate: Archivable {
 }
 
 extension BlockIO: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&hasWeights)
     a.optional(&readBytes, []) { $0.field(&$1) }
@@ -109,7 +97,6 @@ extension BlockIO: Archivable {
 }
 
 extension DeviceRequest: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&driver)
     a.field(&count)

@@ -1,44 +1,42 @@
 import SimBase
 
-/// What a user or the swarm asks of a container's foothold on a network.
+/// The settings that a user or the swarm requests for a container's network endpoint.
 public struct EndpointSettings: Equatable, Sendable {
-  /// Names beside the container's own.
+  /// DNS names in addition to the container's name.
   public var aliases: [String] = []
-  /// The address asked for; the swarm always gives one.
+  /// The requested IPv4 address. The swarm always specifies one.
   public var address: IPv4Address?
-  /// Whether the swarm gave the address for this run alone: nobody asked for it.
+  /// Whether the swarm assigned the address for this run only, rather than the user requesting it.
   public var isAddressLent = false
-  /// The hardware address asked for.
+  /// The requested MAC address.
   public var macAddress: String?
   /// `--link` options.
   public var links: [String] = []
   /// Driver options.
   public var driverOptions: Table<String, String> = [:]
-  /// Who has the default route: the highest.
+  /// The endpoint with the highest priority provides the container's default route.
   public var gatewayPriority = 0
 
-  /// Whether there was a word on addresses at all, if only an empty one.
+  /// Whether the request had an `IPAMConfig`, even an empty one.
   public var speaksOfAddresses = false
-  /// Whether there was a list of aliases, if only an empty one.
+  /// Whether the request had a list of aliases, even an empty one.
   public var speaksOfAliases = false
-  /// Whether there were driver options, if only an empty table.
+  /// Whether the request had driver options, even an empty map.
   public var speaksOfOptions = false
-  /// The IPv6 address asked for, as written.
+  /// The requested IPv6 address, unparsed.
   public var address6 = ""
-  /// Link-local addresses asked for, as written.
+  /// The requested link-local addresses, unparsed.
   public var linkLocalAddresses: [String] = []
 
-  /// Nothing asked.
   public init() {}
 }
 
 extension EndpointSettings {
-  /// Whether addresses are shown as asked for.
+  /// Whether `docker inspect` shows an `IPAMConfig` for the endpoint.
   public var hasAddresses: Bool { address != nil || speaksOfAddresses }
 }
 
 extension EndpointSettings: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&aliases)
     a.field(&address)
@@ -55,45 +53,45 @@ extension EndpointSettings: Archivable {
   }
 }
 
-/// A container's foothold on a network.
+/// A container's attachment to a network.
 public struct Endpoint: Equatable, Sendable {
-  /// The network; blank while only its name is known.
+  /// The network's ID; empty while only the network's name is known.
   public internal(set) var network: EngineNetworkID
-  /// The name of a network that was not here when it was asked for; it is looked for at the container's start.
+  /// The name of a requested network that did not exist yet. It is looked up again when the container starts.
   public internal(set) var wanted: String?
-  /// What was asked of it; nil if nothing was.
+  /// The requested settings, if any.
   public internal(set) var settings: Shared<EndpointSettings>?
-  /// Its address while the container runs; none on the networks `host` and `none`.
+  /// The IPv4 address while the container runs; always nil on the `host` and `none` networks.
   public internal(set) var address: IPv4Address?
-  /// How often it has been set up. Its ID and drawn hardware address follow from this, so they need no room.
+  /// How many times the endpoint has been brought up. Its ID and MAC address are derived from this instead of stored.
   public internal(set) var generation: UInt64 = 0
-  /// Whether it is set up: the container runs or starts.
+  /// Whether the endpoint is up, which it is while the container is starting or running.
   public internal(set) var isUp = false
-  /// Whether the resolver's names for it are settled: since its first start, or since it was added by hand.
+  /// Whether the endpoint has DNS names, which it gets at the first start or from `docker network connect`.
   public internal(set) var isNamed = false
-  /// Which address of its network's IPv6 block it has, unless it asked for one. Not archived.
+  /// The offset of the endpoint's address in the network's IPv6 subnet, unless one was requested. Not archived.
   var place6: UInt16 = 0
 
-  /// A foothold that is yet to be set up.
+  /// Creates an endpoint that is not up yet.
   public init(_ network: EngineNetworkID, settings: Shared<EndpointSettings>? = nil) {
     self.network = network
     self.settings = settings
   }
 
-  /// Its IPv6 address while it is set up: it is shown, and no traffic goes there.
+  /// Returns the IPv6 address while the endpoint is up. The address is only displayed and carries no traffic.
   public func address6(on record: NetworkRecord?) -> NetworkAddress? {
     guard isUp, let block = record?.block6 else { return nil }
     return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(place6))
   }
 
-  /// Its ID while it is set up.
+  /// Returns the endpoint's ID, or nil if the endpoint is down.
   ///
-  /// - Parameter container: the container that it belongs to.
+  /// - Parameter container: the container that owns the endpoint.
   public func id(in container: ContainerID) -> EndpointID? {
     isUp ? container.derived(generation &* 0x9E37_79B9 &+ networkHash) : nil
   }
 
-  /// Its hardware address while it is set up: as asked, after the IP address on overlays, else drawn.
+  /// Returns the MAC address: the requested one, or while up, one derived from the IP on overlays and random elsewhere.
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func macAddress(in container: ContainerID, isOverlay: Bool) -> String? {
@@ -115,9 +113,7 @@ public struct Endpoint: Equatable, Sendable {
 }
 
 extension Endpoint: Archivable {
-  /// A blank one.
   public init() { self.init(EngineNetworkID()) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&network)
     a.field(&wanted)
@@ -132,8 +128,8 @@ extension Endpoint: Archivable {
 }
 
 extension EndpointID {
-  /// The ID of a container's foothold on a network the first time that it is set up. A task's container starts but once,
-  /// so that other nodes know it as well.
+  /// Creates the ID that a container's endpoint has when first brought up. A task's container starts only once, so
+  /// other nodes can compute the same ID.
   public init(of container: ContainerID, on network: EngineNetworkID) {
     var endpoint = Endpoint(network)
     (endpoint.generation, endpoint.isUp) = (1, true)

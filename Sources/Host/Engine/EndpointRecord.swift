@@ -1,23 +1,20 @@
 import SimBase
 import SimSockets
 
-/// What nodes of a swarm tell each other of a container's place on one of its networks: names, and the service that the
-/// container belongs to. Names, virtual addresses and the routing mesh are made of these alone.
+/// The record that swarm nodes gossip about a container's endpoint: its address, DNS names and service. DNS, virtual
+/// IPs and the routing mesh are built from these records alone.
 ///
 /// Source: moby/moby `daemon/libnetwork/agent.proto` (`EndpointRecord`).
 public struct EndpointRecord: Sendable, Equatable {
-  /// The network.
   public var network: EngineNetworkID
-  /// The container.
   public var container: ContainerID
-  /// Its address there.
+  /// The container's address on the network.
   public var address: IPv4Address
-  /// The names of the container itself, the one that its address leads back to first.
+  /// The container's DNS names. Reverse lookups return the first.
   public var names: [String]
-  /// The service whose task it is; nil for a plain container.
+  /// The service that the container is a task of; nil for a standalone container.
   public var service: ServiceRecord?
 
-  /// A record.
   public init(
     network: EngineNetworkID, container: ContainerID, address: IPv4Address, names: [String],
     service: ServiceRecord? = nil
@@ -30,18 +27,16 @@ public struct EndpointRecord: Sendable, Equatable {
   }
 }
 
-/// A service as the records of its tasks tell of it, on one network.
+/// A service on one network, as described in the endpoint records of its tasks.
 public struct ServiceRecord: Sendable, Equatable {
-  /// Its ID.
   public var id: String
-  /// Its names on the network: its own, then its aliases.
+  /// The service's DNS names on the network: its name, then its aliases.
   public var names: [String]
-  /// Its virtual address there; nil where its name leads to the tasks themselves.
+  /// The service's virtual IP on the network; nil in DNS round-robin mode.
   public var virtualAddress: IPv4Address?
-  /// Its ports on the routing mesh, on that network alone.
+  /// The ports that the service publishes on the routing mesh. Set only on the ingress network.
   public var ports: [MeshPort]
 
-  /// A service.
   public init(id: String, names: [String], virtualAddress: IPv4Address?, ports: [MeshPort] = []) {
     self.id = id
     self.names = names
@@ -50,16 +45,14 @@ public struct ServiceRecord: Sendable, Equatable {
   }
 }
 
-/// A port that every node of a swarm has open for a service.
+/// A service port that the routing mesh publishes on every node.
 public struct MeshPort: Sendable, Hashable {
   /// The nodes' port.
   public var published: UInt16
   /// The containers' port.
   public var target: UInt16
-  /// Its protocol.
   public var transport: Transport
 
-  /// A port.
   public init(published: UInt16, target: UInt16, transport: Transport) {
     self.published = published
     self.target = target
@@ -67,30 +60,30 @@ public struct MeshPort: Sendable, Hashable {
   }
 }
 
-/// What changes in the records of one engine's containers.
+/// A change to the endpoint records of one engine's containers.
 public enum EndpointNews: Sendable, Equatable {
-  /// A container is there for others.
+  /// A container became reachable on a network.
   case joined(EndpointRecord)
-  /// A task is to get nothing new: its names are gone, what runs goes on.
+  /// A task was removed from DNS and load balancing. Its open connections continue.
   case disabled(ContainerID)
-  /// A container has left a network, or with nil all of them.
+  /// A container left a network, or all networks if the ID is nil.
   case left(ContainerID, EngineNetworkID?)
 }
 
-/// When containers are known to others.
+/// Announcing container endpoints to other nodes.
 extension Engine {
-  /// Whether there is news that has yet to be told.
+  /// Whether there are endpoint events that have not been drained yet.
   public var hasEndpointNews: Bool { !memory.endpointNews.isEmpty }
 
-  /// Takes out the news, oldest first.
+  /// Removes and returns the pending endpoint events, oldest first.
   public mutating func drainEndpointNews() -> [EndpointNews] {
     defer { memory.endpointNews = [] }
     return memory.endpointNews
   }
 
-  /// A task's container is ready: it joins its service's rotation, and its names are told.
+  /// Adds a ready task's container to its service's load balancer and announces its DNS names.
   ///
-  /// - Parameter services: the service as it is known on each of the swarm's networks.
+  /// - Parameter services: the service's record on each swarm network.
   public mutating func enable(_ id: ContainerID, as services: Table<EngineNetworkID, ServiceRecord>) {
     guard let number = disk.numbers[id] else { return }
     for endpoint in disk.containers[existing: number].endpoints {
@@ -100,10 +93,10 @@ extension Engine {
     }
   }
 
-  /// A task's container is to end: it leaves the rotation, and nobody finds it by name any more.
+  /// Removes a stopping task's container from load balancing and DNS.
   public mutating func disable(_ id: ContainerID) { tell(.disabled(id)) }
 
-  /// A plain container on a network of the swarm is there for others as soon as it is on it.
+  /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
   mutating func announceIfPlain(_ endpoint: Endpoint, of number: ContainerNumber) {
     if disk.containers[existing: number].task == nil { announce(endpoint, of: number, nil) }
   }
@@ -120,12 +113,12 @@ extension Engine {
           network: record.id, container: container.id, address: address, names: names, service: service)))
   }
 
-  /// Nobody carries news between engines that stand alone.
+  /// Queues an endpoint event for other nodes. An engine outside a lab has no peers and discards it.
   mutating func tell(_ news: EndpointNews) { if config.reachesLab { memory.endpointNews.append(news) } }
 }
 
 extension Container {
-  /// Its own names on a network: as it is called, aliases, the beginning of its ID, its host name.
+  /// Returns the container's DNS names on an endpoint: its name, aliases, short ID and host name.
   ///
   /// Source: moby/moby `daemon/container_operations.go` (`buildEndpointDNSNames`).
   public func names(on endpoint: Endpoint) -> [String] {

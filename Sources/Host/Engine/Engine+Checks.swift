@@ -1,13 +1,13 @@
 import SimBase
 import Workloads
 
-/// The programs by which the images of databases and queues check their own servers: each says yes as soon as the container's
-/// main program is up.
+/// Simulates the health check commands of database and queue images. Each succeeds once the container's main process
+/// is serving.
 ///
-/// **Differs from Docker:** passwords and names are not looked at, and of a database's languages only what checks ask is
-/// understood.
+/// **Differs from Docker:** user names and passwords are ignored, and only the queries that health checks typically
+/// send are understood.
 extension Engine {
-  /// What a check of a container's own server says; nil where the words are no check, or ask another machine.
+  /// Runs a known health check command. Returns nil if the command is not one, or targets another host.
   func checkServer(_ words: [String], of number: ContainerNumber) -> Finished? {
     let isUp = isAnswering(number)
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -18,8 +18,8 @@ extension Engine {
     case "pg_isready":
       if !Engine.asksItself(words) { return nil }
       if words.contains("-q") { return Finished(code: isUp ? 0 : 2) }
-      let place = "/var/run/postgresql:5432 - "
-      return Finished(code: isUp ? 0 : 2, output: place + (isUp ? "accepting connections\n" : "no response\n"))
+      let prefix = "/var/run/postgresql:5432 - "
+      return Finished(code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
       if !Engine.asksItself(words) { return nil }
       return answer(
@@ -47,10 +47,10 @@ extension Engine {
     }
   }
 
-  /// What a health check ends with whose program the lab does not understand: it is taken to ask whether the server is up.
+  /// Returns the exit code of a health check command that is not simulated: 0 if the server is up, otherwise 1.
   func checkCode(of number: ContainerNumber) -> Int32 { isAnswering(number) ? 0 : 1 }
 
-  /// Whether a check names no other machine than its own.
+  /// Returns whether a health check command targets the local host.
   private static func asksItself(_ words: [String]) -> Bool {
     var host: String?
     for (index, word) in words.enumerated() {

@@ -4,11 +4,11 @@ import Shell
 import SimBase
 import Workloads
 
-/// Images that are made here: out of containers, of archives, and by builds.
+/// Creating images locally, by commit, import, load or build.
 ///
-/// Whoever makes one asks for its layer, writes its document, and hands it over to be kept.
+/// The caller gets the layer, writes the image config, and then stores the image with `storeImage`.
 extension Engine {
-  /// What a container has changed on its own disk, as a layer over its image.
+  /// Returns a container's file system changes as a layer on top of its image.
   ///
   /// Source: moby/moby `daemon/commit.go` (`exportContainerRw`).
   public mutating func layer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
@@ -17,7 +17,7 @@ extension Engine {
     return Image.Layer(TarArchive(changes, of: files))
   }
 
-  /// An image with the files of all its layers at hand: what another one is made on top of.
+  /// Returns the image with the contents of all layers loaded, for use as the base of another image.
   public func base(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
@@ -25,7 +25,7 @@ extension Engine {
     return base
   }
 
-  /// The image that a registry has of a persona, by its digest; nil where nobody knows it.
+  /// Returns a persona's registry image with the given digest; nil if the persona is unknown.
   public func image(ofPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
@@ -35,7 +35,7 @@ extension Engine {
     return persona.name == name ? image : nil
   }
 
-  /// Which persona's behaviour an image has that is made of files: its name may be known, or what is in it.
+  /// Infers the persona of an imported image from its names, or else from its files.
   public func persona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
       if let known = config.library.value.likeness(of: name) { return (known.name, name.tag ?? known.tags.first) }
@@ -46,7 +46,7 @@ extension Engine {
     return (PersonaLibrary.scratch.name, nil)
   }
 
-  /// Makes a container for a step of a build.
+  /// Creates the container for a build step.
   public mutating func createBuildStep(
     _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
@@ -55,18 +55,18 @@ extension Engine {
     return id
   }
 
-  /// Puts an image on the disk.
+  /// Adds an image to the image store.
   public mutating func keep(_ image: Image) { disk.images[image.id] = image }
 
-  /// Gives an image a name that may have been another's.
+  /// Tags an image, moving the tag from any other image that had it.
   public mutating func name(_ id: ImageID, _ reference: ImageReference, at now: Instant) {
     disk.imageNames[reference.withDefaultTag.familiar] = id
     disk.tagged[id] = now
-    // Images that are made here go by their names, and containers that run ask what they are like.
+    // A local image's persona depends on its names, so refresh the cached one that running containers use.
     if memory.personas.removeValue(id) != nil { _ = persona(ofImage: id) }
   }
 
-  /// Tells of something that was done with an image.
+  /// Emits an image event.
   ///
   /// Source: moby/moby `daemon/images/image_events.go` (`LogImageEvent`).
   public mutating func tell(
@@ -77,7 +77,7 @@ extension Engine {
     post(EngineEvent(.image, action, actor: actor, attributes: [("name", name ?? actor)] + labels, at: now), into: &out)
   }
 
-  /// The images that were made on top of one, the one that was made last first.
+  /// Returns the locally created child images of an image, newest first.
   public func children(of id: ImageID?) -> [Image] {
     images.filter { $0.parent == id && $0.isOwn }.sorted { ($1.created, $1.id) < ($0.created, $0.id) }
   }

@@ -3,24 +3,24 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// What is on the machine's disk: what a crash leaves.
+  /// The engine's persistent state, which survives a crash.
   public var onDisk: EngineDisk { disk }
 
-  /// Whether a process runs in a container, or is about to.
+  /// Whether any container is running or starting.
   public var hasRunningContainers: Bool { !memory.running.isEmpty }
 
   public var isShuttingDown: Bool { memory.isShuttingDown }
 
-  /// The engine's process dies, and the containers with it. Only the disk is left; `boot` finds it.
+  /// Kills the engine and its containers. Only the disk survives, and `boot` restores from it.
   public mutating func crash() { memory = EngineMemory() }
 
-  /// What a container is said to have ended with whose end nobody saw.
+  /// The exit code reported for a container that was running when the engine crashed.
   static let lostExitCode: Int32 = 255
 
-  /// The engine starts on what its disk holds. Containers that ran are found dead; restart policies then start theirs
-  /// again.
+  /// Starts the engine from its persisted state. Containers that were running are marked as exited, and restart
+  /// policies are applied.
   ///
-  /// A swarm task's containers have no policy: the agent decides about them.
+  /// Task containers have no restart policy: the swarm agent manages them.
   ///
   /// Source: moby/moby `daemon/daemon.go` (`restore`).
   public mutating func boot(at now: Instant, into out: inout Outbox<EngineNotice>) {
@@ -29,7 +29,7 @@ extension Engine {
       let ran = container.state.isRunning
       disk.containers.update(number) { container in
         if ran {
-          // One that waited for its restart had told its end already.
+          // A restarting container has already recorded its exit.
           if container.state.status != .restarting {
             container.state.exitCode = Engine.lostExitCode
             container.state.finishedAt = now
@@ -46,7 +46,7 @@ extension Engine {
       let wasStarted = container.state.startedAt != nil
       let wants = policy.wantsRestart(
         after: ran ? Engine.lostExitCode : container.state.exitCode, restarts: container.state.restartCount)
-      // `always` forgets that a user had stopped it; `unless-stopped` does not.
+      // `always` restarts a container that a user stopped; `unless-stopped` does not.
       let isLeftAlone = container.state.isStoppedByUser && policy.name != .always
       if wasStarted && wants && !isLeftAlone && (ran || policy.name != .onFailure) {
         memory.restarts[number] = RestartTimer(wait: .zero, due: now)
@@ -56,20 +56,20 @@ extension Engine {
     releaseAllAddresses()
   }
 
-  /// The machine goes down in good order: every container is asked to stop. `.shutDown` follows, at once if none runs.
+  /// Shuts down gracefully by stopping every container. Posts `.shutDown` once none is running.
   ///
   /// Source: moby/moby `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.isShuttingDown = true
     for number in memory.restarts.keys { cancelRestart(number, at: now) }
     for number in memory.running.keys {
-      // The stop signal was checked when the container was made.
+      // The stop signal was validated when the container was created.
       try? beginStop(number, timeout: nil, signal: nil, at: now, into: &out)
     }
     if memory.running.isEmpty { out.post(.shutDown) }
   }
 
-  /// Removes the containers of swarm tasks, or has them removed when they end, as an agent does that stops in good order.
+  /// Removes task containers, running ones once they exit, as a swarm agent does on graceful shutdown.
   ///
   /// Source: moby/swarmkit `agent/task.go`; measured on a real 28.5.2 engine.
   public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineNotice>) {
@@ -82,7 +82,7 @@ extension Engine {
     }
   }
 
-  /// No container has a network at boot, so only gateways and addresses set aside are taken.
+  /// Frees all addresses except gateways and auxiliary addresses, because no container is attached at boot.
   private mutating func releaseAllAddresses() {
     for id in disk.networks.keys {
       disk.networks.update(id) { record in

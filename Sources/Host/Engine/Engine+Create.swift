@@ -1,41 +1,37 @@
 import SimBase
 import Workloads
 
-/// What a new container is to be.
+/// The parameters for creating a container.
 public struct ContainerSpec: Sendable {
-  /// Its name; nil for a drawn one.
+  /// The container's name; nil to generate one.
   public var name: String?
-  /// What it is told to be.
   public var config: Shared<ContainerConfig>
-  /// What it gets from its machine.
   public var host: Shared<HostConfig>
-  /// The networks it joins, by name or ID, beside or instead of its network mode.
+  /// The networks to join, by name or ID, in addition to or instead of the network mode.
   public var networks: [NetworkRequest] = []
-  /// What makes it a task's.
+  /// The swarm task that the container runs, if any.
   public var task: TaskMark?
 
   /// A network to join.
   public struct NetworkRequest: Sendable {
-    /// Its name or ID.
+    /// The network's name or ID.
     public var network: String
-    /// What is asked of the foothold; nil if nothing is.
+    /// The requested endpoint settings, if any.
     public var settings: EndpointSettings?
 
-    /// A network to join.
     public init(_ network: String, settings: EndpointSettings? = nil) {
       self.network = network
       self.settings = settings
     }
   }
 
-  /// A container of this config.
   public init(name: String? = nil, config: ContainerConfig, host: HostConfig = HostConfig()) {
     self.name = name
     self.config = Shared(config)
     self.host = Shared(host)
   }
 
-  /// A container of an image, with this command or the image's.
+  /// Creates a spec for an image. A nil `command` uses the image's default.
   public init(image: String, command: [String]? = nil, name: String? = nil) {
     var config = ContainerConfig()
     config.image = image
@@ -45,7 +41,7 @@ public struct ContainerSpec: Sendable {
 }
 
 extension Engine {
-  /// Makes a container, and the volumes that it needs. Its image must be here.
+  /// Creates a container and the volumes that it needs. The image must already be present.
   ///
   /// Source: moby/moby `daemon/create.go`.
   public mutating func create(
@@ -56,16 +52,16 @@ extension Engine {
     try validate(spec)
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try image(spec.config.value.image)
-    // What a simulated image says is not true of the real one of its name.
-    let isLeftOpen = asksToBeReal(spec.config.value) && !image.isReal
-    let filled = isLeftOpen ? spec.config : fill(spec.config, from: image)
-    if filled.value.commandLine.isEmpty && !isLeftOpen { throw .noCommand }
+    // A simulated image's defaults do not apply to the real image of the same name.
+    let skipsImageDefaults = asksToBeReal(spec.config.value) && !image.isReal
+    let filled = skipsImageDefaults ? spec.config : fill(spec.config, from: image)
+    if filled.value.commandLine.isEmpty && !skipsImageDefaults { throw .noCommand }
     try checkMachineLimit(for: spec)
     let id: ContainerID = drawID()
     try checkDiskSpace(for: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
-    let mounts = try resolveMounts(filled.value, spec.host.value, isReal: isLeftOpen || image.isReal, at: now)
+    let mounts = try resolveMounts(filled.value, spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
       id: id, name: name, created: now, config: filled, host: shared(spec.host), task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
@@ -76,7 +72,7 @@ extension Engine {
     return id
   }
 
-  /// Gives a container another name.
+  /// Renames a container.
   ///
   /// Source: moby/moby `daemon/rename.go`.
   public mutating func rename(
@@ -123,12 +119,12 @@ extension Engine {
       }
       if check.retries < 0 { throw .invalidConfig(.negativeRetries) }
     }
-    if let fault = host.fault(cpus: self.config.cpus) { throw .invalidConfig(fault) }
+    if let error = host.fault(cpus: self.config.cpus) { throw .invalidConfig(error) }
     for text in host.volumesFrom ?? [] {
       let name = String(text.prefix { $0 != ":" })
       if (try? find(.typed(name))) == nil { throw .invalidConfig(.volumesFrom(name)) }
     }
-    // On a network of a user's, links are names that its server knows once the container runs.
+    // On a user-defined network, links are DNS aliases that resolve only once the container runs.
     for text in host.hasPredefinedNetwork ? host.links ?? [] : [] {
       let name = String(text.prefix { $0 != ":" })
       guard let target = try? find(.typed(name)) else { throw .invalidConfig(.link(name)) }
@@ -138,7 +134,7 @@ extension Engine {
     }
   }
 
-  /// Options that contradict the network mode.
+  /// Throws if an option conflicts with the network mode.
   ///
   /// Source: moby/moby `runconfig/hostconfig.go` (`validateNetContainerMode`), `runconfig/hostconfig_unix.go`.
   private func validateNetworkMode(_ config: ContainerConfig, _ host: HostConfig) throws(EngineError) {
@@ -190,7 +186,7 @@ extension Engine {
     let mode = spec.host.value.effectiveNetworkMode
     var requests = spec.networks
     if mode.hasPrefix("container:") { return [] }
-    // A task's networks are all that it has; a plain container's mode names its first one, unless it is the default.
+    // A task joins only its listed networks. A standalone container first joins that of a non-default network mode.
     let first = requests.firstIndex { $0.network == mode || ($0.network == "default" && mode == "bridge") }
     if let first {
       requests[first].network = mode

@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// The machine's files as its shell sees them: with its name, and with its volumes under `/var/lib/docker`.
+/// The machine's file system as its shell sees it, including `/etc/hostname` and the volumes under `/var/lib/docker`.
 extension Engine {
   public static let dataRoot: String = "/var/lib/docker"
 
@@ -36,7 +36,7 @@ extension Engine {
 }
 
 extension EngineDisk {
-  /// Whether a shell would see the same files as on an earlier copy.
+  /// Returns whether a shell would see the same files on this disk as on the earlier copy `old`.
   public func showsSameFiles(as old: EngineDisk) -> Bool {
     machineFiles.isCopy(of: old.machineFiles) && volumes.isShared(with: old.volumes)
   }

@@ -1,11 +1,11 @@
 import Shell
 import SimBase
 
-/// Migration from lab format 5, in which the volume at a node container's `/var/lib/docker` held a copy of what a shell had
-/// last seen there.
+/// Migration from lab format 5, in which the volume at a node container's `/var/lib/docker` held a copy of what a shell
+/// had last seen there.
 extension Engine {
-  /// Returns that copy if it can have been written over the node's files, which happened after a restart of the container.
-  /// An anonymous volume is emptied.
+  /// Returns the legacy copy of `/var/lib/docker` if it may have overwritten the node's files, which happened when the
+  /// container was restarted. Empties the volume if it is anonymous.
   public mutating func takeDataRootCopy(of id: ContainerID) -> FileTree? {
     guard let container = self.container(id),
       let mount = container.mounts.first(where: { $0.kind == .volume && $0.target == Engine.dataRoot }),

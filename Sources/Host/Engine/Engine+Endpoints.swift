@@ -4,32 +4,32 @@ import Workloads
 // How containers join and leave networks.
 
 extension Engine {
-  /// Whether what is asked of an endpoint can be had on its network at all.
+  /// Throws if the endpoint settings are invalid for the network.
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func check(
     _ settings: EndpointSettings?, on record: NetworkRecord, atCreate: Bool
   ) throws(EngineError) {
     guard let settings else { return }
-    var faults: [String] = []
+    var problems: [String] = []
     let isDefault = record.isPredefined
     if isDefault && !settings.aliases.isEmpty {
-      faults.append("network-scoped alias is supported only for containers in user defined networks")
+      problems.append("network-scoped alias is supported only for containers in user defined networks")
     }
     if let address = settings.address {
-      if isDefault { faults.append("user specified IP address is supported on user defined networks only") }
-      // A network of the swarm has come with its subnet.
+      if isDefault { problems.append("user specified IP address is supported on user defined networks only") }
+      // A swarm network always has a subnet.
       if !record.hasOwnSubnet && !record.isSwarm {
-        faults.append(
+        problems.append(
           "user specified IP address is supported only when connecting to networks with user configured subnets")
       } else if !(record.subnet?.contains(address) ?? false) {
-        faults.append("no configured subnet or ip-range contain the IP address \(address)")
+        problems.append("no configured subnet or ip-range contain the IP address \(address)")
       }
     }
     if let address = NetworkAddress(settings.address6), record.block6?.subnet.contains(address) == false {
-      faults.append("no configured subnet or ip-range contain the IP address \(settings.address6)")
+      problems.append("no configured subnet or ip-range contain the IP address \(settings.address6)")
     }
-    if !faults.isEmpty { throw .network(.badEndpoint(faults, network: atCreate ? record.name : nil)) }
+    if !problems.isEmpty { throw .network(.badEndpoint(problems, network: atCreate ? record.name : nil)) }
     if let mac = settings.macAddress, !isMACAddress(mac) { throw .network(.badMACAddress(mac)) }
   }
 
@@ -38,13 +38,13 @@ extension Engine {
     return parts.count == 6 && parts.allSatisfy { $0.count == 2 && UInt8($0, radix: 16) != nil }
   }
 
-  /// A container that is to start gets its addresses and its ports; if one is not to be had, none.
+  /// Allocates a starting container's addresses and ports. If any allocation fails, all are released.
   mutating func joinNetworks(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     do throws(EngineError) {
       let endpoints = disk.containers[existing: number].endpoints
-      // A task's networks are not looked at before this.
+      // A task's networks were not validated when its container was created.
       if endpoints.count > 1, endpoints.contains(where: { disk.networks[$0.network]?.driver == "host" }) {
         throw .network(.connectToHost)
       }
@@ -64,7 +64,7 @@ extension Engine {
     }
   }
 
-  /// A container that has ended gives its addresses and ports back.
+  /// Releases an exited container's addresses and ports, and emits `disconnect` events.
   mutating func leaveNetworks(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     let container = disk.containers[existing: number]
     takeDown(number)
@@ -75,7 +75,7 @@ extension Engine {
     }
   }
 
-  /// Refuses to start a container in the network of one that is not there, does not run or is itself.
+  /// Throws if the container's `container:NAME` network mode names a missing container, a stopped one, or itself.
   func checkSharedNamespace(_ number: ContainerNumber) throws(EngineError) {
     let mode = disk.containers[existing: number].host.value.effectiveNetworkMode
     guard mode.hasPrefix("container:") else { return }
@@ -107,7 +107,7 @@ extension Engine {
 
   private mutating func takeAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError) -> IPv4Address? {
     if ["host", "null"].contains(record.driver) { return nil }
-    // The swarm hands out its own addresses; here they are only worn.
+    // The swarm allocates these addresses; the engine only applies them.
     if record.hasSwarmAddresses { return asked }
     if let asked {
       if !disk.networks[existing: record.id].take(asked) { throw .network(.addressInUse) }
@@ -119,20 +119,21 @@ extension Engine {
     return free
   }
 
-  /// The lowest free place in a network's IPv6 block; 0 where it has none, or a free address was asked for.
+  /// Returns the lowest free offset in a network's IPv6 subnet; 0 if there is no subnet or a free address was
+  /// requested.
   private func freePlace6(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
     guard let (subnet, gateway) = record.block6 else { return 0 }
     let taken = [gateway.ipv6Text] + members(of: record.id).compactMap(\.address6)
     func isFree(_ address: NetworkAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
     if let address = NetworkAddress(asked) {
       if isFree(address) { return 0 }
-    } else if let place = (1...taken.count + 1).first(where: { isFree(subnet.address(at: $0)) }) {
-      return UInt16(clamping: place)
+    } else if let offset = (1...taken.count + 1).first(where: { isFree(subnet.address(at: $0)) }) {
+      return UInt16(clamping: offset)
     }
     throw .network(.addressInUse)
   }
 
-  /// A container on overlays alone gets a foothold on `docker_gwbridge`.
+  /// Connects a container that is only on overlay networks to `docker_gwbridge`.
   private mutating func joinGatewayBridge(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -153,7 +154,7 @@ extension Engine {
     }
   }
 
-  /// The foothold on `docker_gwbridge` goes with the container's last overlay.
+  /// Disconnects a container from `docker_gwbridge` once it has left its last overlay network.
   private mutating func leaveGatewayBridge(_ number: ContainerNumber) {
     let container = disk.containers[existing: number]
     guard let gateway = container.gatewayEndpoint, gateway.isUp,
@@ -177,9 +178,9 @@ extension Engine {
     disk.containers.update(number) { $0.leaveNetworks() }
   }
 
-  // MARK: By hand
+  // MARK: docker network connect and disconnect
 
-  /// Puts a container on one more network; one that is stopped joins when it starts.
+  /// Connects a container to a network. A stopped container joins when it next starts.
   public mutating func connect(
     _ key: ContainerKey, to networkText: String, settings: EndpointSettings? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
@@ -188,14 +189,14 @@ extension Engine {
     let container = disk.containers[existing: number]
     let record: NetworkRecord
     do { record = try network(networkText) } catch {
-      // On a container that is stopped, a wrong name is only found out at its start.
+      // For a stopped container, an unknown network is reported only when the container starts.
       if memory.running.contains(number) { throw isInSwarm ? .network(.couldNotAttach(networkText)) : error }
       var endpoint = Endpoint(EngineNetworkID(), settings: settings.map { Shared($0) })
       endpoint.wanted = networkText
-      let place = container.endpoints.firstIndex { $0.wanted == networkText } ?? container.endpoints.count
+      let index = container.endpoints.firstIndex { $0.wanted == networkText } ?? container.endpoints.count
       disk.containers.update(number) { container in
-        if place < container.endpoints.count { container.endpoints.remove(at: place) }
-        container.endpoints.insert(endpoint, at: place)
+        if index < container.endpoints.count { container.endpoints.remove(at: index) }
+        container.endpoints.insert(endpoint, at: index)
       }
       return
     }
@@ -205,13 +206,13 @@ extension Engine {
     if mode == "host" || mode.hasPrefix("container:") { throw .network(.sharedNamespace) }
     if record.driver == "null" || mode == "none" { throw .network(.severalWithNone) }
     try check(settings, on: record, atCreate: false)
-    if let place = container.endpoints.firstIndex(where: { $0.network == record.id }) {
+    if let index = container.endpoints.firstIndex(where: { $0.network == record.id }) {
       if memory.running.contains(number) {
         throw .network(.endpointExists(container: container.name, network: record.name))
       }
-      // One that is stopped keeps the settings that it has, but on a network of the swarm, which may have come since.
+      // A stopped container keeps its settings, except on a swarm network, which may have appeared on this node since.
       if record.isSwarm {
-        disk.containers.update(number) { $0.endpoints[place].settings = settings.map { Shared($0) } }
+        disk.containers.update(number) { $0.endpoints[index].settings = settings.map { Shared($0) } }
       }
       return
     }
@@ -230,7 +231,7 @@ extension Engine {
     post(networkEvent("connect", record, container: container.id, at: now), into: &out)
   }
 
-  /// Takes a container off a network.
+  /// Disconnects a container from a network.
   public mutating func disconnect(
     _ key: ContainerKey, from networkText: String, isForced: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
@@ -239,7 +240,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     let record: NetworkRecord
     do { record = try network(networkText) } catch {
-      // One that is stopped, or by force, is only struck off a network by its name.
+      // If the container is stopped or the call is forced, just remove the endpoint with this network name.
       if memory.running.contains(number) && !isForced { throw error }
       guard let index = container.endpoints.firstIndex(where: { $0.wanted == networkText }) else {
         throw .network(.notConnected(container.id, network: networkText, isRunning: false))
@@ -265,7 +266,7 @@ extension Engine {
     if endpoint.isUp { post(networkEvent("disconnect", record, container: container.id, at: now), into: &out) }
   }
 
-  /// The swarm has given a container that is to start an address on one of its networks, which is here by now.
+  /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
   public mutating func giveAddress(
     _ address: IPv4Address, to key: ContainerKey, on id: EngineNetworkID
   ) throws(EngineError) {

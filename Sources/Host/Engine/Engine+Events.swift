@@ -1,13 +1,13 @@
 import SimBase
 
 extension Engine {
-  /// The number that the next event will have. Events never change their number; the last 256 and some are kept.
+  /// The sequence number of the next event. Numbers are stable, and at least the last 256 events are retained.
   public var eventEnd: Int { memory.events.endNumber }
 
-  /// The events from the one with this number on, as far as they are kept.
+  /// Returns the retained events starting at sequence number `number`.
   public func events(from number: Int) -> [EngineEvent] { memory.events.elements(from: number) }
 
-  /// The number of the first kept event that did not happen before `instant`.
+  /// Returns the sequence number of the first retained event at or after `instant`.
   public func firstEvent(since instant: Instant) -> Int {
     for number in memory.events.dropped..<memory.events.endNumber {
       if let event = memory.events[number: number], event.instant >= instant { return number }
@@ -15,14 +15,14 @@ extension Engine {
     return memory.events.endNumber
   }
 
-  /// Adds an event that another part of the node has to tell: the swarm's.
+  /// Appends an event to the engine's event log. The swarm components of the node use this too.
   public mutating func post(_ event: EngineEvent, into out: inout Outbox<EngineNotice>) {
     memory.events.append(event)
     memory.events.trim(to: 256)
     if memory.eventFollowers > 0 { out.post(.eventsAdded) }
   }
 
-  /// Tells of something that was asked of a container and that leaves no other trace: `top`, `export`.
+  /// Emits a container event for an operation that changes no state, such as `top` or `export`.
   ///
   /// Source: measured, a real 28.5.2 engine.
   public mutating func tell(
@@ -34,8 +34,8 @@ extension Engine {
     post(EngineEvent(action, container: container, attributes: attributes, at: now), into: &out)
   }
 
-  /// Somebody follows events from now on: `.eventsAdded` tells of new ones.
+  /// Registers an event subscriber, so that `.eventsAdded` is posted for new events.
   public mutating func followEvents() { memory.eventFollowers += 1 }
-  /// Somebody no longer does.
+  /// Unregisters an event subscriber.
   public mutating func unfollowEvents() { memory.eventFollowers = max(0, memory.eventFollowers - 1) }
 }

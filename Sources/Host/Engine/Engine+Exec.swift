@@ -1,65 +1,56 @@
 import SimBase
 import Workloads
 
-/// What a command in a running container is to be.
+/// The parameters of a `docker exec`.
 public struct ExecSpec: Sendable, Hashable {
   /// The program and its arguments.
   public var command: [String]
-  /// Who runs it; empty for the container's user.
+  /// The user to run as; empty for the container's user.
   public var user = ""
-  /// Whether it is all-powerful.
   public var isPrivileged = false
-  /// Whether it has a terminal.
+  /// Whether the exec has a terminal.
   public var tty = false
-  /// Whether it is sent input.
   public var attachStdin = false
-  /// Whether its output is wanted.
   public var attachStdout = true
-  /// Whether its errors are wanted.
   public var attachStderr = true
-  /// The keys that detach from it.
+  /// The key sequence that detaches the client.
   public var detachKeys = ""
-  /// `NAME=value` beyond the container's.
+  /// Environment variables (`NAME=value`) added to the container's.
   public var env: [String] = []
-  /// Where it runs; empty for the container's directory.
+  /// The working directory; empty for the container's.
   public var workingDirectory = ""
 
-  /// A command.
   public init(_ command: [String]) { self.command = command }
 }
 
-/// A command in a running container.
+/// An exec instance: a command run in a running container by `docker exec`.
 public struct Exec: Sendable {
-  /// Its ID.
   public let id: ExecID
-  /// The container that it is in.
   public let container: ContainerID
-  /// What it is.
   public let spec: ExecSpec
-  /// The number of its process on the machine; 0 before it runs.
+  /// The host PID; 0 before the process starts.
   public internal(set) var pid = 0
-  /// When its process began.
   public internal(set) var startedAt: Instant?
-  /// Whether it has been started and has not ended.
+  /// Whether the exec has been started and has not exited.
   public internal(set) var isRunning = false
-  /// How it ended; nil before.
+  /// The exit code; nil until the process exits.
   public internal(set) var exitCode: Int32?
-  /// Whether nobody wants its output.
+  /// Whether the exec was started detached, so that no client reads its output.
   public internal(set) var isDetached = false
   let host: ContainerNumber
-  /// When it begins.
+  /// When the process starts, while the start is pending.
   var beginsAt: Instant?
   var process: Process?
   var earlyInput = EarlyInput()
   var terminal = Terminal()
-  /// When it may be forgotten.
+  /// When the finished exec's record is deleted.
   var forgottenAt: Instant?
 
   var nextDeadline: Instant? { forgottenAt ?? beginsAt ?? process?.nextDeadline }
 }
 
 extension Engine {
-  /// Prepares a command in a running container.
+  /// Creates an exec instance in a running container.
   ///
   /// Source: moby/moby `daemon/exec.go`.
   public mutating func createExec(
@@ -78,7 +69,7 @@ extension Engine {
     return exec.id
   }
 
-  /// Starts a prepared command. `.execStarted`, `.execOutput` and `.execEnded` follow.
+  /// Starts an exec instance. `.execStarted`, `.execOutput` and `.execEnded` are posted later.
   public mutating func startExec(
     _ text: String, detach: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -99,20 +90,20 @@ extension Engine {
     memory.deadlines.set(.exec(number), to: beginsAt)
   }
 
-  /// A command as its events show it: the program, a blank, its arguments, so a bare program has a blank after it.
+  /// Formats a command as Docker's exec events do. A command without arguments has a trailing space.
   static func commandLine(_ words: [String]) -> String {
     (words.first ?? "") + " " + words.dropFirst().joined(separator: " ")
   }
 
-  /// A command in a container, as its inspect shows it.
+  /// Returns the exec instance with this ID.
   public func exec(_ text: String) throws(EngineError) -> Exec { memory.execs[existing: try execNumber(text)] }
 
-  /// A terminal has another size. Nothing here draws by it.
+  /// Accepts a terminal resize for a running exec. The size is ignored.
   public func resizeExec(_ text: String) throws(EngineError) {
     if !(try exec(text).isRunning) { throw .resizeOfStopped }
   }
 
-  /// The commands that run in a container, in the order of their start.
+  /// Returns the IDs of a container's running execs, oldest first.
   public func execs(in id: ContainerID) -> [ExecID] {
     memory.execs.values.filter { $0.container == id && $0.isRunning }.map(\.id)
   }
@@ -152,7 +143,7 @@ extension Engine {
     rescheduleExec(number)
   }
 
-  /// Sends a command what a person typed or a pipe brought.
+  /// Writes bytes to an exec's stdin.
   public mutating func sendInput(
     toExec text: String, _ bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -178,7 +169,7 @@ extension Engine {
     rescheduleExec(number)
   }
 
-  /// A command's input has ended.
+  /// Closes an exec's stdin.
   public mutating func closeInput(
     ofExec text: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -214,7 +205,7 @@ extension Engine {
       exec.exitCode = code
       exec.process = nil
       exec.beginsAt = nil
-      // Docker sweeps every five minutes; what it sweeps has been dead for one round.
+      // Docker removes a finished exec after one round of its five-minute cleanup.
       exec.forgottenAt = now + .minutes(5)
     }
     rescheduleExec(number)
@@ -226,7 +217,7 @@ extension Engine {
     out.post(.execEnded(exec.id, exitCode: code))
   }
 
-  /// A container's commands die with it.
+  /// Kills the execs of a container that has exited.
   mutating func endExecs(of host: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     for (number, exec) in memory.execs where exec.host == host && exec.isRunning {
       endExec(number, code: 137, at: now, into: &out)

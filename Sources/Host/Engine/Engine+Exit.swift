@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// A container's process has ended: its networks are left, its policy is asked, everyone is told.
+  /// Handles the exit of a container's main process: leaves networks, applies the restart policy and emits events.
   ///
   /// Source: moby/moby `daemon/monitor.go` (`handleContainerExit`); the order of the events: a real 28.5.2 engine.
   mutating func finish(
@@ -43,7 +43,7 @@ extension Engine {
     settle(number, after: run, at: now, into: &out)
   }
 
-  /// What was asked to follow the end: removal, or a start.
+  /// Performs the removal or restart that was waiting for the container to exit.
   private mutating func settle(
     _ number: ContainerNumber, after run: RunningContainer, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -74,7 +74,7 @@ extension Engine {
     return container.host.value.restartPolicy.wantsRestart(after: code, restarts: container.state.restartCount)
   }
 
-  /// The policy's wait is over.
+  /// Restarts a container after its restart policy's delay.
   mutating func startAgain(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     do { try begin(number, at: now, into: &out) } catch {
       memory.restarts[number] = nil
@@ -84,7 +84,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// A container goes from the disk, and its anonymous volumes if asked.
+  /// Deletes a container from the disk, with its anonymous volumes if `withVolumes` is set.
   mutating func erase(
     _ number: ContainerNumber, withVolumes: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -99,7 +99,7 @@ extension Engine {
     forgetFileUse()
     if withVolumes {
       for mount in container.mounts where mount.kind == .volume && disk.volumes[mount.source]?.isAnonymous ?? false {
-        // Who names a volume made it before, and keeps it. Source: moby/moby `daemon/mounts.go` (`removeMountPoints`).
+        // A volume mounted by name is kept. Source: moby/moby `daemon/mounts.go` (`removeMountPoints`).
         if container.host.value.names(volume: mount.source) { continue }
         try? removeVolume(mount.source, at: now, into: &out)
       }
@@ -110,7 +110,7 @@ extension Engine {
 }
 
 extension RestartPolicy {
-  /// Whether the policy starts a container again that nobody stopped.
+  /// Returns whether the policy restarts a container that exited on its own.
   func wantsRestart(after code: Int32, restarts: Int) -> Bool {
     switch name {
     case .no: false

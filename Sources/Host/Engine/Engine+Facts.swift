@@ -2,19 +2,15 @@ import Shell
 import SimBase
 import Workloads
 
-/// How many containers are in which state, as `docker info` counts them.
+/// The number of containers in each state, as in `docker info`.
 public struct ContainerCounts: Sendable, Hashable {
-  /// All.
   public var all = 0
-  /// Those whose process runs.
   public var running = 0
-  /// Those whose process is frozen.
   public var paused = 0
-  /// The others.
   public var stopped = 0
 }
 
-/// What a container uses at one moment, as `docker stats` shows it. The figures are made up, but grow as real ones do.
+/// A container's resource usage, as in `docker stats`. The figures are synthetic but grow as real ones do.
 public struct ContainerStats: Sendable, Hashable {
   /// Processor time since the start, in nanoseconds.
   public var cpuNanoseconds: UInt64
@@ -22,33 +18,29 @@ public struct ContainerStats: Sendable, Hashable {
   public var systemNanoseconds: UInt64
   /// Memory in use, in bytes.
   public var memory: UInt64
-  /// The most memory ever in use, in bytes.
+  /// Peak memory usage, in bytes.
   public var memoryPeak: UInt64
-  /// What it may use: its limit, or the machine's memory.
+  /// The container's memory limit, or else the machine's memory, in bytes.
   public var memoryLimit: UInt64
-  /// How many processes it has.
+  /// The number of processes in the container.
   public var processes: Int
-  /// Bytes and packets on each interface, in the order of joining.
+  /// The traffic counters of each interface, in the order in which the networks were joined.
   public var interfaces: [Interface]
 
   /// Traffic on an interface.
   public struct Interface: Sendable, Hashable {
-    /// Its name: `eth0`.
+    /// The interface name, such as `eth0`.
     public var name: String
-    /// Bytes that came in.
     public var receivedBytes: UInt64
-    /// Packets that came in.
     public var receivedPackets: UInt64
-    /// Bytes that went out.
     public var sentBytes: UInt64
-    /// Packets that went out.
     public var sentPackets: UInt64
   }
 }
 
-/// What is on an engine's disk, as `docker system df` counts it.
+/// An engine's disk usage, as in `docker system df`.
 public struct DiskUsage: Sendable {
-  /// The bytes of all layers, each once.
+  /// The total size of all distinct layers, in bytes.
   public var layers: UInt64 = 0
   /// Each image with the bytes that it shares with others.
   public var images: [(image: Image, shared: UInt64, containers: Int)] = []
@@ -60,20 +52,18 @@ public struct DiskUsage: Sendable {
 
 /// One line of an image's history, newest first.
 public struct ImageHistoryEntry: Sendable, Hashable {
-  /// When.
   public var created: Instant
-  /// By which command.
+  /// The Dockerfile instruction or command that created the layer.
   public var createdBy: String
-  /// What its author says of it.
   public var comment: String
-  /// How many bytes it added.
+  /// The layer's size in bytes.
   public var size: UInt64
-  /// The image that the step made, where that is here.
+  /// The image that the step produced, if it is present on this engine.
   public var image: ImageID?
 }
 
 extension Engine {
-  /// How many containers are in which state.
+  /// The number of containers in each state.
   public var counts: ContainerCounts {
     var counts = ContainerCounts()
     for (_, container) in disk.containers {
@@ -87,7 +77,7 @@ extension Engine {
     return counts
   }
 
-  /// What a container uses now; zeros if it does not run.
+  /// Returns a container's current resource usage; zeros if it is not running.
   public func stats(of key: ContainerKey, at now: Instant) throws(EngineError) -> ContainerStats {
     let number = try find(key)
     let container = disk.containers[existing: number]
@@ -105,7 +95,7 @@ extension Engine {
     // A sleeping shell takes a third of a megabyte, a server a few.
     let isServer = memory.running[number]?.process?.isServing ?? false
     let base = isServer ? 3_000_000 + weight % 9_000_000 : 340_000
-    // What a shell's own processes hold shows when there is something to see.
+    // Memory held by shell processes is counted in whole mebibytes.
     let held = UInt64(memory.running[number]?.process?.heldMemory ?? 0) & ~0xF_FFFF
     stats.memory = min(limit, base + held + seconds % 60 * 4_096)
     stats.memoryPeak = min(limit, base + 4_800_000)
@@ -118,7 +108,7 @@ extension Engine {
     return stats
   }
 
-  /// What is on the disk.
+  /// The disk space used by images, containers and volumes.
   public var diskUsage: DiskUsage {
     var usage = DiskUsage()
     var users: Table<String, Int> = [:]
@@ -141,7 +131,7 @@ extension Engine {
     return usage
   }
 
-  /// The bytes of a container's own files: those that its image has not.
+  /// Returns the total size in bytes of the container's files that differ from its image.
   public func ownSize(of container: Container) -> UInt64 {
     guard let own = container.files, let image = disk.images[container.image] else { return 0 }
     let fresh = freshFiles(of: image)
@@ -153,7 +143,7 @@ extension Engine {
     return size
   }
 
-  /// How an image came to be, newest first.
+  /// Returns an image's history, newest first, as in `docker history`.
   public func history(of text: String) throws(EngineError) -> [ImageHistoryEntry] {
     let image = try image(text)
     var entries: [ImageHistoryEntry] = []
@@ -164,7 +154,7 @@ extension Engine {
         ImageHistoryEntry(created: step.created, createdBy: step.createdBy, comment: step.comment, size: size))
     }
     entries.reverse()
-    // The images that it was made of here have their IDs in its history.
+    // Parent images that were built locally appear in the history with their IDs.
     var step = 0
     var ancestor: Image? = image
     while let made = ancestor, entries.indices.contains(step) {
@@ -175,14 +165,14 @@ extension Engine {
     return entries
   }
 
-  /// Changes what a container gets from its machine: limits, restart policy.
+  /// Updates a container's host config, such as its limits or restart policy.
   public mutating func update(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>, _ change: (inout HostConfig) -> Void
   ) throws(EngineError) {
     let number = try find(key)
     var host = disk.containers[existing: number].host.value
     change(&host)
-    if let fault = host.fault(cpus: config.cpus) { throw .invalidConfig(fault) }
+    if let error = host.fault(cpus: config.cpus) { throw .invalidConfig(error) }
     disk.containers[existing: number].host = Shared(host)
     if host.restartPolicy.name == .no { memory.restarts[number] = nil }
     post(EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)

@@ -1,48 +1,48 @@
 import SimBase
 import Workloads
 
-/// The faults of a machine that its engine and containers notice.
+/// The injected machine faults that are visible to an engine and its containers.
 public struct MachineCondition: Sendable, Equatable {
   public var isDiskFull: Bool = false
-  /// How far its clock is ahead.
+  /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
 
   public init() {}
 }
 
-/// What can be done to the program in a container.
+/// A fault that can be injected into a container's main process.
 public enum ContainerFault: String, Sendable, CaseIterable {
   case kill = "kill-task"
   case outOfMemory = "oom"
-  /// It answers nothing and ignores every signal but SIGKILL. Other programs in its container go on.
+  /// The main process stops responding and ignores every signal but SIGKILL. Other processes keep running.
   case hang
-  /// Its health checks fail, while it goes on serving.
+  /// The container's health checks fail, but it keeps serving.
   case unhealthy
 
-  /// Whether it lasts until it is healed, or the container ends.
+  /// Whether the fault persists until it is healed or the container exits.
   public var lasts: Bool { self == .hang || self == .unhealthy }
 }
 
 public enum TaskReadiness: Sendable {
-  /// It has yet to pass its first health check.
+  /// The task has not passed its first health check yet.
   case awaitingHealth
-  /// The swarm sends it traffic, but its server is still starting.
+  /// The swarm routes traffic to the task, but its server is still starting.
   case notListening
   case serving
 }
 
 extension Engine {
-  /// Whether the main program of a container runs.
+  /// Returns whether a container's main process is running.
   public func isAlive(_ id: ContainerID) -> Bool {
     if case .running? = disk.numbers[id].flatMap({ memory.running[$0]?.phase }) { true } else { false }
   }
 
-  /// Whether the main program of a container has finished starting, and answers.
+  /// Returns whether a container's main process has finished starting and is responsive.
   func isAnswering(_ number: ContainerNumber) -> Bool {
     memory.running[number].map { $0.hungAt == nil && $0.process?.isServing ?? false } ?? false
   }
 
-  /// Visits the containers of tasks that run, and tells of each whether it does its work.
+  /// Calls `visit` with the service name and readiness of each running task that is not paused, hung or unhealthy.
   public func forEachRunningTask(_ visit: (_ service: String, TaskReadiness) -> Void) {
     if memory.running.isEmpty { return }
     for number in memory.running.keys {
@@ -87,14 +87,14 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Sets the condition of the node that a container stands for.
+  /// Sets the machine condition of the lab node that this container represents.
   public mutating func setCondition(_ condition: MachineCondition, ofNode id: ContainerID) {
     memory.nodeConditions[id] = condition == MachineCondition() ? nil : condition
   }
 
   func condition(in container: ContainerID) -> MachineCondition { memory.nodeConditions[container] ?? condition }
 
-  /// Throws what a system call says on a full disk.
+  /// Throws "no space left on device" for the system call `call` if the disk is full.
   func checkDiskSpace(for call: @autoclosure () -> String) throws(EngineError) {
     if condition.isDiskFull { throw .system("\(call()): no space left on device") }
   }

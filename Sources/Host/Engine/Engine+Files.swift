@@ -3,20 +3,18 @@ import Shell
 import SimBase
 import Workloads
 
-/// A file that is handed to a container from outside, a secret or a config: it is in memory only.
+/// A secret or config file mounted into a container. It is held in memory only.
 public struct HandedFile: Sendable, Hashable {
-  /// Where the container sees it.
+  /// The file's path inside the container.
   public var path: String
-  /// What it holds.
   public var bytes: [UInt8]
-  /// Its permission bits.
+  /// The file's permission bits.
   public var mode: UInt16
-  /// The number of the user who owns it.
+  /// The owner's user ID.
   public var user: UInt32
-  /// The number of the group that owns it.
+  /// The owner's group ID.
   public var group: UInt32
 
-  /// A file.
   public init(
     _ path: String, _ bytes: [UInt8], mode: UInt16 = 0o444, user: UInt32 = 0, group: UInt32 = 0
   ) {
@@ -28,49 +26,43 @@ public struct HandedFile: Sendable, Hashable {
   }
 }
 
-/// A path that differs from the image's.
+/// A path that differs between a container and its image, as in `docker diff`.
 public struct FileChange: Sendable, Hashable {
-  /// How it differs; the raw value is Docker's.
+  /// The kind of change. The raw values are those of Docker's API.
   public enum Kind: Int, Sendable, Hashable {
-    /// It has other content.
     case changed = 0
-    /// The image has no such path.
     case added = 1
-    /// The image had it.
     case deleted = 2
   }
 
-  /// The path.
   public var path: String
-  /// How it differs.
   public var kind: Kind
 
-  /// A change.
   public init(path: String, kind: Kind) {
     self.path = path
     self.kind = kind
   }
 }
 
-/// What containers have on their disks: the image's files, their own changes, what is mounted, and what the engine
-/// writes.
+/// Container file systems: the image's files, the container's changes, its mounts and the files that the engine
+/// generates.
 ///
-/// A container has a tree of its own only after a shell or a user has looked at it: the many that never are cost
-/// nothing. Mounts are copied in before a process runs and back out after it, so two containers on one volume see each
+/// A container gets its own file tree only when a shell or a user first accesses it, so idle containers cost nothing.
+/// Mounts are copied in before a process runs and copied out afterwards, so two containers that share a volume see each
 /// other's writes whenever either of them runs.
 extension Engine {
-  /// The machine's own files, which bind mounts show.
+  /// The host's file system, which is the source of bind mounts.
   public var machineFiles: FileTree {
     get { disk.machineFiles }
     set { (disk.machineFiles, memory.fileUse) = (newValue, nil) }
   }
 
-  /// Hands a container files from outside. To be called before it starts.
+  /// Mounts secret and config files into a container. Call this before the container starts.
   public mutating func hand(_ files: [HandedFile], to id: ContainerID) {
     if let number = disk.numbers[id], !files.isEmpty { memory.handedFiles[number] = files }
   }
 
-  /// A container's files, mounts included.
+  /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerKey, at now: Instant) throws(EngineError) -> FileTree {
     let number = try find(key)
     let files = takeFiles(number, at: now)
@@ -78,7 +70,7 @@ extension Engine {
     return files
   }
 
-  /// Changes a container's files from outside, as `docker cp` does.
+  /// Modifies a container's file system from outside, as `docker cp` does.
   public mutating func changeFiles<Result>(
     of key: ContainerKey, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
@@ -88,7 +80,7 @@ extension Engine {
     return try body(&files)
   }
 
-  /// How a container's own files differ from its image's, by path.
+  /// Returns the differences between a container's files and its image, sorted by path.
   public mutating func changes(of key: ContainerKey, at now: Instant) throws(EngineError) -> [FileChange] {
     let number = try find(key)
     let image = freshFiles(of: number)
@@ -99,7 +91,7 @@ extension Engine {
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
-  /// Directories that the engine made for what is mounted there, once the container has been started.
+  /// Returns the directories that the engine created as mount points; none before the container's first start.
   private func mountPoints(of container: Container, in image: FileTree) -> [String] {
     if container.state.startedAt == nil { return [] }
     var made: [String] = []
@@ -113,13 +105,13 @@ extension Engine {
     return made
   }
 
-  /// A container's own tree, which for a machine is its node's; nil while nobody has looked at it.
+  /// Returns a container's own file tree (for a node container, the node's); nil if it has never been accessed.
   func ownFiles(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
     return memory.nodeViews[container.id]?.files ?? container.files
   }
 
-  /// What a file of a container says, mounts and files from outside included; nil where there is none.
+  /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normal(path)
     if let file = memory.handedFiles[number]?.first(where: { FileTree.normal($0.path) == path }) { return file.bytes }
@@ -127,13 +119,13 @@ extension Engine {
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
       if path == mount.target, let file = source.bytes(FileTree.lone) { return file }
-      // A new volume shows what the image has there.
+      // An empty volume shows the image's files at its mount point.
       if source != FileTree() || mount.kind != .volume { return source.bytes("/" + path.dropFirst(mount.target.count)) }
     }
     return (ownFiles(of: number) ?? memory.freshFiles[container.image])?.bytes(path)
   }
 
-  /// The names in a folder of a container, mounts and files from outside included; nil where there is none.
+  /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
   func names(in path: String, of number: ContainerNumber) -> [String]? {
     let path = FileTree.normal(path)
     let container = disk.containers[existing: number]
@@ -160,7 +152,7 @@ extension Engine {
     return fresh
   }
 
-  /// The files that a fresh container of an image has.
+  /// Returns the initial file system of a container created from `image`.
   public func freshFiles(of image: Image) -> FileTree {
     if let known = memory.freshFiles[image.id] { return known }
     guard image.layers.allSatisfy({ $0.content != nil }) else {
@@ -169,9 +161,9 @@ extension Engine {
     return FileTree(image.layers)
   }
 
-  // MARK: Around a process's step
+  // MARK: Checking files out and in around a process step
 
-  /// Takes a container's files out, made up to date with mounts and networks.
+  /// Checks out a container's file tree with its mounts and generated files refreshed. Return it with `checkInFiles`.
   mutating func takeFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
     let nodeView = takeNodeView(of: number)
     var files = nodeView ?? disk.containers[existing: number].files.take() ?? freshFiles(of: number)
@@ -180,7 +172,7 @@ extension Engine {
     for (index, mount) in mounts.enumerated() {
       fillNewVolume(mount, from: files, at: now)
       let source = sourceTree(of: mount)
-      // Nobody else writes into its memory.
+      // A tmpfs mount has no other writers, so it never needs refreshing.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
       var merged = source
       if nodeView != nil, index < seen.count, !mount.isReadOnly {
@@ -201,7 +193,7 @@ extension Engine {
     }
     files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normal($0.target) }
     if disk.containers[existing: number].host.value.isReadOnly {
-      // What is mounted over the image stays as it is. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
+      // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
       let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normal($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
@@ -210,7 +202,7 @@ extension Engine {
     return files
   }
 
-  /// Puts a container's files back, and what has changed under mounts where it belongs.
+  /// Stores a checked-out file tree again, and copies changes under mounts back to their volumes or host paths.
   mutating func putFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
     var files = taken
     let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
@@ -243,19 +235,19 @@ extension Engine {
     var use = disk.machineFiles.size() + disk.volumes.reduce(0) { $0 + $1.value.files.size() }
     for (number, container) in disk.containers {
       guard let own = container.files else { continue }
-      // What it has from its image is the image's, and what is mounted was counted where it comes from.
+      // Exclude the image's files, and mounts, which were counted at their source.
       use += max(0, own.size(where: container.owns) - freshFiles(of: number).size())
     }
     memory.fileUse = use
     return use
   }
 
-  /// Something has gone from the disk. It is counted again only where that matters.
+  /// Invalidates the cached disk usage after a deletion, but only if the disk is more than half full.
   mutating func forgetFileUse() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }
 
-  /// What a mount shows; of memory, what it shows at first.
+  /// Returns the files that a mount exposes; for a tmpfs, its initial contents.
   private func sourceTree(of mount: Mount) -> FileTree {
     switch mount.kind {
     case .bind: return disk.machineTree(at: mount.source, hostname: hostname)
@@ -266,13 +258,13 @@ extension Engine {
     }
   }
 
-  /// All files of the volume or the image that a mount shows a part of.
+  /// Returns all files of the volume or image behind a mount, ignoring its subpath.
   func wholeTree(of mount: Mount) -> FileTree {
     mount.kind == .image
       ? (try? image(mount.source)).map { freshFiles(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
 
-  /// A new volume takes over what the image has where it is mounted.
+  /// Populates an empty volume with the image's files at its mount point.
   private mutating func fillNewVolume(_ mount: Mount, from files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNotFilled, mount.details.subpath.isEmpty,
       wholeTree(of: mount) == FileTree()
@@ -283,13 +275,13 @@ extension Engine {
 }
 
 extension FileTree {
-  /// The bytes of a file; nil where there is none.
+  /// Returns the contents of a regular file, or nil if there is none at `path`.
   fileprivate func bytes(_ path: String) -> [UInt8]? {
     guard let entry = entry(path), case .file(let bytes) = entry.content else { return nil }
     return bytes
   }
 
-  /// How this tree differs from an older one, by path; `isOwn` says which paths count.
+  /// Returns the differences from an older tree, sorted by path, for the paths that `isOwn` accepts.
   func changes(since before: FileTree, where isOwn: (String) -> Bool = { _ in true }) -> [FileChange] {
     var changes = Table<String, FileChange.Kind>()
     for path in paths where isOwn(path) {
@@ -304,7 +296,7 @@ extension FileTree {
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
-  /// The directories above a change are copied for its sake.
+  /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
   fileprivate static func markDirectories(above changes: inout Table<String, FileChange.Kind>) {
     for path in changes.keys {
       var above = directory(of: path)
@@ -323,7 +315,7 @@ extension FileEntry {
 }
 
 extension Container {
-  /// The innermost mount that holds a path, with its target in normal form.
+  /// Returns the innermost mount that contains `path`, with its target normalized.
   fileprivate func mount(above path: String) -> Mount? {
     mounts.compactMap { given in
       var mount = given
@@ -332,7 +324,7 @@ extension Container {
     }.max { $0.target.count < $1.target.count }
   }
 
-  /// Whether a path is on the container's own disk: not mounted, and not written by the engine.
+  /// Returns whether a path belongs to the container's writable layer rather than to a mount or a generated file.
   func owns(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
     if KernelFiles.covers(path) || path.hasPrefix("/dev/shm/") { return false }

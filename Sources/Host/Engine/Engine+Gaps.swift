@@ -3,9 +3,9 @@ import SimBase
 import SimServers
 import Workloads
 
-/// Something that is in use, and that the lab accepts without its real effect.
+/// A feature in use that the lab accepts but does not simulate.
 public struct Gap: Sendable, Hashable {
-  /// A service, container, network, volume or node.
+  /// The service, container, network, volume or node that uses the feature.
   public let subject: String
   public let text: String
 
@@ -14,7 +14,7 @@ public struct Gap: Sendable, Hashable {
   public static let standIn: String = "a generic stand-in for its image answers every request"
 }
 
-/// What an engine has accepted and does not model. docs/SIMULATION.md lists the same.
+/// Reports the settings that an engine has accepted but does not simulate. docs/SIMULATION.md has the same list.
 extension Engine {
   public var gaps: [Gap] {
     var all = daemonGaps.map { Gap(hostname, $0) }
@@ -42,7 +42,7 @@ extension Engine {
 
   private var daemonGaps: [String] {
     let settings = config.daemon.settings
-    // Nothing that a lab shows depends on these.
+    // These options affect nothing that is observable in a lab.
     let harmless = ["exec-opt", "log-format", "log-level", "raw-logs", "storage-driver", "lab-cpus", "lab-memory"]
     let modelled = [
       "config-file", "debug", "init", "insecure-registry", "label", "log-driver", "log-opt", "node-generic-resource",
@@ -94,7 +94,7 @@ extension Container {
     return texts
   }
 
-  /// Of a container that is a node.
+  /// The settings of a node container that are not simulated.
   fileprivate var nodeGaps: [String] {
     var texts: [String] = []
     if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }

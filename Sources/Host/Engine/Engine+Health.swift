@@ -2,32 +2,32 @@ import SimBase
 import SimServers
 import Workloads
 
-/// A probe of a container's health that is under way.
+/// A health check run that is in progress.
 struct HealthProbe: Sendable {
   let began: Instant
   let execID: ExecID
   let command: [String]
-  /// When the command runs; before, containerd is busy with it.
+  /// When the command starts, after containerd's simulated exec delay.
   let runsAt: Instant
-  /// When patience with it ends, counted from then.
+  /// When the probe times out, measured from `runsAt`.
   let timeoutAt: Instant
   var process: Process?
   var output: [UInt8] = []
-  /// How much of it is shown. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
+  /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096
 
   var nextDeadline: Instant? { process == nil ? runsAt : earliest(process?.nextDeadline, timeoutAt) }
 }
 
-/// How probes follow each other.
+/// Scheduling and running container health checks.
 ///
-/// The first comes an interval after the start, each next one an interval after the end of the last. A success makes
-/// healthy at any time; a failure counts unless its probe began within the start period of a container that was never
-/// healthy.
+/// The first probe runs one interval after the container starts, and each later one an interval after the previous one
+/// ends. A success always makes the container healthy. A failure counts unless the probe began within the start period
+/// of a container that has never been healthy.
 ///
 /// Source: moby/moby `daemon/health.go`, checked by measurement.
 extension Engine {
-  /// Sets when the next probe begins, if the container has a check and runs.
+  /// Schedules the next health probe of a running container, if it has a health check.
   mutating func scheduleProbe(_ number: ContainerNumber, after now: Instant) {
     let container = disk.containers[existing: number]
     guard let check = container.config.value.healthCheck, check.command != nil else { return }
@@ -76,7 +76,8 @@ extension Engine {
       var setting = setting(for: disk.containers[existing: number], of: number, tty: false, at: now)
       var launch = try launch(probe.command, in: number, directory: setting.directory, at: now)
       if !config.behavesAsInFormat1, !isReal(number) {
-        // A server's own program, `traefik healthcheck`, is here to ask and not to serve.
+        // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
+        // serve.
         let verdict = Shared(Program(ending: .exit(checkCode(of: number))))
         if case .program(let program) = launch, setting.persona.value.serves(by: program) { launch = .program(verdict) }
         setting.persona = Shared(setting.persona.value.insteadOfServing(verdict))
@@ -96,7 +97,7 @@ extension Engine {
     _ number: ContainerNumber, code: Int32, note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let probe = memory.running[existing: number].probe else { return }
-    // The check may have met a 501 of the lab's, where the real proxy would have answered.
+    // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
     let isExcused = code > 0 && runningProxy(of: number)?.gaps.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
     let code = code == 0 || isExcused ? (memory.running[existing: number].failsProbes ? 1 : 0) : code

@@ -4,10 +4,10 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// All images by ID.
+  /// All images, sorted by ID.
   public var images: [Image] { disk.images.values }
 
-  /// The image with this name, ID or beginning of an ID.
+  /// Returns the image with this name, ID or ID prefix.
   ///
   /// Source: moby/moby `daemon/images/image.go` (`GetImage`).
   public func image(_ text: String) throws(EngineError) -> Image {
@@ -27,31 +27,31 @@ extension Engine {
     throw .noSuchImage(reference.withDefaultTag.familiar)
   }
 
-  /// The image that a reference names here; a digest counts before a tag.
+  /// Returns the local image for a reference. A digest takes precedence over a tag.
   func image(of reference: ImageReference) -> Image? {
     let key = Engine.key(of: reference)
     return disk.imageNames[key].flatMap { disk.images[$0] }
   }
 
-  /// The names of an image: with tags, and with digests.
+  /// Returns an image's repository tags and repository digests.
   public func names(of id: ImageID) -> (tags: [String], digests: [String]) {
     let names = disk.imageNames.filter { $0.value == id }.map(\.key)
     return (names.filter { !$0.contains("@") }, names.filter { $0.contains("@") })
   }
 
-  /// When an image was last given a name here; nil if it only came by digest.
+  /// Returns when an image was last tagged on this engine; nil if it was only pulled by digest.
   public func lastTagged(_ id: ImageID) -> Instant? { disk.tagged[id] }
 
-  /// How many containers are made from an image.
+  /// Returns the number of containers created from an image.
   public func containerCount(of id: ImageID) -> Int {
     disk.containers.values.count(where: { $0.image == id })
   }
 
-  /// What a registry would say about a reference: for digests without a pull.
+  /// Returns the image that a public registry has for a reference, without pulling it.
   public func resolve(_ reference: ImageReference) throws(EngineError) -> Image {
-    // A digest names one content, whichever name it came by.
+    // A digest identifies the content, so a local image with that digest is the answer.
     if reference.digest != nil, let here = image(of: reference) { return here }
-    // What was made here is in no registry before it is pushed, and nothing must take its place.
+    // A locally built image is in no registry until it is pushed, and a generated image must not replace it.
     if image(of: reference)?.isOwn ?? false, !config.library.value.has(reference) {
       throw .pullDenied(repository: reference.familiarName)
     }
@@ -68,7 +68,7 @@ extension Engine {
     }
   }
 
-  /// Gives an image one more name.
+  /// Adds a tag to an image.
   public mutating func tag(
     _ text: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -77,15 +77,15 @@ extension Engine {
     tell("tag", ofImage: image.id, name: reference.withDefaultTag.familiar, at: now, into: &out)
   }
 
-  /// One line of what an image's removal did.
+  /// One line of the output of `docker rmi`.
   public enum ImageRemoval: Sendable, Hashable {
-    /// A name is gone.
+    /// A tag or digest reference was removed.
     case untagged(String)
-    /// An image or a layer is gone: its digest with `sha256:`.
+    /// An image or layer was deleted. The value is its digest, including `sha256:`.
     case deleted(String)
   }
 
-  /// Takes a name from an image, and the image too if it was the last one and no container needs it.
+  /// Untags an image, and deletes it if that was its last reference and no container uses it.
   ///
   /// Source: moby/moby `daemon/images/image_delete.go`.
   public mutating func removeImage(
@@ -114,7 +114,7 @@ extension Engine {
     return removals
   }
 
-  /// Removes images without names, or with `all` those that no container uses.
+  /// Removes dangling images or, with `all`, every image that no container uses.
   public mutating func pruneImages(
     all: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> (removals: [ImageRemoval], reclaimed: UInt64) {
@@ -138,7 +138,7 @@ extension Engine {
     return reference.withDefaultTag.familiar
   }
 
-  /// Whether all names are of one repository, with one tag at most.
+  /// Returns whether all references belong to one repository and include at most one tag.
   private func isSingle(_ names: (tags: [String], digests: [String])) -> Bool {
     let repositories = Set(
       (names.tags + names.digests).compactMap { try? ImageReference($0) }.map(\.familiarName))
@@ -193,7 +193,7 @@ extension Engine {
       removals.append(.deleted("sha256:" + layer.digest))
     }
     if keepsParents { return removals }
-    // What was only a step on the way to it goes as well.
+    // Also delete an unused, untagged parent image.
     guard let parent = image.parent.flatMap({ disk.images[$0] }), children(of: parent.id).isEmpty,
       containerCount(of: parent.id) == 0, case (let tags, let digests) = self.names(of: parent.id),
       tags.isEmpty && digests.isEmpty
@@ -203,7 +203,7 @@ extension Engine {
 }
 
 extension Image {
-  /// Takes a digest that was asked for: the content is what it names.
+  /// Sets the image's digest and derives a new image ID from it.
   mutating func setDigest(_ wanted: String) {
     if digest == wanted { return }
     digest = wanted

@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// Sends a container's first process what an attached person typed or a pipe brought.
+  /// Writes bytes from an attached client to the stdin of a container's main process.
   public mutating func sendInput(
     to key: ContainerKey, _ bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -30,7 +30,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// An attached client sends no more. The process's input ends if it was to be used once.
+  /// Handles an attached client closing stdin. The process sees end of file only if `StdinOnce` is set.
   public mutating func closeInput(
     of key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -45,7 +45,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Gives a process that begins what was sent before: a client attaches first, and need not wait for the start.
+  /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
   mutating func takeEarlyInput(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let early = memory.earlyInput.removeValue(number) else { return }
     let id = disk.containers[existing: number].id
@@ -61,7 +61,7 @@ extension Engine {
   }
 }
 
-/// What is sent to a container, or to a command in one, before its process begins.
+/// Stdin data buffered for a container or exec whose process has not started yet.
 struct EarlyInput: Sendable {
   var bytes: [UInt8] = []
   var hasEnded = false

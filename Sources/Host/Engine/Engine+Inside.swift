@@ -2,29 +2,27 @@ import Shell
 import SimBase
 import Workloads
 
-// Commands that need to know their container but nothing beyond it: the engine runs them itself, at once.
+// Commands that need only their container's state. The engine runs them itself, synchronously.
 
 /// A process as `ps` and `docker top` show it.
 public struct ProcessRow: Sendable, Hashable {
-  /// Its number in the container.
+  /// The PID inside the container.
   public var inside: Int
-  /// Its number on the machine.
+  /// The PID on the host.
   public var pid: Int
-  /// Its command line.
   public var command: String
-  /// When it began.
   public var started: Instant
-  /// The number of its user.
+  /// The user ID.
   public var user = 0
 
-  /// What the machine, a Debian, calls that user.
+  /// The name that the host, a Debian system, has for the user ID.
   public var machineUser: String {
     [0: "root", 1: "daemon", 2: "bin", 8: "mail", 33: "www-data", 34: "backup", 65_534: "nobody"][user] ?? String(user)
   }
 }
 
 struct Finished {
-  /// Whether it has ended; one that has not goes on in silence until it is killed.
+  /// Whether the command has exited. If not, it keeps running without output until it is killed.
   var isOver = true
   var code: Int32 = 0
   var output = ""
@@ -32,13 +30,13 @@ struct Finished {
 }
 
 extension Engine {
-  /// The behaviour of a container, for those who only look at it.
+  /// Returns a container's persona without updating the cache, for non-mutating callers.
   func knownPersona(of number: ContainerNumber) -> Persona {
     let image = disk.containers[existing: number].image
     return memory.personas[image]?.value ?? foundPersona(ofImage: image)
   }
 
-  /// The processes of a container, its first one first.
+  /// Returns a container's processes, starting with PID 1.
   public func processes(of key: ContainerKey) throws(EngineError) -> [ProcessRow] {
     let number = try find(key)
     let container = disk.containers[existing: number]
@@ -91,7 +89,7 @@ extension Engine {
           ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
     case "ps": return processTable(container)
     case "top":
-      // Only the first page is written: what follows would differ in nothing but the time.
+      // Print only the first screen: later refreshes would differ only in the time.
       var page = processTable(container)
       page.isOver = words.contains { $0.hasPrefix("-") && $0.includes("n") }
       return page
@@ -111,7 +109,7 @@ extension Engine {
       return Finished(code: 1, error: "mount: \(reason)\n")
     case "mount": return Finished(output: MountTable(kernel(of: number, at: now)).text)
     case "ping":
-      // Busybox's makes its own packets.
+      // Busybox's ping needs a raw socket.
       guard knownPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
         return nil
       }
@@ -134,7 +132,7 @@ extension Engine {
     }
   }
 
-  /// The processes that a container sees: its own, and those of all with which it shares them (`--pid container:…`).
+  /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
   private func visibleProcesses(in container: Container) -> [ProcessRow] {
     let first = sharer(by: container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []

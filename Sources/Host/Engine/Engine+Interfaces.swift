@@ -4,10 +4,10 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// What a container's `ip`, `ifconfig`, `route`, `netstat` and `ss` print of its place on networks.
+/// Simulates `ip`, `ifconfig`, `route`, `netstat` and `ss` inside a container.
 ///
-/// Source: busybox `networking`, iproute2; measured, a real 28.5.2 engine: names in the order of joining, `docker_gwbridge`
-/// after the first overlay.
+/// Source: busybox `networking`, iproute2; measured, a real 28.5.2 engine: names in the order of joining,
+/// `docker_gwbridge` after the first overlay.
 extension Engine {
   private struct Interface {
     var name: String
@@ -23,7 +23,7 @@ extension Engine {
     }
   }
 
-  /// The output of such a command; nil for any other.
+  /// Returns the output of a network listing command, or nil if the command is not one of them.
   func networkListing(_ words: [String], of number: ContainerNumber) -> String? {
     let container = disk.containers[existing: number]
     let interfaces = interfaces(of: container, number)
@@ -49,7 +49,7 @@ extension Engine {
     }
   }
 
-  /// What such a command says that would change something; nil for one that only shows.
+  /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
   func refusalToChange(_ words: [String], of number: ContainerNumber) -> String? {
     let (name, plain) = (words[0].split(separator: "/").last ?? "", words.dropFirst().filter { !$0.hasPrefix("-") })
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
@@ -67,7 +67,8 @@ extension Engine {
       return "ip: '\(object)' is not modelled; there are address, link and route\n"
     }
     if !disk.containers[existing: number].host.value.capabilities.contains(Capabilities(named: "NET_ADMIN") ?? []) {
-      let call = words.contains("mtu") ? "SIOCSIFMTU" : plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
+      let otherCall = plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
+      let call = words.contains("mtu") ? "SIOCSIFMTU" : otherCall
       return "\(name): \(call): Operation not permitted\n"
     }
     return
@@ -75,7 +76,7 @@ extension Engine {
       + "address `docker network connect --ip` on the laptop\n"
   }
 
-  /// What `ip link show` and `ip address show` say of a device that is not there; nil for any other command.
+  /// Returns the error output of `ip link show` or `ip address show` for an unknown device; otherwise nil.
   func missingDevice(_ words: [String], of number: ContainerNumber) -> String? {
     let plain = words.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
     guard words.first?.split(separator: "/").last == "ip", plain.count == 3,
@@ -86,7 +87,7 @@ extension Engine {
     return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
-  /// Refuses one more endpoint that asks for the name of an interface that is there.
+  /// Throws if a new endpoint requests an interface name that the container already uses.
   func checkInterfaceName(of endpoint: Endpoint, in number: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: number]
     guard let name = endpoint.interfaceName, interfaces(of: container, number).contains(where: { $0.name == name })
@@ -98,7 +99,7 @@ extension Engine {
     (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox
   }
 
-  /// A listing as `ip -o` has it: a line for each link or for each address, with a backslash where it would break.
+  /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
   private func oneLineEach(_ listing: String, ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
     var (text, device) = ("", "")
@@ -115,12 +116,12 @@ extension Engine {
     var free = (0...).lazy.map { "eth\($0)" }.filter { !chosen.contains($0) }.makeIterator()
     func add(_ endpoint: Endpoint) {
       guard let address = endpoint.address, let record = disk.networks[endpoint.network] else { return }
-      let place = found.count
+      let position = found.count
       let mac = endpoint.macAddress(in: container.id, isOverlay: record.driver == "overlay") ?? ""
-      // Numbers go in pairs: one end is in the container, the other on the machine.
+      // Interface indexes come in veth pairs: one end is in the container, the other on the host.
       found.append(
         Interface(
-          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * number.raw + 2 * place, mac: mac,
+          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * number.raw + 2 * position, mac: mac,
           address: address, record: record))
     }
     for endpoint in container.endpoints {
@@ -214,6 +215,6 @@ extension Engine {
 }
 
 extension Endpoint {
-  /// What its interface is to be called; nil for the first `eth` that is free.
+  /// The requested interface name; nil for the first free `ethN`.
   fileprivate var interfaceName: String? { settings?.value.driverOptions["com.docker.network.endpoint.ifname"] }
 }

@@ -2,22 +2,21 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Links between containers on the engine's own bridge: `web/db` is another name for the container that `web` calls `db`.
+/// Legacy container links on the default bridge: `web/db` is another name for the container that `web` calls `db`.
 ///
-/// A link goes with either of its containers. The one that has it gets the other's address in `/etc/hosts`, and its ports
-/// and variables in variables of its own.
+/// A link is removed when either container is. The linking container gets the target's address in `/etc/hosts`, and the
+/// target's ports and environment as environment variables.
 ///
 /// Source: moby/moby `daemon/links.go`, `daemon/links/links.go`; measured, a real 28.5.2 engine.
 extension Engine {
-  /// One link of a container.
+  /// A legacy `--link` from one container to another.
   public struct Link: Sendable {
-    /// What the container calls the other one.
+    /// The name by which the linking container knows the target.
     public let alias: String
-    /// The other one.
     public let target: Container
   }
 
-  /// The links of a container, by alias.
+  /// Returns a container's links, sorted by alias.
   public func links(of container: Container) -> [Link] {
     if disk.links.isEmpty { return [] }
     let prefix = container.name + "/"
@@ -26,10 +25,10 @@ extension Engine {
     }
   }
 
-  /// The names that links of others give a container, in order.
+  /// Returns the sorted link names, such as `web/db`, that point to a container.
   public func linkNames(of id: ContainerID) -> [String] { disk.links.filter { $0.value == id }.map(\.key) }
 
-  /// Takes a link away; both containers stay.
+  /// Removes a link without removing either container.
   public mutating func removeLink(_ text: String) throws(EngineError) {
     let name = text.hasPrefix("/") ? String(text.dropFirst()) : text
     if !name.contains("/") {
@@ -40,7 +39,7 @@ extension Engine {
     disk.links[name] = nil
   }
 
-  /// Notes the links that a new container asks for. On a network of a user's there are none: its server knows all names.
+  /// Registers a new container's links. User-defined networks need none, because their DNS resolves all names.
   mutating func noteLinks(of name: String, _ host: HostConfig) throws(EngineError) {
     guard let wanted = host.links, host.hasPredefinedNetwork else { return }
     for text in wanted {
@@ -53,7 +52,7 @@ extension Engine {
     }
   }
 
-  /// Refuses to start a container whose links lead nowhere.
+  /// Throws if a linked container is not running or is not on the default bridge.
   func checkLinks(of number: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: number]
     for link in links(of: container) {
@@ -64,30 +63,30 @@ extension Engine {
     }
   }
 
-  /// What a container's processes are told of its links.
+  /// Returns the environment variables that a container's links define.
   func linkVariables(of container: Container) -> [String] {
     links(of: container).flatMap { link -> [String] in
       guard let address = bridgeAddress(of: link.target) else { return [] }
       let prefix = link.alias.uppercased().replacing("-", with: "_")
-      var words: [String] = []
-      for (place, port) in link.target.config.value.exposedPorts.sorted().enumerated() {
+      var variables: [String] = []
+      for (index, port) in link.target.config.value.exposedPorts.sorted().enumerated() {
         let url = "\(port.transport.name)://\(address):\(port.number)"
         let name = "\(prefix)_PORT_\(port.number)_\(port.transport.name.uppercased())"
-        if place == 0 { words.append("\(prefix)_PORT=\(url)") }
-        words += [
+        if index == 0 { variables.append("\(prefix)_PORT=\(url)") }
+        variables += [
           "\(name)=\(url)", "\(name)_ADDR=\(address)", "\(name)_PORT=\(port.number)",
           "\(name)_PROTO=\(port.transport.name)",
         ]
       }
-      words.append("\(prefix)_NAME=/\(container.name)/\(link.alias)")
+      variables.append("\(prefix)_NAME=/\(container.name)/\(link.alias)")
       for word in link.target.config.value.env where !word.hasPrefix("HOME=") && !word.hasPrefix("PATH=") {
-        words.append("\(prefix)_ENV_\(word)")
+        variables.append("\(prefix)_ENV_\(word)")
       }
-      return words
+      return variables
     }
   }
 
-  /// The lines of `/etc/hosts` for a container's links.
+  /// Returns the `/etc/hosts` lines for a container's links.
   func linkHosts(of container: Container) -> [String] {
     links(of: container).compactMap { link in
       bridgeAddress(of: link.target).map { "\($0)\t\(link.alias) \(link.target.hostname) \(link.target.name)" }
@@ -100,7 +99,7 @@ extension Engine {
 }
 
 extension EngineDisk {
-  /// A container has another name: its links go with it.
+  /// Renames a container's links after the container is renamed.
   mutating func moveLinks(from old: String, to new: String) {
     for (key, target) in links where key.hasPrefix(old + "/") {
       links[key] = nil
@@ -108,7 +107,7 @@ extension EngineDisk {
     }
   }
 
-  /// A container is gone, and so are links from it and to it.
+  /// Removes all links from and to a deleted container.
   mutating func dropLinks(of container: Container) {
     for (key, target) in links where key.hasPrefix(container.name + "/") || target == container.id {
       links[key] = nil

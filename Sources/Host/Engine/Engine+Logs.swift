@@ -2,23 +2,23 @@ import Shell
 import SimBase
 import Workloads
 
-/// Which lines of a container's log are wanted.
+/// The filter options of a `docker logs` request.
 public struct LogSelection: Sendable, Hashable {
-  /// Lines of standard output.
+  /// Whether to include stdout.
   public var output = true
-  /// Lines of standard error.
+  /// Whether to include stderr.
   public var error = true
-  /// Only the last so many; nil for all.
+  /// The number of lines to return from the end of the log; nil for all.
   public var tail: Int?
-  /// Only those not before.
+  /// The earliest timestamp to include.
   public var since: Instant?
-  /// Only those not after.
+  /// The latest timestamp to include.
   public var until: Instant?
 
-  /// All lines.
+  /// Selects all lines.
   public init() {}
 
-  /// Whether a line is wanted, its number aside.
+  /// Returns whether a line passes the stream and time filters. `tail` is not applied.
   public func admits(_ line: LogLine) -> Bool {
     (line.stream == .output ? output : error) && since.map { line.instant >= $0 } ?? true
       && until.map { line.instant <= $0 } ?? true
@@ -26,10 +26,10 @@ public struct LogSelection: Sendable, Hashable {
 }
 
 extension Engine {
-  /// The log drivers that engines have; a distribution's build comes without that of Google's cloud.
+  /// The available log drivers. `gcplogs` is missing, as in a distribution's build of Docker.
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
-  /// The lines of a container's log, oldest first, and the number of the next one, from which a follower goes on.
+  /// Returns the selected log lines, oldest first, and the line number at which a follower continues.
   public func log(of key: ContainerKey, _ selection: LogSelection = LogSelection()) throws(EngineError) -> (
     lines: [LogLine], next: Int
   ) {
@@ -38,9 +38,9 @@ extension Engine {
     return (log.elements(in: range).filter { selection.admits($0) }, log.endNumber)
   }
 
-  /// The numbers of the lines among which all that are wanted stand, found without a look at each line.
+  /// Returns the range of line numbers that contains all selected lines, without scanning the log.
   ///
-  /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: the tail is cut before lines are sifted.
+  /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
   public func logRange(of key: ContainerKey, _ selection: LogSelection) throws(EngineError) -> Range<Int> {
     let container = try container(key)
     if container.host.value.logDriver == "none" { throw .logsNotReadable }
@@ -51,9 +51,9 @@ extension Engine {
     return start..<max(start, end)
   }
 
-  /// What a container's log says of each line beside the line itself: the labels and variables that its options name.
+  /// Returns the extra attributes of a container's log lines: the labels and variables named by its log options.
   ///
-  /// **Differs from Docker:** the options that name them by a pattern are not obeyed.
+  /// **Differs from Docker:** `labels-regex` and `env-regex` are ignored.
   /// Source: moby/moby `daemon/logger/loginfo.go` (`ExtraAttributes`).
   public func logAttributes(of id: ContainerID) -> Table<String, String> {
     guard let container = container(id) else { return [:] }
@@ -73,29 +73,29 @@ extension Engine {
     return attributes
   }
 
-  /// The lines from the one with this number on: what a follower has not seen. Nothing if the container is gone.
+  /// Returns a container's log lines starting at line `number`; none if the container no longer exists.
   public func log(of id: ContainerID, from number: Int) -> [LogLine] {
     container(id)?.log.elements(from: number) ?? []
   }
 
-  /// The lines with these numbers, as far as they are there.
+  /// Returns a container's retained log lines whose numbers are in `range`.
   public func log(of id: ContainerID, in range: Range<Int>) -> [LogLine] {
     container(id)?.log.elements(in: range) ?? []
   }
 
-  /// The number that a container's next line will have, and from which a follower goes on who has seen all.
+  /// Returns the number of a container's next log line, where an up-to-date follower continues.
   public func logEnd(of id: ContainerID) -> Int { container(id)?.log.endNumber ?? 0 }
 
-  /// Somebody follows a container's log: `.logged` tells of new lines.
+  /// Registers a log follower, so that `.logged` is posted for the container's new lines.
   public mutating func followLog(of id: ContainerID) {
     if let number = disk.numbers[id] { memory.watches[number, default: Watch()].logs += 1 }
   }
-  /// Somebody no longer does.
+  /// Unregisters a log follower.
   public mutating func unfollowLog(of id: ContainerID) {
     if let number = disk.numbers[id] { memory.watches.update(number) { $0.logs = max(0, $0.logs - 1) } }
   }
 
-  /// Somebody is attached to a container: `.output` hands on what it writes.
+  /// Attaches a client to a container, so that `.output` is posted for everything that it writes.
   public mutating func attach(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
@@ -108,16 +108,16 @@ extension Engine {
     return container.id
   }
 
-  /// Somebody has gone.
+  /// Detaches a client from a container.
   public mutating func detach(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let number = disk.numbers[id] else { return }
     memory.watches.update(number) { $0.outputs = max(0, $0.outputs - 1) }
-    // What others typed before the start stays until none of them is left to have typed it.
+    // Input buffered before the start is discarded when the last client detaches.
     if memory.watches[number]?.outputs ?? 0 == 0 { memory.earlyInput[number] = nil }
     post(EngineEvent("detach", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 
-  /// Hands a container's output to those who are attached and cuts it into lines for the log.
+  /// Sends a container's output to attached clients and appends it to the log, line by line.
   mutating func write(
     _ bytes: [UInt8], to stream: OutputStream, of number: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
@@ -139,7 +139,8 @@ extension Engine {
     append(lines, to: number, into: &out)
   }
 
-  /// Cuts output into lines, and a line that is longer than Docker's buffer into pieces; where what is left over begins.
+  /// Splits output into lines, fragmenting those longer than Docker's buffer. Returns the offset of the unconsumed
+  /// rest.
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
   private static func cut(
@@ -156,7 +157,7 @@ extension Engine {
         add(upTo: end, isWhole: true)
         start += 1
       } else if limit - start == 16_384 {
-        // A character stays whole.
+        // Do not split a UTF-8 sequence.
         var end = limit
         while end > limit - 4, end < bytes.count, bytes[end] & 0xC0 == 0x80 { end -= 1 }
         add(upTo: end, isWhole: false)
@@ -167,7 +168,7 @@ extension Engine {
     return start
   }
 
-  /// What a process left without a line feed is a line all the same.
+  /// Logs the output that an exited process left without a final newline.
   mutating func flushOutput(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let run = memory.running[number] else { return }
     var lines: [LogLine] = []
@@ -188,19 +189,19 @@ extension Engine {
         if let rotation { container.log.append(line, rotation: rotation) } else { container.log.append(line) }
       }
     }
-    // A look at all logs is for those that grow long.
+    // Check the total size of all logs only when this one crosses a mebibyte boundary.
     if disk.containers[existing: number].log.size >> 20 != before >> 20 { shrinkLogs() }
     if memory.watches[number]?.logs ?? 0 > 0 { out.post(.logged(disk.containers[existing: number].id)) }
   }
 
-  /// Keeps all logs together within their space: the largest one gives way.
+  /// Trims the largest logs until all logs together fit in `config.logSpace`.
   private mutating func shrinkLogs() {
     var sizes = disk.containers.map { (size: $0.value.log.size, number: $0.key) }
     var excess = sizes.reduce(-config.logSpace) { $0 + $1.size }
     sizes.sort { ($0.size, $0.number) > ($1.size, $1.number) }
-    for (place, (size, number)) in sizes.enumerated() where excess > 0 {
-      let next = place + 1 < sizes.count ? sizes[place + 1].size : 0
-      // Down to the next one only; then both have the same to lose.
+    for (index, (size, number)) in sizes.enumerated() where excess > 0 {
+      let next = index + 1 < sizes.count ? sizes[index + 1].size : 0
+      // Trim only to the size of the next largest log, so that large logs share the loss.
       let goal = max(next, size - excess)
       disk.containers[existing: number].log.shrink(to: goal)
       excess -= size - disk.containers[existing: number].log.size

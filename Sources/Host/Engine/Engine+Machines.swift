@@ -4,39 +4,39 @@ import Shell
 import SimBase
 import Workloads
 
-/// What becomes of a machine that is a container.
+/// A lifecycle event of a simulated machine that is represented by a container.
 public enum MachineNews: Sendable, Equatable {
-  /// It is switched on.
+  /// The machine was powered on.
   case on(ContainerID)
-  /// It is off: shut down, or without power.
+  /// The machine was shut down or lost power.
   case off(ContainerID, inGoodOrder: Bool)
-  /// It stands still.
+  /// The machine was paused.
   case halted(ContainerID)
-  /// It goes on.
+  /// The machine was unpaused.
   case resumed(ContainerID)
-  /// It is gone, and its disk with it.
+  /// The machine and its disk were removed.
   case gone(ContainerID)
-  /// It was connected to a network, or disconnected from one.
+  /// The machine was connected to or disconnected from a network.
   case rewired(ContainerID, isConnected: Bool)
-  /// Its daemon is to read its configuration again.
+  /// The machine's daemon must reload its configuration.
   case reload(ContainerID)
-  /// Somebody administers it; `answerNodeCommand` is due.
+  /// An administration command was run on the machine. The receiver must call `answerNodeCommand`.
   case command(ContainerID, id: Int, [String])
 }
 
-/// Containers that are machines: those of the image `docker:dind`, where the engine is the laptop's own. The engine runs their
-/// first process as any other; the machine itself is the world's.
+/// Node containers: on the laptop's engine, a `docker:dind` container represents a simulated machine. The engine runs
+/// its main process like any other, while `World` simulates the machine itself.
 extension Engine {
-  /// Whether something has become of such a machine.
+  /// Whether there are machine events that have not been drained yet.
   public var hasMachineNews: Bool { !memory.machineNews.isEmpty }
 
-  /// Takes out what has become of them, in order.
+  /// Removes and returns the pending machine events, oldest first.
   public mutating func drainMachineNews() -> [MachineNews] {
     defer { memory.machineNews = [] }
     return memory.machineNews
   }
 
-  /// What the engine on such a machine is started with; nil where the container is none.
+  /// Returns the `dockerd` flags of a node container; nil if the container is not a node.
   public func machineFlags(of id: ContainerID) -> [String]? { disk.numbers[id].flatMap { machineFlags(of: $0) } }
 
   func machineFlags(of number: ContainerNumber) -> [String]? {
@@ -46,7 +46,7 @@ extension Engine {
     return knownPersona(of: number).engineFlags(of: container.config.value.commandLine)
   }
 
-  /// Only privileged containers can become machines, so those count.
+  /// Throws if the lab is at its machine limit. Every privileged container counts, since any of them can be a machine.
   func checkMachineLimit(for spec: ContainerSpec) throws(EngineError) {
     guard config.hostsMachines, spec.host.value.isPrivileged, disk.containers.count >= config.machineLimit,
       disk.containers.values.count(where: \.host.value.isPrivileged) >= config.machineLimit
@@ -54,14 +54,14 @@ extension Engine {
     throw .system("too many machines: a lab's limit is \(config.machineLimit). Remove one first")
   }
 
-  /// The machine has died by itself, and its container's process with it.
+  /// Ends a node container's main process because its machine crashed.
   public mutating func machineDied(_ id: ContainerID, at now: Instant) {
     guard let number = disk.numbers[id], case .running? = memory.running[number]?.phase else { return }
     processEnded(number, code: Signal.kill.exitCode, at: now)
     reschedule(number)
   }
 
-  /// The machine lives again, and its container with it, once its end has been seen to.
+  /// Starts a node container because its machine rebooted. If the container is still exiting, it starts afterwards.
   public mutating func machineRevived(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let number = disk.numbers[id] else { return }
     if case .ending? = memory.running[number]?.phase {
@@ -71,14 +71,14 @@ extension Engine {
     }
   }
 
-  /// Notes what becomes of a container, if it is a machine.
+  /// Queues a machine event if the container is a node.
   mutating func noteMachine(_ number: ContainerNumber, _ news: (ContainerID) -> MachineNews) {
     if config.hostsMachines, machineFlags(of: number) != nil {
       memory.machineNews.append(news(disk.containers[existing: number].id))
     }
   }
 
-  /// Adds what such a machine has made for its clients when it is up.
+  /// Adds the TLS certificates that `docker:dind` generates under `/certs` at startup.
   func addCertificates(to files: inout FileTree) {
     guard let source = config.machineAuthority else { return }
     for file in DockerAuthority(source).files(names: [], addresses: []) {
@@ -88,31 +88,31 @@ extension Engine {
     }
   }
 
-  /// Puts what an archive holds in the place of all that is at a path of the machine's own files.
+  /// Replaces everything at `path` in the host's file system with the contents of an archive.
   public mutating func showFiles(_ archive: TarArchive, at path: String, _ now: Instant) {
     try? disk.machineFiles.remove(path, recursive: true)
     for item in archive.items {
-      // A path that cannot be, below a file say, is left out.
+      // Skip invalid paths, such as one below a regular file.
       try? disk.machineFiles.put(item, under: path, at: now)
     }
     for id in memory.nodeViews.keys { syncNodeMounts(of: id, at: now) }
   }
 
-  /// The containers in which commands run.
+  /// The containers that have a running exec.
   public var containersWithExecs: [ContainerID] {
     memory.execs.compactMap { $0.value.isRunning ? disk.containers[$0.value.host]?.id : nil }
   }
 
-  /// The files of a machine that nobody has changed.
+  /// The initial file system of a machine.
   public static var freshMachineFiles: FileTree { EngineDisk.freshMachine }
 
-  /// The paths of the machine that its containers have mounted.
+  /// The host paths that are bind-mounted into containers or that back a volume.
   public var mountedPaths: [String] {
     containers.flatMap { $0.mounts.filter { $0.kind == .bind }.map(\.source) }
       + volumes.compactMap { if case .folder(let path) = storage(ofVolume: $0.name) { path } else { nil } }
   }
 
-  /// What a container runs: an engine in one needs more rights than most have.
+  /// Returns `launch`, or a program that fails as `dockerd` does if an unprivileged container tries to run it.
   func permitted(_ launch: Launch, in number: ContainerNumber) -> Launch {
     let container = disk.containers[existing: number]
     guard case .program = launch, !container.host.value.isPrivileged,
@@ -123,25 +123,23 @@ extension Engine {
 }
 
 extension Engine {
-  /// A machine that is there already, and is to be a container of this engine.
+  /// An existing machine for which this engine should create a node container.
   public struct Adoption: Sendable {
-    /// Its name, which is its host name too.
+    /// The machine's name, which is also its host name.
     public var name: String
-    /// Its address.
     public var address: IPv4Address?
-    /// What its engine was started with.
+    /// The `dockerd` flags of the machine's engine.
     public var flags: [String]
-    /// Whether it runs.
+    /// Whether the machine is running.
     public var isUp: Bool
 
-    /// A machine.
     public init(name: String, address: IPv4Address?, flags: [String], isUp: Bool) {
       (self.name, self.address, self.flags, self.isUp) = (name, address, flags, isUp)
     }
   }
 
-  /// Takes machines on as containers that have run since the lab began, on a network of their own. Only for an engine that
-  /// has just been made: its own time begins with theirs.
+  /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
+  /// only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func adopt(
     _ machines: [Adoption], on name: String, _ subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
     into out: inout Outbox<EngineNotice>
@@ -162,12 +160,12 @@ extension Engine {
         settings.address = address
         spec.networks = [ContainerSpec.NetworkRequest(name, settings: settings)]
       }
-      // Names are a lab's own, and unique in it; the image is at hand.
+      // Creation should not fail: machine names are unique in a lab, and the image is present.
       guard let id = try? create(spec, at: .zero, into: &out) else { continue }
       try? start(.id(id), at: .zero, into: &out)
       adopted.append(id)
     }
-    // Those that are down have been for a moment at least.
+    // Stopped machines exit slightly in the past, so that their exit has been handled by `now`.
     let earlier = max(.zero, now - .milliseconds(200))
     advance(to: earlier, into: &out)
     for (id, machine) in zip(adopted, machines) where !machine.isUp { machineDied(id, at: earlier) }
@@ -176,7 +174,7 @@ extension Engine {
     return adopted
   }
 
-  /// The image whose containers are machines.
+  /// The image of node containers.
   public static let machineImage = "docker:dind"
 }
 

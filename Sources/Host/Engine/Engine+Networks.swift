@@ -2,74 +2,66 @@ import Crypto
 import SimBase
 import Workloads
 
-/// What a new network of this engine is to be.
+/// The parameters for creating a local network.
 public struct NetworkSpec: Sendable {
-  /// Its name.
   public var name: String
-  /// Its driver; empty for `bridge`.
+  /// The network driver; empty for `bridge`.
   public var driver = ""
-  /// Whose it is to be, as asked: `swarm`, `local`, another word or empty.
+  /// The requested scope, unvalidated: `swarm`, `local`, empty or any other text.
   public var scope = ""
-  /// Whether it has IPv4.
   public var hasIPv4 = true
-  /// Whether it has IPv6.
   public var hasIPv6 = false
-  /// The address manager's options; nil is JSON's null.
+  /// The IPAM driver's options; nil represents JSON null.
   public var ipamOptions: Table<String, String>?
-  /// Blocks of addresses; none for one from the pools.
+  /// The requested subnets; empty to allocate one from the default pools.
   public var subnets: [SubnetConfig] = []
-  /// Whether it leads nowhere else.
+  /// Whether the network has no external connectivity.
   public var isInternal = false
-  /// Whether it may be attached to by hand.
+  /// Whether standalone containers can attach to the network.
   public var isAttachable = false
-  /// Whether it is the routing mesh's, which only the swarm can have.
+  /// Whether this is the routing mesh's network, which is valid only with swarm scope.
   public var isIngress = false
-  /// The template to take settings from.
+  /// The name of the config-only network to copy settings from.
   public var configFrom = ""
-  /// Whether it is a template.
+  /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// The driver's options.
   public var options: Table<String, String> = [:]
-  /// Its labels.
   public var labels: Table<String, String> = [:]
 
-  /// A bridge of this name.
+  /// Creates a spec for a bridge network.
   public init(_ name: String) { self.name = name }
 }
 
-/// One container on a network, as the network's inspect shows it.
+/// A container's entry in the output of `docker network inspect`.
 public struct NetworkMember: Sendable, Hashable {
-  /// The key it is shown under: the container's ID, or a sandbox's name.
+  /// The entry's key: the container's ID or a sandbox's name.
   public var key: String
-  /// The endpoint's name: the container's.
+  /// The endpoint's name, which is the container's name.
   public var name: String
-  /// The endpoint's ID.
   public var endpoint: EndpointID
-  /// Its hardware address.
   public var macAddress: String
-  /// Its address.
   public var address: IPv4Address
-  /// Its IPv6 address; nil if it has none.
   public var address6: String?
 }
 
 extension Engine {
   static let bridgeName = "bridge"
-  /// Names that no network may be given.
+  /// The reserved network names.
   public static let predefinedNetworkNames = ["bridge", "host", "none", "default"]
-  /// The network by which containers on overlays alone reach the world.
+  /// The name of the bridge that carries outbound traffic for containers that are only on overlays.
   public static let gatewayBridge = "docker_gwbridge"
   static let nobody = ContainerID()
 
-  /// All networks that this engine knows: its own, then the swarm's that are here.
+  /// All networks on this engine: local networks first, then swarm networks.
   public var networks: [NetworkRecord] { disk.networks.values }
 
-  /// The network of the routing mesh; nil where there is none.
+  /// The ID of the routing mesh's network, if it exists on this engine.
   public var ingressNetwork: EngineNetworkID? { disk.networks.keys.first { disk.networks[existing: $0].isIngress } }
 
-  /// The network with this ID, name or beginning of an ID.
+  /// Returns the network with this ID, name or ID prefix.
   ///
-  /// Source: measured: full ID, then name, then a beginning that is unique.
+  /// Source: measured: the full ID is tried first, then the name, then a unique ID prefix.
   public func network(_ text: String) throws(EngineError) -> NetworkRecord {
     if let id = EngineNetworkID(text), let record = disk.networks[id] { return record }
     if let record = disk.networks.values.first(where: { $0.name == text }) { return record }
@@ -80,10 +72,10 @@ extension Engine {
     return record
   }
 
-  /// The network with this ID; nil if it is not here.
+  /// Returns the network with this ID, or nil if it does not exist on this engine.
   public func network(_ id: EngineNetworkID) -> NetworkRecord? { disk.networks[id] }
 
-  /// The containers on a network, by key.
+  /// Returns the containers attached to a network, sorted by container ID.
   public func members(of id: EngineNetworkID) -> [NetworkMember] {
     let isOverlay = disk.networks[id]?.driver == "overlay"
     var members: [NetworkMember] = []
@@ -104,7 +96,7 @@ extension Engine {
     return members.sorted { $0.key < $1.key }
   }
 
-  /// Makes a network of this engine.
+  /// Creates a local network.
   ///
   /// Source: moby/moby `daemon/network.go`; texts and their order measured.
   public mutating func createNetwork(
@@ -119,7 +111,7 @@ extension Engine {
       (spec.ipamOptions, spec.subnets) = (template.ipamOptions, template.subnets)
       (spec.options, spec.labels) = (template.options, template.labels)
     }
-    // A template is of no use to a driver.
+    // A config-only network has no driver.
     if spec.isConfigOnly { spec.driver = "null" }
     var record = NetworkRecord(.local(drawID()), name: spec.name, driver: spec.driver, created: now)
     (record.hasIPv4, record.hasIPv6) = (spec.hasIPv4, spec.hasIPv6)
@@ -138,7 +130,7 @@ extension Engine {
     return record.id
   }
 
-  /// Removes a network of this engine on which nobody is.
+  /// Removes a local network. Throws if it has active endpoints.
   public mutating func removeNetwork(
     _ text: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -149,7 +141,7 @@ extension Engine {
     }
     var endpoints = members(of: record.id).map { "name:\"\($0.name)\" id:\"\($0.endpoint.short)\"" }
     if record.name == Engine.gatewayBridge && networks.contains(where: \.isIngress) {
-      // The routing mesh's sandbox goes out this way as long as there is a mesh here.
+      // The ingress sandbox is attached to the gateway bridge for as long as the ingress network exists.
       let id = hexText(SHA256.digest("gateway_ingress-sbox \(record.id)".utf8)).prefix(12)
       endpoints.insert("name:\"gateway_ingress-sbox\" id:\"\(id)\"", at: 0)
     }
@@ -158,11 +150,11 @@ extension Engine {
     post(networkEvent("destroy", record, at: now), into: &out)
   }
 
-  /// A network of the swarm is needed here: the agent brings it with its addresses. One of a driver that works on a single
-  /// node gets addresses of this engine's own.
+  /// Adds a swarm network that the agent needs on this node, with its swarm-allocated subnets. If the network's driver
+  /// is node-local, this engine allocates the subnets instead.
   ///
-  /// - Throws: `poolOverlap` if its block overlaps a network that is here, as on a real node; `noConfiguration` if it is to
-  ///   be made from a template that is not here.
+  /// - Throws: `poolOverlap` if the subnet overlaps an existing network, as on a real node; `noConfiguration` if its
+  ///   config-only network does not exist on this engine.
   public mutating func addSwarmNetwork(_ given: NetworkRecord, at now: Instant, into out: inout Outbox<EngineNotice>)
     throws(EngineError)
   {
@@ -185,14 +177,14 @@ extension Engine {
     if !record.isIngress { post(networkEvent("create", record, at: now), into: &out) }
   }
 
-  /// A task is done with a network of the swarm. It goes unless somebody else is on it, or about to be.
+  /// Removes a swarm network that a task has finished with, unless another container uses it or is about to.
   public mutating func releaseSwarmNetwork(_ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     guard let record = disk.networks[id], !record.isIngress else { return }
     let members = disk.containers.filter { $0.value.endpoints.contains { $0.network == id } }
     let areDone = members.allSatisfy { $0.value.task != nil && $0.value.state.status == .exited }
     guard config.behavesAsInFormat1 ? members.isEmpty : areDone else { return }
-    // Containers that have ended still show its name.
+    // Exited containers still show the network's name.
     for (number, container) in members {
       for index in container.endpoints.indices where container.endpoints[index].network == id {
         disk.containers[existing: number].endpoints[index].wanted = record.name
@@ -202,13 +194,13 @@ extension Engine {
     post(networkEvent("destroy", record, at: now), into: &out)
   }
 
-  /// A network of the swarm is needed here no longer.
+  /// Removes a swarm network from this engine unconditionally.
   public mutating func removeSwarmNetwork(_ id: EngineNetworkID) { disk.networks[id] = nil }
 
-  /// Takes the node's own endpoint, of the routing mesh or of load balancing, off a network of the swarm.
+  /// Removes the node's ingress or load balancer endpoint from a swarm network.
   public mutating func removeSandbox(from id: EngineNetworkID) { disk.networks.update(id) { $0.loseSandbox() } }
 
-  /// Makes `docker_gwbridge`, the way out for containers on overlays; a node has it from its join on.
+  /// Creates `docker_gwbridge` if it does not exist. A node gets it when it joins a swarm.
   public mutating func ensureGatewayBridge(at now: Instant, into out: inout Outbox<EngineNotice>) {
     if networks.contains(where: { $0.name == Engine.gatewayBridge }) { return }
     var record = NetworkRecord(.local(drawID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
@@ -216,15 +208,15 @@ extension Engine {
       "com.docker.network.bridge.enable_icc": "false", "com.docker.network.bridge.enable_ip_masquerade": "true",
       "com.docker.network.bridge.name": Engine.gatewayBridge,
     ]
-    // Without a free pool there is no way out; containers on overlays then have none.
+    // If the address pools are exhausted, containers on overlays get no outbound connectivity.
     guard (try? allocate([], for: &record)) != nil else { return }
-    // The routing mesh's sandbox is the first on it.
+    // The ingress sandbox gets the first address.
     if let address = Engine.ingressSandboxAddress(on: record) { _ = record.take(address) }
     disk.networks[record.id] = record
     post(networkEvent("create", record, at: now), into: &out)
   }
 
-  /// The address of the routing mesh's sandbox on `docker_gwbridge`: the one after the gateway's.
+  /// Returns the ingress sandbox's address on `docker_gwbridge`: the gateway's address plus one.
   public static func ingressSandboxAddress(on record: NetworkRecord) -> IPv4Address? {
     record.gateway.map { IPv4Address(raw: $0.raw + 1) }
   }
@@ -237,7 +229,7 @@ extension Engine {
       "com.docker.network.bridge.host_binding_ipv4": "0.0.0.0", "com.docker.network.bridge.name": "docker0",
       "com.docker.network.driver.mtu": "1500",
     ]
-    // The pools of an empty engine have room.
+    // This cannot fail: a new engine's address pools are unused.
     try? allocate([], for: &bridge)
     disk.networks[bridge.id] = bridge
     for (name, driver) in [("host", "host"), ("none", "null")] {

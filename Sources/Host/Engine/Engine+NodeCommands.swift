@@ -2,11 +2,11 @@ import Shell
 import SimBase
 import Workloads
 
-/// What a command that administers a node has to say.
+/// The output and exit code of a node administration command, such as `systemctl`.
 public struct NodeCommandReply: Sendable, Error {
   public var output: String = ""
   public var error: String = ""
-  /// Nil while it goes on.
+  /// The exit code; nil while the command is still running.
   public var code: Int32? = 0
 
   public init(output: String = "", error: String = "", code: Int32? = 0) {
@@ -19,9 +19,9 @@ struct NodeCommandCaller: Sendable, Equatable {
   let external: ExternalID
 }
 
-/// `systemctl`, `ufw` and their like in a container that is a machine. The engine passes them to the world as `MachineNews`.
+/// Administration commands such as `systemctl` and `ufw` in a node container. They reach `World` as a `MachineEvent`.
 extension Engine {
-  /// Passes a command on; false where it is none of them.
+  /// Forwards a node administration command to `World`. Returns false if the command is not one.
   mutating func startNodeCommand(
     _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, in number: ContainerNumber
   ) -> Bool {
@@ -33,13 +33,13 @@ extension Engine {
     return true
   }
 
-  /// Forgets a command whose process was signalled; false where there is none.
+  /// Cancels a node command whose process received a signal. Returns false if no such command is pending.
   mutating func endNodeCommand(_ external: ExternalID, of owner: ProcessOwner) -> Bool {
     let caller = NodeCommandCaller(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil
   }
 
-  /// Whether a process still waits for a command.
+  /// Returns whether a process is still waiting for the node command with this ID.
   public func awaitsNodeCommand(_ id: Int) -> Bool { memory.nodeCommands.contains(id) }
 
   public mutating func answerNodeCommand(

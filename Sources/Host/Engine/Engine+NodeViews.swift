@@ -1,13 +1,13 @@
 import Shell
 import SimBase
 
-/// What the container of a node shows of the node's files. It is never stored, and never sent back to the node.
+/// A node's file system as seen inside its container. The view is never persisted or copied back as a whole.
 struct NodeView: Sendable {
-  /// The files as the node showed them.
+  /// The node's files when the view was created.
   let source: FileTree
-  /// Those, with what the container adds and what has been written through it since.
+  /// `source` plus the container's generated files and later writes through the container.
   var files: FileTree
-  /// The image's programs and certificates, which `files` has and the node lacks. Nil until a process has looked.
+  /// The image's programs and certificates, which are in `files` but not on the node. Nil until first accessed.
   var imageFiles: FileChanges?
 
   init(_ source: FileTree) {
@@ -15,13 +15,13 @@ struct NodeView: Sendable {
     files = source
   }
 
-  /// Whether the node has its own version of a file that an engine otherwise writes into its containers.
+  /// Returns whether the node has changed a file that the engine would otherwise generate for the container.
   func overrides(_ path: String) -> Bool { source.text(path) != EngineDisk.freshMachine.text(path) }
 }
 
-/// The files of containers that are machines.
+/// The file systems of node containers.
 ///
-/// The node owns them. Its container gets a view, and the writes of its processes are recorded and sent to the node.
+/// The node owns the files. Its container gets a view, and writes to the view are recorded and sent to the node.
 extension Engine {
   /// Gives a container a new view of its node's files.
   public mutating func showNodeFiles(_ files: FileTree, in id: ContainerID) {
@@ -31,7 +31,7 @@ extension Engine {
     if isFirst { handOverFiles(of: number) }
   }
 
-  /// Whether a container's view was made of exactly these files.
+  /// Returns whether a container's view was created from exactly these files.
   public func showsNodeFiles(_ files: FileTree, in id: ContainerID) -> Bool {
     memory.nodeViews[id]?.source.isCopy(of: files) == true
   }
@@ -40,13 +40,13 @@ extension Engine {
 
   public var hasNodeWrites: Bool { !memory.nodeWrites.isEmpty }
 
-  /// Takes out what was written through the containers of nodes, oldest first.
+  /// Removes and returns the pending writes made through node containers, oldest first.
   public mutating func drainNodeWrites() -> [(container: ContainerID, changes: FileChanges)] {
     defer { memory.nodeWrites = [] }
     return memory.nodeWrites
   }
 
-  /// Passes writes on between a node and what is mounted into its container, whether or not a process looks at them.
+  /// Synchronizes a node's files with its container's mounts, even if no process is accessing them.
   public mutating func syncNodeMounts(of id: ContainerID, at now: Instant) {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
@@ -54,14 +54,14 @@ extension Engine {
     putFiles(takeFiles(number, at: now), number, at: now)
   }
 
-  /// The mounts that a container's processes see. A node's data root is its own, whatever is mounted there.
+  /// Returns the mounts that a container's processes see. In a node container, mounts over the data root are ignored.
   func activeMounts(of number: ContainerNumber) -> [Mount] {
     let container = disk.containers[existing: number]
     guard memory.nodeViews.contains(container.id) else { return container.mounts }
     return container.mounts.filter { !Engine.overlapsDataRoot($0.target) }
   }
 
-  /// The view for one step of a process, which records its writes. Nil if the container is not a node's.
+  /// Checks out a node's view, with write recording on, for one process step. Returns nil for other containers.
   mutating func takeNodeView(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
     guard var view = memory.nodeViews[container.id] else { return nil }
@@ -80,12 +80,12 @@ extension Engine {
     return view.files
   }
 
-  /// Takes the view back after the step, and queues the step's writes for the node.
+  /// Stores the view after a process step and queues the step's writes for the node.
   mutating func putNodeView(_ taken: FileTree, of id: ContainerID) {
     var files = taken
     let writes = files.takeWrites()
     if writes.isEmpty { return }
-    // The image's files become the node's with the first write, which may be the removal of one of them.
+    // Copy the image's files to the node before the first write, since that write may delete one of them.
     if let imageFiles = memory.nodeViews[id]?.imageFiles, !imageFiles.isEmpty {
       memory.nodeWrites.append((id, imageFiles))
     }
@@ -94,7 +94,7 @@ extension Engine {
     memory.nodeViews[id]?.imageFiles = FileChanges()
   }
 
-  /// Sends a node what was copied into its container before the node existed, or was written there before format 5.
+  /// Sends a node the files that were copied into its container before the node existed, or before lab format 5.
   private mutating func handOverFiles(of number: ContainerNumber) {
     memory.seenMounts[number] = nil
     let container = disk.containers[existing: number]

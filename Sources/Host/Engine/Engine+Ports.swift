@@ -2,9 +2,9 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// What containers' published ports bind on the machine.
+/// Binding containers' published ports on the host.
 extension Engine {
-  /// The engine occupies the ports of the routing mesh, so that no container gets them.
+  /// Reserves the routing mesh's ports so that no container can publish them.
   public mutating func occupy(_ ports: [MeshPort]) {
     memory.meshPorts = Table(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
   }
@@ -49,11 +49,11 @@ extension Engine {
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw refusal("address already in use")
       }
-      let fault = NetworkFault.portAllocated(
+      let error = NetworkFault.portAllocated(
         endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
-      throw .network(fault)
+      throw .network(error)
     }
-    // Ephemeral ports come in a row and do not come back before the row has wrapped.
+    // Ephemeral ports are assigned sequentially and are reused only after the range wraps around.
     for _ in 32_768...60_999 {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
@@ -88,7 +88,7 @@ extension Engine {
 }
 
 extension PortBinding {
-  /// The machine's ports that will do; nil for any, and for a text that is no port.
+  /// The acceptable host ports; nil if any port is acceptable or the text is not a valid port.
   var range: ClosedRange<UInt16>? {
     let parts = hostPort.split(separator: "-", omittingEmptySubsequences: false)
     guard (1...2).contains(parts.count), let first = UInt16(parts[0]), first > 0 else { return nil }

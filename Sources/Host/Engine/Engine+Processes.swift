@@ -4,16 +4,16 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Whose process it is.
+/// Identifies a simulated process: a container's main process, an exec or a health probe.
 enum ProcessOwner: Hashable, Sendable {
   case main(ContainerNumber)
   case exec(Int)
   case probe(ContainerNumber)
 }
 
-/// How processes are stepped, whoever they belong to, and what becomes of their orders.
+/// Stepping simulated processes and performing the actions that they request.
 extension Engine {
-  /// Steps a process and obeys its orders, and so on until it waits.
+  /// Steps a process and performs its actions, repeating until the process blocks.
   mutating func step(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -28,7 +28,7 @@ extension Engine {
         {
           write(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
-          // The loop that reloads beside a running nginx must not end their container.
+          // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, order == .checkProxy(reloads: true) { continue }
           _ = obey(.exit(1), of: owner, at: now, into: &out)
           return
@@ -39,10 +39,10 @@ extension Engine {
     relieve(owner, at: now, into: &out)
   }
 
-  /// Where a container's processes hold more together than it may, the one that holds the most is killed. Each sees to it by
-  /// itself that it does not hold too much alone.
+  /// OOM-kills the largest process if a container's processes together exceed its memory limit. Each process checks its
+  /// own usage against the limit separately.
   private mutating func relieve(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    // Most hold next to nothing, and are not asked after.
+    // Skip the check for processes that use at most 1 MiB, which is most of them.
     guard process(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = process(of: owner) else { return }
     var owners = [ProcessOwner.main(number), .probe(number)]
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
@@ -54,7 +54,7 @@ extension Engine {
     rescheduleOwner(largest.owner)
   }
 
-  /// Sets the deadline of whatever a process belongs to.
+  /// Updates the deadline of the container or exec that owns a process.
   mutating func rescheduleOwner(_ owner: ProcessOwner) {
     switch owner {
     case .main(let number), .probe(let number): reschedule(number)
@@ -92,7 +92,7 @@ extension Engine {
 
   private static let noFiles = FileTree()
 
-  /// The container of a process, and whether the process uses its files; nil if there is no process to step.
+  /// Returns a process's container and whether the process uses the file system; nil if the process does not exist.
   private func process(of owner: ProcessOwner) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
@@ -103,7 +103,7 @@ extension Engine {
     }
   }
 
-  /// A process in a container is killed for want of memory.
+  /// Marks a container as OOM-killed and emits the `oom` event.
   mutating func noteOutOfMemory(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -111,7 +111,7 @@ extension Engine {
     post(EngineEvent("oom", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 
-  /// Obeys an order; what the process is to be told at once comes back.
+  /// Performs a process's action and returns the inputs to deliver to the process immediately.
   mutating func obey(
     _ order: ProcessOrder, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
@@ -153,7 +153,7 @@ extension Engine {
     }
     if let inputs = startTool(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
     if case .probe = owner { return [.ended(external, checkCode(of: number))] }
-    // An interpreter without a program reads one from its standard input, which is empty where nobody types.
+    // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
     let text = "\(name): the lab knows this program by its name only, and cannot do what it does\n"
     return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
@@ -175,7 +175,7 @@ extension Engine {
       let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
       write(tty ? Terminal.shown(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
     case .probe(let number):
-      // More than is shown need not be kept.
+      // Store only as much output as will be reported.
       let room = HealthProbe.outputLimit + 1 - (memory.running[existing: number].probe?.output.count ?? 0)
       memory.running[existing: number].probe?.output.append(contentsOf: bytes.prefix(max(0, room)))
     case .exec(let number):
@@ -187,7 +187,7 @@ extension Engine {
     }
   }
 
-  // MARK: What a process finds around it
+  // MARK: Process environment
 
   mutating func setting(
     for container: Container, of number: ContainerNumber, tty: Bool, user: String = "", extra: [String] = [],
@@ -195,7 +195,7 @@ extension Engine {
   ) -> ProcessSetting {
     var setting = ProcessSetting(in: persona(of: number))
     let config = container.config.value
-    // Who it is was looked up when it was started; its files may have changed since.
+    // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
     setting.user = (try? identity(user, of: number, at: now)) ?? UserIdentity()
     setting.user.capabilities = capabilities(of: setting.user, in: container, setting.persona.value)
     for limit in container.host.value.limits ?? [] {
@@ -205,7 +205,7 @@ extension Engine {
     setting.directory = config.workingDirectory.isEmpty ? "/" : config.workingDirectory
     setting.isTerminal = tty && config.openStdin
     setting.hasTerminal = tty
-    // Docker's own init process passes signals on, and shields nobody.
+    // Under `--init` the process is not PID 1, so default signal actions apply to it.
     setting.isInit = !hasInit(container)
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
@@ -230,8 +230,10 @@ extension Engine {
 
   /// Source: moby/moby `daemon/container/container_unix.go` (`CreateDaemonEnvironment`).
   private func environment(of container: Container, tty: Bool, extra: [String], home: String) -> [String] {
-    var words = ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOSTNAME=\(container.hostname)"]
-    if tty { words.append("TERM=xterm") }
-    return words + ["HOME=\(home)"] + linkVariables(of: container) + container.config.value.env + extra
+    var variables = [
+      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOSTNAME=\(container.hostname)",
+    ]
+    if tty { variables.append("TERM=xterm") }
+    return variables + ["HOME=\(home)"] + linkVariables(of: container) + container.config.value.env + extra
   }
 }

@@ -6,61 +6,60 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Names a program in a container that talks over the network. Numbers never repeat while an engine runs.
+/// Identifies a network program in a container. IDs are never reused while an engine runs.
 public struct ProgramID: Hashable, Comparable, Sendable {
-  /// The number.
   public let number: Int
 
-  /// Earlier programs come first.
+  /// Orders programs by creation.
   public static func < (a: ProgramID, b: ProgramID) -> Bool { a.number < b.number }
 }
 
-/// What a program in a container wants of the network.
+/// A request from a program in a container to the simulated network.
 public enum NetworkCall: Sendable {
-  /// It asks for something.
+  /// The program requests a network action.
   case order(ProgramID, in: ContainerID, NetOrder)
-  /// It is gone, and its connections with it.
+  /// The program has exited, so its connections must be closed.
   case ended(ProgramID)
 }
 
-/// A program that talks over the network: a command that a process has started, or what its container serves.
+/// A running network program: a command started by a process, or a container's server.
 struct RunningProgram: Sendable {
   enum Role: Sendable, Equatable {
-    /// The process that started it waits for its output and its end.
+    /// A command whose parent process waits for its output and exit.
     case command(ProcessOwner, ExternalID)
-    /// It answers on ports of the container, as one of the services of its image.
+    /// A server for one of the image's services, identified by its index.
     case server(Int)
-    /// The command that started it has left it behind.
+    /// A background process that outlives the command that started it.
     case daemon
-    /// It stands for the network of a real container.
+    /// A placeholder that forwards network events to a real container.
     case real(RealProcessID)
   }
 
   let container: ContainerNumber
   let role: Role
   var machine: any NetProgram
-  /// Where it saves files.
+  /// The working directory for files that the program saves.
   var directory: String = "/"
 }
 
-/// How programs that talk over the network are run. The engine steps them; whoever drives it carries what they say.
+/// Running network programs. The engine steps them, and the engine's driver carries their traffic.
 ///
-/// What a program asks of the network waits in `drainNetworkCalls`, and what comes of it is told with `hear`.
+/// The driver collects requests with `drainNetworkCalls` and delivers the results with `handleNetworkEvent`.
 extension Engine {
-  /// Whether a program wants something of the network.
+  /// Whether there are network calls that have not been drained yet.
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
 
-  /// Takes out what programs want, in order.
+  /// Removes and returns the pending network calls, oldest first.
   public mutating func drainNetworkCalls() -> [NetworkCall] {
     defer { memory.networkCalls = [] }
     return memory.networkCalls
   }
 
-  /// Tells a program what has come of what it wanted, or that somebody wants something of it.
+  /// Delivers a network event, such as a reply or an incoming connection, to a program.
   public mutating func hear(
     _ event: NetEvent, for id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    // A copy of the program would have to be made anew with all that it holds, at every piece of a large body.
+    // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
     let inputs = tell(id, event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
@@ -68,28 +67,28 @@ extension Engine {
     rescheduleOwner(owner)
   }
 
-  /// Whether something listens on a port of a container.
+  /// Returns whether a program is listening on a container's port.
   public func listens(_ id: ContainerID, on port: ContainerPort) -> Bool {
     disk.numbers[id].map { service(behind: port, of: $0) != nil || command(on: port, of: $0) != nil } ?? false
   }
 
-  /// Who answers on a port of a container; nil if nothing listens there.
+  /// Returns the program that listens on a container's port, or nil if there is none.
   public mutating func server(
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID? {
     guard let number = disk.numbers[id] else { return nil }
     guard let index = service(behind: port, of: number) else { return command(on: port, of: number) }
-    // A proxy is one program, whichever of its ports is asked.
+    // A single program serves all ports of a reverse proxy.
     return server(runningProxy(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
-  /// The place, among what the image serves, of the service that a port leads to.
+  /// Returns the index, among the container's services, of the service that listens on a port.
   func service(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
     guard memory.running.read(number, { $0.process?.isServing }) ?? false else { return nil }
     let services = services(of: number)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
     guard port.transport == .tcp, let any = services.firstIndex(where: { $0.port == Self.anyPort }) else { return nil }
-    // Where it shares its ports with others, it would take theirs.
+    // In a shared network namespace, a catch-all service would capture other containers' ports.
     let container = disk.containers[existing: number]
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
@@ -97,13 +96,13 @@ extension Engine {
     return isShared || command(on: port, of: number) != nil ? nil : any
   }
 
-  /// Servers are made when they are first asked: most containers never are.
+  /// Returns a service's server program, creating it on first use. Most containers never receive a request.
   private mutating func server(
     _ index: Int, of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID {
     if let known = memory.running.read(number, { $0.servers[index] }) { return known }
     let description = services(of: number)[index].server
-    // What it reads is read from there, by whoever may not look it up.
+    // Cache the image's files now, because the server reads them through non-mutating code.
     _ = freshFiles(of: number)
     let id = add(RunningProgram(container: number, role: .server(index), machine: Server(description)))
     memory.running.update(number) { $0.servers[index] = id }
@@ -111,7 +110,7 @@ extension Engine {
     return id
   }
 
-  /// What works by itself, without being asked, begins when the container's main program has come up.
+  /// Starts a container's background workers (services without a port) once its main process is serving.
   mutating func startWorkers(
     of number: ContainerNumber, isReloading: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -126,7 +125,7 @@ extension Engine {
     }
   }
 
-  /// A container goes on: its programs hear what has come meanwhile.
+  /// Delivers the network events that were queued while a container was paused or hung.
   mutating func deliverHeldEvents(
     of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -137,8 +136,8 @@ extension Engine {
 
   // MARK: Commands
 
-  /// Starts a network command for a process; what the process is to be told at once comes back, nil where the command is
-  /// none of them.
+  /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
+  /// or nil if the command is not a network command.
   mutating func startTool(
     _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, in number: ContainerNumber,
     at now: Instant, into out: inout Outbox<EngineNotice>
@@ -172,12 +171,12 @@ extension Engine {
   /// Network commands that read their standard input.
   private static let readers = ["nc", "redis-cli", "telnet"]
 
-  /// The program that a process has started under this number.
+  /// Returns the network program that a process started under this external command ID.
   func tool(_ external: ExternalID, of owner: ProcessOwner) -> ProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
-  /// A process is gone, and with it the commands that ran for it.
+  /// Ends the network and node commands of a process that has exited.
   mutating func endTools(of owner: ProcessOwner) {
     endRealProcess(of: owner)
     for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
@@ -187,7 +186,7 @@ extension Engine {
     }
   }
 
-  /// A container has ended, and all that talked in it.
+  /// Ends all network programs of a container that has exited.
   mutating func endPrograms(of number: ContainerNumber) {
     if memory.programs.isEmpty { return }
     endPrograms { $0.container == number }
@@ -205,7 +204,7 @@ extension Engine {
 
   // MARK: Steps
 
-  /// A program's deadline has come.
+  /// Wakes a program whose deadline has passed.
   mutating func continueProgram(_ id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     hear(.due, for: id, at: now, into: &out)
   }
@@ -217,7 +216,7 @@ extension Engine {
     return id
   }
 
-  /// Steps a program and obeys its orders; what the process that started it is to be told comes back.
+  /// Steps a program with an event and performs its actions. Returns the inputs for the process that started it.
   mutating func tell(
     _ id: ProgramID, _ event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
@@ -227,11 +226,11 @@ extension Engine {
       return []
     }
     if isStalled(program) {
-      // The kernel takes what comes for a frozen process, and hands it on later.
+      // Queue events for a frozen process, as the kernel's socket buffers would.
       memory.running.update(program.container) { $0.heldEvents.append((id, event)) }
       return []
     }
-    // The program is taken out, so that it changes in place, and looks at its container as it was before.
+    // Move the program out of the table so that it is mutated in place while it reads the engine's state.
     memory.programs[existing: id].machine = Silent()
     var orders = Outbox<NetOrder>()
     if case .server = program.role {
@@ -249,7 +248,7 @@ extension Engine {
     return inputs
   }
 
-  /// Whether its container is paused, or it is a part of a main program that hangs.
+  /// Returns whether a program's container is paused, or the program belongs to a hung main process.
   private func isStalled(_ program: RunningProgram) -> Bool {
     if memory.running.read(program.container, { $0.pausedAt }) != nil { return true }
     if memory.running.read(program.container, { $0.hungAt }) == nil { return false }
@@ -274,7 +273,7 @@ extension Engine {
       end(id)
       return [.ended(external, code)]
     case (.exit(let code), .server):
-      // What a container serves is its main program: the container ends with it.
+      // A server is the container's main process, so the container exits with it.
       if memory.running.contains(number) {
         endTools(of: .main(number))
         processEnded(number, code: code, at: now)
@@ -292,12 +291,12 @@ extension Engine {
     return []
   }
 
-  /// A container as its programs see it. The place holds a copy of the engine, so it may be kept.
+  /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
   func place(of number: ContainerNumber) -> NetPlace {
     place(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
   }
 
-  /// The same without that copy, which costs more than a server's answer.
+  /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
   private mutating func lendPlace(of number: ContainerNumber, to body: (NetPlace) -> Void) {
     withoutActuallyEscaping({ (path: String) in file(path, in: number) }) { read in
       withoutActuallyEscaping({ (path: String) in names(in: path, of: number) }) { list in
@@ -318,7 +317,7 @@ extension Engine {
   }
 
   private func file(_ path: String, in number: ContainerNumber) -> [UInt8]? {
-    // What a registry keeps is no file of its own here.
+    // A registry's catalog is a virtual file, generated from the images pushed to it.
     if path == "/var/lib/registry/catalog", let shelf = disk.shelves[disk.containers[existing: number].id] {
       return Array(shelf.catalog.utf8)
     }
@@ -326,7 +325,7 @@ extension Engine {
   }
 }
 
-/// Stands for a program while it is stepped, and for one that is real.
+/// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
 struct Silent: NetProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {}

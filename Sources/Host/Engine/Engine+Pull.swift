@@ -2,37 +2,35 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// A pull under way, or one that has just ended: what its progress lines are made of.
+/// The state of a running or just finished image pull, from which progress output is generated.
 public struct Pull: Sendable {
-  /// How far a layer is.
+  /// The download and extraction progress of one layer.
   public enum LayerState: Sendable, Hashable {
-    /// It was here.
     case alreadyExists
-    /// It waits for its turn.
+    /// The layer is queued for download.
     case waiting
-    /// So many bytes of it have come.
+    /// The layer is downloading. The value is the number of bytes received.
     case downloading(UInt64)
-    /// So many bytes of it have been unpacked.
+    /// The layer is being extracted. The value is the number of bytes extracted.
     case extracting(UInt64)
-    /// It is here.
     case complete
   }
 
-  /// What was asked for.
+  /// The image reference being pulled.
   public let reference: ImageReference
-  /// The credentials that come with it.
+  /// The registry credentials.
   let login: String
-  /// What the registry has; nil until it has said so.
+  /// The image that the registry resolved; nil until the registry has replied.
   public internal(set) var image: Image?
-  /// Whether nothing of it was missing.
+  /// Whether the engine already had this image under this name.
   public internal(set) var isUpToDate = false
-  /// When its registry answers.
+  /// When the registry replies with the manifest.
   let answersAt: Instant
-  /// What it has asked a registry and waits for.
+  /// The pending registry call, if any.
   var call: RegistryCallID?
-  /// What the registry has answered.
+  /// The registry's reply, once received.
   var reply: RegistryReply?
-  /// When each missing layer is downloaded, and when it is unpacked, in the order of the image's layers.
+  /// The download and extraction schedule of each layer, in the image's layer order.
   var plan: [Stage] = []
 
   struct Stage: Sendable {
@@ -44,12 +42,12 @@ public struct Pull: Sendable {
     var done: Instant
   }
 
-  /// When something about it happens next.
+  /// When the pull next makes progress.
   var nextDeadline: Instant
-  /// When it ends.
+  /// When the pull completes.
   var endsAt: Instant
 
-  /// How far each layer is, lowest first; empty until the registry has answered.
+  /// Returns each layer's progress, base layer first; empty until the registry has replied.
   public func progress(at now: Instant) -> [(layer: Image.Layer, state: LayerState)] {
     plan.map { stage in
       if stage.isHere { return (stage.layer, .alreadyExists) }
@@ -72,10 +70,10 @@ public struct Pull: Sendable {
   }
 }
 
-/// How an image comes: the registry says what it has, missing layers are downloaded three at a time, and unpacked one
-/// after the other. `.pulled` ends it. Two pulls of one image go side by side, and both end when their layers are here.
+/// Pulling images: the registry returns the manifest, then missing layers are downloaded three at a time and extracted
+/// in order. `.pulled` is posted at the end. Concurrent pulls of one image proceed independently.
 extension Engine {
-  /// Begins to pull an image.
+  /// Starts pulling an image.
   public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> PullID {
     memory.nextPull += 1
     let id = PullID(number: memory.nextPull)
@@ -87,10 +85,10 @@ extension Engine {
     return id
   }
 
-  /// A pull that is under way; nil once its end has been reported.
+  /// Returns a pull in progress; nil once its completion has been reported.
   public func pull(_ id: PullID) -> Pull? { memory.pulls[id] }
 
-  /// Gives a pull up; what has come of it is thrown away.
+  /// Cancels a pull and discards its partial downloads.
   public mutating func cancelPull(_ id: PullID) {
     memory.pulls[id] = nil
     memory.deadlines.cancel(.pull(id))
@@ -122,7 +120,7 @@ extension Engine {
       finish(pull, id, at: now, into: &out)
       return
     }
-    // A few steps of progress are enough for a bar.
+    // Report progress every 100 ms, which is enough for a progress bar.
     pull.nextDeadline = min(pull.endsAt, now + .milliseconds(100))
     memory.deadlines.set(.pull(id), to: pull.nextDeadline)
     memory.pulls[id] = pull
@@ -168,7 +166,7 @@ extension Engine {
     out.post(.pulled(id, nil))
   }
 
-  /// Puts the images on a new disk that its machine comes with. One that no registry has is left out.
+  /// Adds the preinstalled images to a new disk, skipping any that no registry has.
   mutating func addImagesAtHand() {
     for reference in config.imagesAtHand {
       guard let persona = try? config.library.value.persona(for: reference) else { continue }
@@ -176,9 +174,9 @@ extension Engine {
     }
   }
 
-  /// Puts an image on the disk under a name, as a pull does.
+  /// Stores an image under a reference, as a completed pull does.
   public mutating func add(_ image: Image, as reference: ImageReference, at now: Instant) {
-    // One that was made here knows what it was made of.
+    // Keep a locally built image, because it records its parent.
     if disk.images[image.id]?.isOwn != true { disk.images[image.id] = image }
     memory.personas[image.id] = nil
     disk.imageNames["\(reference.familiarName)@\(image.digest)"] = image.id

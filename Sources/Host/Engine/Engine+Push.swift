@@ -2,37 +2,35 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Names a push that is under way. Numbers never repeat within an engine.
+/// Identifies an image push. IDs are never reused within an engine.
 public struct PushID: Hashable, Comparable, Sendable {
-  /// The number.
   public let number: Int
 
-  /// Earlier pushes come first.
+  /// Orders pushes by creation.
   public static func < (a: PushID, b: PushID) -> Bool { a.number < b.number }
 }
 
-/// A push under way: what its progress lines are made of.
+/// The state of a running image push, from which progress output is generated.
 public struct Push: Sendable {
-  /// Where to.
+  /// The destination reference.
   public let reference: ImageReference
-  /// What.
   public let image: Image
-  /// The credentials that come with it.
+  /// The registry credentials.
   let login: String
-  /// When all of it has been sent.
+  /// When the upload completes.
   public let endsAt: Instant
-  /// Which of its layers the registry had; known at the end.
+  /// The digests of the layers that the registry already had; set when the push completes.
   public internal(set) var known: [String] = []
-  /// What it has asked its registry and waits for.
+  /// The pending registry call, if any.
   var call: RegistryCallID?
 }
 
 extension Engine {
-  /// Begins to push an image. `.pushed` follows when all its layers are there.
+  /// Starts pushing an image. `.pushed` is posted when all layers are uploaded.
   ///
-  /// An image that was made here gets the digest of its manifest, which only its maker can write.
+  /// For a locally built image, the caller passes the digest of the manifest that it generated.
   ///
-  /// **Differs from Docker:** a registry out in the world has every image already, by its name, and asks for no login.
+  /// **Differs from Docker:** a registry outside the lab already has every image, by name, and requires no login.
   public mutating func beginPush(
     _ reference: ImageReference, digest: String = "", login: String = "", at now: Instant
   ) throws(EngineError) -> PushID {
@@ -49,13 +47,13 @@ extension Engine {
     return id
   }
 
-  /// A push that is under way; nil once its end has been heard of.
+  /// Returns a push in progress; nil after `forgetPush`.
   public func push(_ id: PushID) -> Push? { memory.pushes[id] }
 
-  /// Forgets a push that has ended.
+  /// Discards a finished push.
   public mutating func forgetPush(_ id: PushID) { memory.pushes[id] = nil }
 
-  /// All has been sent: the registry has its say.
+  /// Submits a fully uploaded image to its registry.
   mutating func deliverPush(_ id: PushID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let push = memory.pushes[id] else { return }
     if replyWithoutCall != nil { return finishPush(id, .stored(known: []), at: now, into: &out) }

@@ -2,12 +2,12 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Who can be reached in this engine, and by which address: what a packet on this machine would find out.
+/// Local routing queries: which container a packet on this machine reaches at a given address and port.
 extension Engine {
-  /// The container whose network a container has: its own, or the one that it shares.
+  /// Returns the container that owns this container's network namespace, which may be the container itself.
   public func namespace(of id: ContainerID) -> Container? {
     var found = container(id)
-    // Whoever shares a network that is itself shared has the first one's.
+    // Follow chains of `container:` network modes to the owner.
     for _ in 0..<8 {
       guard let name = found?.sharedNamespace, let other = try? container(.typed(name)) else { break }
       found = other
@@ -15,7 +15,7 @@ extension Engine {
     return found
   }
 
-  /// Who listens on a port in a container's network: the container, or one that shares it.
+  /// Returns the container that listens on a port in a network namespace: its owner, or a container that shares it.
   public func listener(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
     if listens(namespace, on: port) { return namespace }
     return containers.first { other in
@@ -23,12 +23,12 @@ extension Engine {
     }?.id
   }
 
-  /// The container that listens on a port of the machine's own network; nil if none does.
+  /// Returns the container that listens on a port in the host's network namespace, if any.
   public func hostListener(on port: ContainerPort) -> ContainerID? {
     containers.first { $0.host.value.effectiveNetworkMode == "host" && listens($0.id, on: port) }?.id
   }
 
-  /// The container that has an address on a network; nil if none has.
+  /// Returns the container that has an address on a network, if any.
   public func container(at address: IPv4Address, on network: EngineNetworkID) -> ContainerID? {
     containers.first { container in
       let gateway = container.gatewayEndpoint.map { [$0] } ?? []
@@ -36,7 +36,7 @@ extension Engine {
     }?.id
   }
 
-  /// The container behind a published port of this machine, and its port; nil where none is.
+  /// Returns the container and container port that a published host port forwards to, if any.
   public func publisher(
     of port: UInt16, over transport: Transport, at address: IPv4Address
   ) -> (container: ContainerID, port: ContainerPort)? {
@@ -49,7 +49,7 @@ extension Engine {
     return bound.map { (container.id, $0.port) }
   }
 
-  /// The ports of this machine that lead to containers, and those on which containers listen in its own network.
+  /// The host ports that reach containers: published ports, and those opened by containers on the host network.
   public var publishedPorts: [BoundPort] {
     if memory.running.isEmpty { return [] }
     var ports: [BoundPort] = []
@@ -64,7 +64,7 @@ extension Engine {
     return ports
   }
 
-  /// Whether a container can reach anything beyond its own networks.
+  /// Returns whether a container can reach addresses outside its own networks.
   public func leadsOut(_ container: Container) -> Bool {
     if container.gatewayEndpoint?.isUp ?? false { return true }
     return container.endpoints.contains { endpoint in
@@ -73,14 +73,14 @@ extension Engine {
     }
   }
 
-  /// The address of the machine on the bridge by which a container's published ports are reached.
+  /// Returns the host's address on the bridge through which a container's published ports are reached.
   public func gateway(of id: ContainerID) -> IPv4Address? {
     guard let container = container(id) else { return nil }
     let networks = container.endpoints.map(\.network) + (container.gatewayEndpoint.map { [$0.network] } ?? [])
     return networks.lazy.compactMap { disk.networks[$0] }.first { $0.driver == "bridge" }?.gateway
   }
 
-  /// The containers on one of this engine's own networks, as its resolver knows them. The default bridge has no names.
+  /// Returns the DNS records of the containers on a local network. The default bridge has no DNS, so it has none.
   public func localRecords(of network: EngineNetworkID) -> [EndpointRecord] {
     guard let record = disk.networks[network], !record.isPredefined, record.name != Engine.gatewayBridge else {
       return []
@@ -97,7 +97,7 @@ extension Engine {
     return records
   }
 
-  /// What a container's hosts file says of a name; nil where it does not know it.
+  /// Looks up a name in a container's `/etc/hosts`.
   public func address(inHostsFileOf id: ContainerID, named name: String) -> IPv4Address? {
     guard let number = disk.numbers[id] else { return nil }
     let container = disk.containers[existing: number]
@@ -115,7 +115,7 @@ extension Engine {
 }
 
 extension Container {
-  /// The container whose network this one shares, as it was named; nil if it has one of its own.
+  /// The name or ID from a `container:` network mode; nil if the container has its own network namespace.
   var sharedNamespace: String? {
     let mode = host.value.effectiveNetworkMode
     return mode.hasPrefix("container:") ? String(mode.dropFirst("container:".count)) : nil

@@ -4,68 +4,64 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Names a question to a registry in the lab. Numbers never repeat within an engine.
+/// Identifies a request to a registry in the lab. IDs are never reused within an engine.
 public struct RegistryCallID: Hashable, Comparable, Sendable {
-  /// The number.
   public let number: Int
 
-  /// Earlier calls come first.
+  /// Orders calls by creation.
   public static func < (a: RegistryCallID, b: RegistryCallID) -> Bool { a.number < b.number }
 }
 
-/// What an engine asks of a registry at an address in the lab: `localhost:5000`, `10.99.0.12:5000`.
+/// An engine's request to a registry, such as `localhost:5000` or `10.99.0.12:5000`.
 public struct RegistryCall: Sendable {
-  /// Its number.
   public let id: RegistryCallID
-  /// The image's name, with the registry's address. Without tag and digest it asks for all tags.
+  /// The image reference, including the registry's address. Without a tag or digest, the call lists all tags.
   public let reference: ImageReference
-  /// The image that is to be stored; nil to get one.
+  /// The image to push; nil for a pull.
   public let image: Image?
-  /// The credentials that come with it, as `X-Registry-Auth` has them.
+  /// The credentials, encoded as in the `X-Registry-Auth` header.
   public let login: String
 
   /// The registry's address: `localhost:5000`, `docker.io`.
   public var address: String { reference.domain }
 }
 
-/// What comes of it.
+/// The outcome of a `RegistryCall`.
 public enum RegistryReply: Sendable, Equatable {
-  /// The address is none of the lab's: what is there is only made up.
+  /// The registry is outside the lab, so its images are generated from personas.
   case elsewhere
-  /// Nothing listens there.
+  /// The connection was refused.
   case refused
-  /// What listens there speaks no TLS, which is asked of every registry that is not on the machine itself.
+  /// The registry does not support TLS, which Docker requires of registries on other machines.
   case plainText
-  /// The image is stored; the registry had these of its layers.
+  /// The image was stored. The value lists the layers that the registry already had.
   case stored(known: [String])
-  /// The image.
   case found(Image)
   /// The tags of a repository.
   case tags([String])
   /// There is no such image.
   case absent
-  /// The registry asks for a login.
+  /// The registry requires a login.
   case unauthorized
-  /// No machine has the name.
+  /// The registry's host name does not resolve.
   case unknownHost
-  /// Why the real engine could not get the image.
+  /// The real Docker engine could not get the image. The value is its error message.
   case failed(String)
-  /// A fault keeps it from answering, in these words.
+  /// An injected fault makes the registry unavailable. The value is the error message.
   case unavailable(String)
 }
 
-/// What has been pushed to a registry.
+/// The images that have been pushed to one registry.
 public struct RegistryShelf: Equatable, Sendable {
-  /// Images by path and tag, and by path and digest.
+  /// Images keyed by `path:tag` and by `path@digest`.
   private var images: Table<String, Image> = [:]
 
-  /// An empty one.
   public init() {}
 
   /// Whether nothing has been pushed.
   public var isEmpty: Bool { images.isEmpty }
 
-  /// What is stored, a line `repository tag` each.
+  /// The stored tags, as one `repository tag` line each.
   var catalog: String {
     images.keys.filter { !$0.contains("@") }.map { key in
       let colon = key.lastIndex(of: ":") ?? key.endIndex
@@ -73,7 +69,7 @@ public struct RegistryShelf: Equatable, Sendable {
     }.joined()
   }
 
-  /// Stores an image, or finds one.
+  /// Handles a registry call: stores an image, looks one up, or lists tags.
   public mutating func answer(_ call: RegistryCall) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
     if call.reference.tag == nil, call.reference.digest == nil {
@@ -86,7 +82,7 @@ public struct RegistryShelf: Equatable, Sendable {
     }
     let here = Set(images.flatMap { $0.value.layers.map(\.digest) })
     var stored = image
-    // Which image it was made of is nothing that a registry knows.
+    // A registry does not record an image's parent.
     stored.parent = nil
     images[tagged] = stored
     images["\(path)@\(image.digest)"] = stored
@@ -95,27 +91,27 @@ public struct RegistryShelf: Equatable, Sendable {
 }
 
 extension RegistryShelf {
-  /// The images that are gone, new or changed since an earlier copy; when reading, the shelf takes them in.
+  /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: RegistryShelf) {
     a.changes(of: &images, since: old.images, "", Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 }
 
-/// A registry that runs in the lab, as `registry:2`: what was pushed to it can be pulled from it, by any node.
+/// Registries that run in the lab as `registry:2` containers. Any node can pull what was pushed to them.
 ///
-/// Packets do not travel between containers, so the world carries the calls: it takes them from the engine that asks,
-/// and gives them to the engine on which the registry's container runs. That container holds what was pushed.
+/// Registry traffic is not simulated as packets. `World` drains the calls from the requesting engine and passes them to
+/// the engine that runs the registry's container, which stores the pushed images.
 extension Engine {
-  /// Whether anything is asked that has yet to be carried.
+  /// Whether there are registry calls that have not been drained yet.
   public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
 
-  /// Takes out what is asked.
+  /// Removes and returns the pending registry calls.
   public mutating func drainRegistryCalls() -> [RegistryCall] {
     defer { memory.registryCalls = [] }
     return memory.registryCalls
   }
 
-  /// Asks a registry for an image, or to store one. `.registryReplied` follows.
+  /// Queues a request to fetch an image from a registry or to store one. The reply arrives through `registryReplied`.
   public mutating func callRegistry(
     _ reference: ImageReference, storing image: Image? = nil, login: String = ""
   ) -> RegistryCallID {
@@ -125,7 +121,7 @@ extension Engine {
     return id
   }
 
-  /// A registry has answered: a pull or a push goes on, or whoever has asked hears of it.
+  /// Handles a registry's reply by continuing the pull or push, or else by posting `.registryReplied`.
   public mutating func registryReplied(
     _ id: RegistryCallID, _ reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -143,7 +139,7 @@ extension Engine {
     out.post(.registryReplied(id, reply))
   }
 
-  /// What a registry's answer says an image is.
+  /// Returns the image that a registry's reply describes, or throws the matching pull error.
   public func image(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
     switch reply {
     case .found(let image): return image
@@ -152,37 +148,38 @@ extension Engine {
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)
     case .absent: throw .manifestUnknown(reference.withDefaultTag.familiar)
     case .unauthorized:
-      let place = "\(reference.path)/manifests/\(reference.digest.map(\.description) ?? reference.tag ?? "latest")"
-      throw .noCredentials("Head \"http://\(reference.domain)/v2/\(place)\": ")
+      let path = "\(reference.path)/manifests/\(reference.digest.map(\.description) ?? reference.tag ?? "latest")"
+      throw .noCredentials("Head \"http://\(reference.domain)/v2/\(path)\": ")
     case .failed(let why): throw .real(why)
     case .unknownHost: throw .registryUnreachable(reference.domain)
     case .refused:
-      // Tutorials copy images to registries of their own, and leave out the registry.
+      // Tutorials often use a private registry without starting it, so a recognized image name still resolves.
       let isReal = config.real?.includes(reference) ?? false
       if !isReal, config.library.value.likeness(of: reference) != nil { return try resolve(reference) }
       throw .registryRefused(reference.domain)
     }
   }
 
-  /// The answer that needs no registry; nil where one must be asked.
+  /// The reply that an engine outside a lab uses for every registry call; nil in a lab.
   var replyWithoutCall: RegistryReply? { config.reachesLab ? nil : .elsewhere }
 
   // MARK: The registry's side
 
-  /// Whether a registry runs in a container and listens on a port.
+  /// Returns whether a container runs a registry on a port.
   public func hasRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
-    guard let number = disk.numbers[id], let place = service(behind: port, of: number) else { return false }
-    return services(of: number)[place].server == .registry
+    guard let number = disk.numbers[id], let index = service(behind: port, of: number) else { return false }
+    return services(of: number)[index].server == .registry
   }
 
-  /// What a registry that runs in a container answers; nil if none does.
+  /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
   public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
     if let number = disk.numbers[id], !admits(RegistryLogin(header: call.login), to: number) { return .unauthorized }
     return disk.shelves[id, default: RegistryShelf()].answer(call)
   }
 
-  /// Whether a registry's variables and its file of passwords let somebody in. Without that file, any login will do.
+  /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
+  /// passes.
   private func admits(_ login: RegistryLogin?, to number: ContainerNumber) -> Bool {
     let variables = disk.containers[existing: number].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
@@ -194,7 +191,7 @@ extension Engine {
     return login.isListed(in: file)
   }
 
-  /// Whether the engine asks a registry in the clear, should it not speak TLS.
+  /// Returns whether `--insecure-registry` allows plain HTTP to this registry.
   public func trusts(registry address: String) -> Bool {
     let ip = IPv4Address(String(address.prefix { $0 != ":" }))
     return config.daemon.settings.list("insecure-registry").contains { entry in

@@ -3,9 +3,10 @@ import Shell
 import SimBase
 import Workloads
 
-/// What the runtime asks of a container's files and settings just before its first process.
+/// The checks that the container runtime makes on a container's files and settings before starting its process.
 extension Engine {
-  /// Refuses users and groups that the image does not know, and kernel settings of the whole machine.
+  /// Throws for an unknown user or group, a host-wide sysctl, a missing device or subpath, or a stopped namespace
+  /// owner.
   ///
   /// Source: moby/moby `daemon/oci_linux.go` (`WithUser`).
   mutating func checkRuntimeSettings(of number: ContainerNumber, at now: Instant) throws(EngineError) {
@@ -23,13 +24,13 @@ extension Engine {
     }
   }
 
-  /// The container that a mode such as `container:web` names.
+  /// Returns the container named by a namespace mode such as `container:web`.
   func sharer(by mode: String) -> Container? {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
-  /// What a user's processes may do in a container. Owners and modes stop nobody where the lab does not know the real ones:
-  /// in an unknown image, and in the laptop's own folders.
+  /// Returns the capabilities of a user's processes in a container. File permissions are not enforced where the real
+  /// owners are unknown: in an unknown image, and with bind mounts from the laptop.
   func capabilities(of user: UserIdentity, in container: Container, _ persona: Persona) -> Capabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
@@ -47,8 +48,8 @@ extension Engine {
     }
   }
 
-  /// Who runs a process in a container: as asked, else the container's user. An image of which nothing is known may
-  /// have any account.
+  /// Resolves the user that a process runs as: the requested one, or else the container's. An unknown image accepts any
+  /// user name.
   mutating func identity(
     _ asked: String, of number: ContainerNumber, at now: Instant
   ) throws(EngineError) -> UserIdentity {
@@ -71,7 +72,7 @@ extension Engine {
     }
   }
 
-  /// What the container's command line does; where the image has no such program, its files say why not.
+  /// Resolves a container's command line to the program to run. Throws if the image has no such executable.
   mutating func resolveCommand(of number: ContainerNumber, at now: Instant) throws(EngineError) -> Launch {
     let config = disk.containers[existing: number].config.value
     do throws(LaunchRefusal) {
@@ -82,13 +83,13 @@ extension Engine {
     }
   }
 
-  /// What a command line does in a container: what its image's persona says, else what its own files do.
+  /// Resolves a command line in a container, first through the image's persona and then through the container's files.
   mutating func launch(
     _ words: [String], in number: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
   ) throws(LaunchRefusal) -> Launch {
     if isReal(number) { return Engine.standIn }
     let own = disk.containers[existing: number].config.value.workingDirectory
-    // A container's own directory is made for it.
+    // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {
       let files = takeFiles(number, at: now)
       putFiles(files, number, at: now)
@@ -108,7 +109,7 @@ extension Engine {
     }
     let environment = disk.containers[existing: number].config.value.env
     var words = words
-    // A script names what runs it, and that may be another.
+    // Follow `#!` lines; the interpreter may itself be a script.
     for _ in 0..<4 {
       guard let first = words.first, let path = files.program(first, environment, in: directory) else { break }
       if files.isDirectory(path) { throw .directory(first) }
@@ -125,7 +126,7 @@ extension Engine {
 }
 
 extension FileTree {
-  /// Where a program is: at its path, or in one of the directories of `PATH`; nil if it is in none.
+  /// Returns the path of an executable, searching `PATH` for a bare name; nil if it is not found.
   fileprivate func program(_ name: String, _ environment: [String], in directory: String) -> String? {
     if name.contains("/") {
       let path = FileTree.absolute(name, from: directory)
@@ -134,7 +135,7 @@ extension FileTree {
     return program(named: name, on: (environment.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5))
   }
 
-  /// The words after `#!` on a script's first line; none for anything else.
+  /// Returns the interpreter and argument on a script's `#!` line; empty if there is no such line.
   fileprivate static func interpreter(of bytes: [UInt8]) -> [String] {
     guard bytes.starts(with: "#!".utf8) else { return [] }
     let line = String(decoding: bytes.dropFirst(2).prefix { $0 != 10 }, as: UTF8.self)

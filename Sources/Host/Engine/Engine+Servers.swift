@@ -1,6 +1,6 @@
 import SimBase
 
-/// The servers that a starting container waits for. The world finds out whether they answer.
+/// The log collector and network shares that a starting container depends on. `World` checks that they are reachable.
 public struct ServerNeeds: Sendable {
   public let container: ContainerID
   public let collector: OutsideServer?
@@ -10,7 +10,7 @@ public struct ServerNeeds: Sendable {
 extension Engine {
   public var hasServerNeeds: Bool { !memory.serverNeeds.isEmpty }
 
-  /// Takes out the needs; `settleStart` is due for each.
+  /// Removes and returns the pending start dependencies. The caller must call `resolveStart` for each.
   public mutating func drainServerNeeds() -> [ServerNeeds] {
     defer { memory.serverNeeds = [] }
     return memory.serverNeeds
@@ -31,7 +31,7 @@ extension Engine {
       ? nil : ServerNeeds(container: container.id, collector: collector, shares: shares)
   }
 
-  /// Lets a container that waits for servers begin at an instant, or fail then.
+  /// Schedules the start of a container that was waiting for its dependencies, or its failure if `failure` is set.
   public mutating func settleStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
     let due = instant + drawCost(config.costs.start) + gossipDelay(of: number)

@@ -4,20 +4,19 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// What containers answer, and on which of their ports.
+/// Determines which servers a container runs and on which ports.
 ///
-/// What an image serves is known when its container's process begins: its words, variables and files may say other ports than
-/// the usual ones. A program of which nothing is known answers plainly on every port that is declared for it: by its image, by
-/// `--expose` and `-p`, by its health check, or by its service. Where none is declared, it answers on any. And a command may open a
-/// port of its own, for as long as it runs.
+/// The servers are determined when the main process starts, because its arguments, environment and files can change the
+/// default ports. An unknown program gets a generic server on every port declared by its image, `--expose`, `-p`, its
+/// health check or its service, or on all ports if none is declared. A command can also listen on a port while it runs.
 extension Engine {
-  /// Stands for every TCP port that no command has opened.
+  /// A wildcard that matches every TCP port that no command has opened.
   static let anyPort: ContainerPort = ContainerPort(0)
 
-  /// What a running container answers by itself, as long as its main program is up.
+  /// Returns the servers that a running container provides while its main process is up.
   func services(of number: ContainerNumber) -> [PersonaService] { memory.running.read(number) { $0.services } ?? [] }
 
-  /// Finds out what a container will answer, as its process begins.
+  /// Determines and records the servers that a container provides, when its process starts or reloads.
   mutating func findServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: number).value
     if persona.services.isEmpty, !persona.answersPlainly { return }
@@ -26,7 +25,7 @@ extension Engine {
     }
     let container = disk.containers[existing: number]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
-      // A configuration is read from there, by whoever may not look it up.
+      // Cache the image's files now, because the configuration is read through non-mutating code.
       _ = freshFiles(of: number)
     }
     var services = persona.services(in: place(of: number))
@@ -39,7 +38,7 @@ extension Engine {
     memory.running[existing: number].services = services
   }
 
-  /// What a container's files and words tell its reverse proxy; nil where it is none, or an nginx as it came.
+  /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.
   mutating func proxyConfiguration(of number: ContainerNumber) -> ProxyConfig? {
     guard let kind = persona(of: number).value.proxyKind else { return nil }
     let container = disk.containers[existing: number]
@@ -54,7 +53,7 @@ extension Engine {
     return kind.configuration(in: place(of: number))
   }
 
-  /// Why the official nginx does not start in a hardened container, unless it was told of other folders.
+  /// Returns the startup error of the official nginx in a hardened container, unless its temp paths are reconfigured.
   private func nginxStartError(in number: ContainerNumber) -> String? {
     let container = disk.containers[existing: number]
     let (host, user) = (container.host.value, container.config.value.user)
@@ -74,12 +73,12 @@ extension Engine {
       ? nil : "open() \"/run/nginx.pid\" failed (30: Read-only file system)"
   }
 
-  /// The configuration with which a container's reverse proxy was started.
+  /// Returns the configuration that a container's reverse proxy is running with.
   func runningProxy(of number: ContainerNumber) -> ProxyConfig? {
     if case .site(let site)? = services(of: number).first?.server { site.proxy } else { nil }
   }
 
-  /// Lets a container's reverse proxy read its configuration again, and look its names up again. Its connections end.
+  /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
   mutating func reloadProxy(of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard memory.running.contains(number), persona(of: number).value.proxyKind != nil,
       proxyConfiguration(of: number)?.error == nil
@@ -90,7 +89,7 @@ extension Engine {
     startWorkers(of: number, isReloading: true, at: now, into: &out)
   }
 
-  /// A service has published ports of its tasks: a program of which nothing is known answers there.
+  /// Makes an unknown program's generic server listen on the target ports that its swarm service publishes.
   mutating func declare(_ ports: [MeshPort], of number: ContainerNumber) {
     if ports.isEmpty || !knownPersona(of: number).answersPlainly { return }
     memory.running.update(number) { run in
@@ -99,7 +98,8 @@ extension Engine {
     }
   }
 
-  /// After how long a silence a container probes its connections: redis by its own default, others by the kernel's.
+  /// Returns the idle time before a container sends TCP keepalive probes: Redis's default, or else the kernel's
+  /// setting.
   public func keepaliveTime(of id: ContainerID) -> Duration {
     guard let number = disk.numbers[id] else { return .seconds(7_200) }
     if services(of: number).contains(where: { $0.server == .redis }) { return .seconds(300) }
@@ -107,14 +107,14 @@ extension Engine {
     return .seconds(setting.flatMap { Int32($0) }.map(Int64.init) ?? 7_200)
   }
 
-  /// The command that has opened a port of a container; nil if none has.
+  /// Returns the command that listens on a container's port, if any.
   func command(on port: ContainerPort, of number: ContainerNumber) -> ProgramID? {
     if let real = realProgram(of: number) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == number && $0.value.machine.openPort == wanted }?.key
   }
 
-  /// The ports on which a container's programs listen, in order.
+  /// Returns the sorted ports on which a container's programs listen.
   func openPorts(of number: ContainerNumber) -> [ContainerPort] {
     let isServing = memory.running[number]?.process?.isServing ?? false
     let own = isServing ? services(of: number).compactMap(\.port).filter { $0 != Self.anyPort } : []
@@ -126,7 +126,7 @@ extension Engine {
 }
 
 extension [PersonaService] {
-  /// Answers plainly on these ports too, where nothing does yet. Only TCP has anything to say.
+  /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
   fileprivate mutating func add(_ ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
       append(PersonaService(port.number, PlainServer.page))
@@ -135,7 +135,7 @@ extension [PersonaService] {
 }
 
 extension ContainerConfig {
-  /// The container's own ports that its health check asks: `localhost:8080/health`, `nc -z 127.0.0.1 $PORT`.
+  /// The local ports that the health check connects to, as in `localhost:8080/health` or `nc -z 127.0.0.1 $PORT`.
   fileprivate var portsOfHealthCheck: [ContainerPort] {
     let line = (healthCheck?.command ?? []).joined(separator: " ").replacing("${", with: "$")
     let words = line.split { " \t/:'\"}?,()".contains($0) }.map(String.init)

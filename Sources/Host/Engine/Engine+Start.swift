@@ -4,10 +4,10 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// Starts a container. `.started` follows when its process runs; `.restarted` where this is a restart's second half.
+  /// Starts a container. `.started` is posted when its process runs, followed by `.restarted` if `asRestart` is set.
   ///
-  /// A refusal leaves it as it was, with the reason in its state: exit code 127 or 126 for a command that cannot run,
-  /// 128 for networks that cannot be set up.
+  /// On failure the container keeps its status, and its state records the error: exit code 127 or 126 for a command
+  /// that cannot run, and 128 for networks that cannot be set up.
   ///
   /// Source: moby/moby `daemon/start.go`.
   public mutating func start(
@@ -49,7 +49,7 @@ extension Engine {
     memory.running[existing: number].isRestart = true
   }
 
-  /// Sets up networks and what will run; the process begins when containerd has had its time.
+  /// Sets up a container's networks and mounts and resolves its command. The process starts after containerd's delay.
   mutating func begin(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -67,7 +67,7 @@ extension Engine {
       try checkLinks(of: number)
       if !isReal(number) {
         try mountVolumes(of: number)
-        if let fault = disk.containers[existing: number].host.value.logStartFault { throw .logDriver(fault) }
+        if let reason = disk.containers[existing: number].host.value.logStartFault { throw .logDriver(reason) }
       }
       try checkRuntimeSettings(of: number, at: now)
       launch = try isReal(number) ? Engine.standIn : permitted(resolveCommand(of: number, at: now), in: number)
@@ -86,7 +86,8 @@ extension Engine {
     reschedule(number)
   }
 
-  /// The first container on an overlay waits for that network's table, until the connection for it has timed out.
+  /// Returns the start delay of the first container on an overlay while gossip is blocked: the network sync must time
+  /// out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
   func gossipDelay(of number: ContainerNumber) -> Duration {
@@ -110,13 +111,13 @@ extension Engine {
     return error
   }
 
-  /// A container that is starting will not run after all.
+  /// Aborts the start of a container and posts `.startFailed`.
   mutating func failStart(
     _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: number].state.error = error.message
     out.post(.startFailed(disk.containers[existing: number].id, error))
-    // Who has asked it to stop meanwhile waits for its end.
+    // A client that signalled the container in the meantime is waiting for it to exit.
     if !memory.running[existing: number].asked.isEmpty { return finish(number, code: code, at: now, into: &out) }
     memory.running[number] = nil
     cancelRestart(number, at: now)
@@ -124,13 +125,13 @@ extension Engine {
     _ = refuseStart(number, error, code: code, at: now, into: &out)
   }
 
-  /// Whether a container has been asked to start, and its process has yet to begin.
+  /// Returns whether a container is starting but its process is not running yet.
   public func isStarting(_ key: ContainerKey) -> Bool {
     guard let number = try? find(key), case .starting? = memory.running[number]?.phase else { return false }
     return true
   }
 
-  /// The container's process begins.
+  /// Starts the main process of a container whose setup has finished.
   mutating func becomeRunning(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
@@ -174,7 +175,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Does what is due in a container.
+  /// Handles a container's expired deadline: a restart, start, exit, kill, process wake-up or health probe.
   mutating func continueContainer(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     if let timer = memory.restarts[number], let due = timer.due, due <= now {
       memory.restarts[existing: number].due = nil
@@ -205,7 +206,7 @@ extension Engine {
     }
   }
 
-  /// The process is gone; the engine hears of it a little later.
+  /// Records that a container's main process has exited. The engine handles the exit after a short delay.
   mutating func processEnded(_ number: ContainerNumber, code: Int32, at now: Instant) {
     noteMachine(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
     let reportedAt = isReal(number) ? now : now + drawCost(config.costs.exit)
@@ -218,7 +219,7 @@ extension Engine {
     }
   }
 
-  /// Sets a container's one deadline to whatever comes first.
+  /// Sets a container's deadline to the earliest of its pending timers.
   mutating func reschedule(_ number: ContainerNumber) {
     if let next = earliest(memory.running[number]?.nextDeadline, memory.restarts[number]?.due) {
       memory.deadlines.set(.container(number), to: next)
@@ -227,7 +228,7 @@ extension Engine {
     }
   }
 
-  /// The behaviour of a container's image.
+  /// Returns the persona that simulates a container, including any packages installed in it.
   mutating func persona(of number: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: number].image
     if memory.buildSteps.contains(number) { return Shared(persona(ofImage: id).value.forBuilding) }
@@ -244,7 +245,7 @@ extension Engine {
     return shared
   }
 
-  /// The same without keeping it, for those who only look.
+  /// Computes an image's persona without caching it.
   func foundPersona(ofImage id: ImageID) -> Persona {
     let image = disk.images[id]
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
@@ -252,7 +253,7 @@ extension Engine {
     return persona
   }
 
-  /// Why containers of an image that was made here will behave as they do under these names; nil if it has no command.
+  /// Returns how containers of a locally built image with these names will be simulated; nil if it has no command.
   public func behaviour(of image: Image, named names: [ImageReference]) -> MadeImage.Behaviour? {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
     return shape(&persona, of: image, named: names)

@@ -3,11 +3,11 @@ import SimSockets
 import Workloads
 
 extension Engine {
-  /// Asks a container to stop and, when patience ends, kills it. `.died` and `.stopped` follow.
+  /// Sends a container its stop signal and kills it if the timeout expires. `.died` and `.stopped` are posted later.
   ///
   /// - Parameters:
-  ///   - timeout: how long to wait before SIGKILL; negative for ever, nil for the container's own or 10 s.
-  ///   - signal: what to send instead of the container's stop signal.
+  ///   - timeout: how long to wait before SIGKILL; negative for no limit, nil for the container's setting or 10 s.
+  ///   - signal: the signal to send instead of the container's stop signal.
   /// - Throws: `.alreadyStopped` if there is nothing to stop.
   ///
   /// Source: moby/moby `daemon/stop.go`.
@@ -58,7 +58,7 @@ extension Engine {
     guard memory.running.contains(number) else {
       throw .cannotKill(name: key.description, disk.containers[existing: number].id)
     }
-    // A signal that is not the one to stop with leaves the restart policy at work.
+    // A signal other than the stop signal or SIGKILL leaves the restart policy in effect.
     let own = disk.containers[existing: number].config.value.stopSignal.flatMap { Signal($0) }
     if own == nil || own == signal || signal == .kill { disk.containers[existing: number].state.isStoppedByUser = true }
     noteKill(signal, number, at: now, into: &out)
@@ -90,7 +90,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Lets a frozen container go on. Its health checks begin anew with a whole interval.
+  /// Resumes a paused container. Its next health probe runs after a full interval.
   public mutating func unpause(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -114,8 +114,8 @@ extension Engine {
     scheduleProbe(number, after: now)
   }
 
-  /// Removes a container that does not run; with force, kills it first. `.removed` follows, at once or when it has
-  /// ended.
+  /// Removes a stopped container or, with `force`, kills and removes a running one. `.removed` is posted once it is
+  /// gone.
   ///
   /// Source: moby/moby `daemon/delete.go`.
   public mutating func remove(
@@ -133,7 +133,7 @@ extension Engine {
       return
     }
     if !force {
-      // One that is starting runs, as far as anybody can wait for it.
+      // A starting container is reported as running.
       throw .cannotRemove(name: key.description, status: state.isRunning ? state.status : .running)
     }
     memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: withVolumes)
@@ -143,7 +143,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Stops a container from being started again by its policy; one that waits for that has ended for good.
+  /// Cancels a container's pending restart. A container that was `restarting` becomes `exited`.
   mutating func cancelRestart(_ number: ContainerNumber, at now: Instant) {
     memory.restarts[number] = nil
     if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
@@ -163,7 +163,7 @@ extension Engine {
     post(EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
   }
 
-  /// Hands a signal to a container's process, or keeps it until there is one. A frozen process is thawed for it.
+  /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.
   mutating func deliver(
     _ signal: Signal, to number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {

@@ -1,10 +1,10 @@
 import Addresses
 import SimBase
 
-// Which blocks of addresses networks of an engine get, and what is wrong with the ones that are asked for.
+// Subnet allocation and validation for an engine's networks.
 
 extension Engine {
-  /// The next block that a network gets which asks for none.
+  /// Returns the lowest free subnet in the default address pools.
   private func freeSubnet() throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
     let blocked = (own + config.surroundings).sorted()
@@ -14,22 +14,22 @@ extension Engine {
     return free
   }
 
-  /// Whether a block overlaps one of a network that is here, the swarm's included.
+  /// Returns whether a subnet overlaps that of any network on this engine, including swarm networks.
   func overlaps(_ subnet: IPv4Subnet) -> Bool {
     disk.networks.values.contains { record in
       !record.isConfigOnly && record.subnet.map { $0.overlaps(subnet) } ?? false
     }
   }
 
-  /// Gives a network its block and its gateway: as asked, else the lowest free block and its first address. The gateway of
-  /// a block that was asked for does not become a part of what was asked.
+  /// Assigns a network's subnets and gateway: the requested ones, or else the lowest free subnet and its first address.
+  /// A gateway chosen for a requested subnet is not written back into the requested config.
   func allocate(_ asked: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
     var configs = asked
     var isOwnChoice = true
     if configs.isEmpty {
       configs = [SubnetConfig(subnet: try freeSubnet().description)]
     } else if record.hasIPv4, !configs.contains(where: { IPv4Subnet($0.subnet) != nil }) {
-      // Blocks of IPv6 alone: one of IPv4 is added.
+      // Only IPv6 subnets were requested, so add an IPv4 one.
       configs.append(SubnetConfig(subnet: try freeSubnet().description))
     } else {
       for config in configs {
@@ -51,14 +51,14 @@ extension Engine {
     }
   }
 
-  /// Checks a network that is asked for as far as every engine does, also one that it then leaves to the swarm.
+  /// Validates a network spec with the checks that every engine makes, even for a network that the swarm will create.
   ///
   /// Source: moby/moby `daemon/network.go` (`createNetwork`), `daemon/libnetwork/controller.go` (`NewNetwork`),
   /// `daemon/libnetwork/network.go` (`validateConfiguration`); the texts are measured.
   public func check(_ spec: NetworkSpec) throws(EngineError) {
     if Engine.predefinedNetworkNames.contains(spec.name) { throw .network(.predefinedName(spec.name)) }
-    let faults = spec.subnets.flatMap { $0.faults }
-    if !faults.isEmpty { throw .network(.badConfig(faults)) }
+    let problems = spec.subnets.flatMap { $0.faults }
+    if !problems.isEmpty { throw .network(.badConfig(problems)) }
     if spec.name.trimmed().isEmpty { throw .network(.emptyName) }
     if networks.contains(where: { $0.name == spec.name }) { throw .network(.nameInUse(spec.name)) }
     try checkTemplate(spec)
@@ -73,7 +73,7 @@ extension Engine {
     }
   }
 
-  /// A template has nothing but a configuration, and a network that is made from one has none of its own.
+  /// Throws if a config-only network has operator fields, or a `--config-from` network has settings of its own.
   private func checkTemplate(_ spec: NetworkSpec) throws(EngineError) {
     if spec.isConfigOnly, spec.isIngress || spec.isInternal || spec.isAttachable || !spec.scope.isEmpty {
       throw .network(.operatorFields)
@@ -87,7 +87,7 @@ extension Engine {
     if !spec.options.isEmpty { throw .network(.settingsBesideConfiguration(isOption: true)) }
   }
 
-  /// What an engine's own drivers refuse.
+  /// Throws if the engine's local network drivers cannot create this network.
   func checkDriver(_ spec: NetworkSpec) throws(EngineError) {
     if ["host", "null"].contains(spec.driver) { throw .network(.onlyOne(driver: spec.driver)) }
     if !["bridge", "macvlan", "ipvlan"].contains(spec.driver) { throw .network(.noSuchDriver(spec.driver)) }
@@ -99,19 +99,19 @@ extension Engine {
 }
 
 extension SubnetConfig {
-  /// Everything that is wrong with it, in Docker's words and order.
+  /// All validation errors of this subnet config, with Docker's wording and order.
   var faults: [String] {
-    // Blocks of IPv6 are kept as they are written. A block without a subnet is refused, whatever else it says.
+    // IPv6 subnets are not validated. A config without a valid subnet gets only that error.
     if subnet.contains(":") { return [] }
     guard let (address, block) = IPv4Subnet.parse(subnet) else {
       return ["invalid subnet \(subnet): invalid CIDR block notation"]
     }
-    var faults: [String] = []
-    if address != block.base { faults.append("invalid subnet \(subnet): it should be \(block)") }
-    if !range.isEmpty { faults += rangeFaults(in: block) }
-    if !gateway.isEmpty { faults += fault(of: gateway, as: "gateway \(gateway)", in: block) }
-    for (name, address) in auxiliary { faults += fault(of: address, as: "auxiliary address \(name)", in: block) }
-    return faults
+    var problems: [String] = []
+    if address != block.base { problems.append("invalid subnet \(subnet): it should be \(block)") }
+    if !range.isEmpty { problems += rangeFaults(in: block) }
+    if !gateway.isEmpty { problems += fault(of: gateway, as: "gateway \(gateway)", in: block) }
+    for (name, address) in auxiliary { problems += fault(of: address, as: "auxiliary address \(name)", in: block) }
+    return problems
   }
 
   private func rangeFaults(in block: IPv4Subnet) -> [String] {
@@ -119,15 +119,15 @@ extension SubnetConfig {
     guard let (start, part) = IPv4Subnet.parse(range) else {
       return ["invalid ip-range \(range): invalid CIDR block notation"]
     }
-    var faults: [String] = []
+    var problems: [String] = []
     if part.prefixLength < block.prefixLength {
-      faults.append("invalid ip-range \(range): CIDR block is bigger than its parent subnet \(subnet)")
+      problems.append("invalid ip-range \(range): CIDR block is bigger than its parent subnet \(subnet)")
     }
-    if start != part.base { faults.append("invalid ip-range \(range): it should be \(part)") }
+    if start != part.base { problems.append("invalid ip-range \(range): it should be \(part)") }
     if !block.overlaps(part) {
-      faults.append("invalid ip-range \(range): parent subnet \(subnet) doesn't contain ip-range")
+      problems.append("invalid ip-range \(range): parent subnet \(subnet) doesn't contain ip-range")
     }
-    return faults
+    return problems
   }
 
   private func fault(of text: String, as what: String, in block: IPv4Subnet) -> [String] {

@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// What the engine writes into `/etc` of every container.
+/// Generates each container's `/etc/hostname`, `/etc/hosts` and `/etc/resolv.conf`.
 extension Engine {
   mutating func writeSystemFiles(
     _ number: ContainerNumber, _ files: inout FileTree, at now: Instant,
@@ -13,7 +13,7 @@ extension Engine {
       ("/etc/resolv.conf", resolver(of: container)),
     ]
     for (path, text) in texts where !isSkipped(path) {
-      // A container may have put a directory where one of these belongs; then it goes without.
+      // The write fails, and the file is skipped, if the container has put a directory at this path.
       try? files.write(path, Array(text.utf8), mode: 0o644, at: now)
     }
     memory.running.update(number) { $0.hasStaleFiles = false }

@@ -1,7 +1,8 @@
 import Shell
 import SimBase
 
-/// Where a local volume's options put its files. Source: moby/moby `daemon/volume/local/local_unix.go` (`mount`).
+/// Where a local volume stores its files, given its options. Source: moby/moby `daemon/volume/local/local_unix.go`
+/// (`mount`).
 enum VolumeStorage: Equatable {
   case own
   /// `o=bind`.
@@ -9,16 +10,16 @@ enum VolumeStorage: Equatable {
   /// `type=tmpfs`.
   case memory
   case share(NetworkShare)
-  /// The kernel refuses to mount it, with these words.
+  /// Mounting the volume fails with this error message.
   case unmountable(String)
 }
 
 extension Engine {
-  /// Whether the servers and folders that containers name are the lab's. Those of `swarmlab dockerd` are the user's.
+  /// Whether host paths and servers are simulated. Under `swarmlab dockerd` they refer to the user's real machine.
   var isInLab: Bool { config.reachesLab && config.daemon.hosted == nil }
 
   func storage(ofVolume name: String) -> VolumeStorage {
-    // Earlier builds kept the files of every volume in the volume. One that has some stays so.
+    // Earlier builds stored every volume's files in the volume itself. A volume that has such files keeps doing so.
     guard let options = disk.volumes.read(name, { $0.options }) ?? nil, let type = options["type"], isInLab,
       disk.volumes[existing: name].files == FileTree()
     else { return .own }
@@ -48,7 +49,7 @@ extension Engine {
     }
   }
 
-  /// Mounts what needs no server, and refuses what cannot be mounted.
+  /// Mounts a container's local volumes, and throws if one cannot be mounted. Network shares are mounted by `World`.
   mutating func mountVolumes(of number: ContainerNumber) throws(EngineError) {
     for mount in disk.containers[existing: number].mounts where mount.kind == .volume {
       switch storage(ofVolume: mount.source) {
@@ -61,14 +62,14 @@ extension Engine {
     }
   }
 
-  /// Whether a container that runs, or is about to, has a volume.
+  /// Returns whether a running or starting container uses a volume.
   public func isMounted(_ volume: String) -> Bool {
     memory.running.keys.contains { number in
       disk.containers.read(number) { $0.mounts.contains { $0.kind == .volume && $0.source == volume } } == true
     }
   }
 
-  /// This machine's copy of a share's files, which the world keeps in step with the server's; nil while it is not mounted.
+  /// This machine's copy of a network share's files, which `World` synchronizes with the server; nil if not mounted.
   public subscript(mountedShare volume: String) -> FileTree? {
     get { memory.mountedFiles[volume] }
     set { memory.mountedFiles[volume] = newValue }
@@ -87,7 +88,7 @@ extension Engine {
         + "mount \(volume.options?["device"] ?? ""):\(volume.mountpoint)\(details): \(reason)")
   }
 
-  /// The folders that the machine serves by NFS, and whether each is the root of version 4's paths.
+  /// The directories that the machine exports over NFS, and whether each is the NFSv4 root (`fsid=0`).
   public var exportedFolders: [(path: String, isRoot: Bool)] {
     (disk.machineFiles.text("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
       guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }

@@ -4,24 +4,23 @@ import SimBase
 import Workloads
 
 extension Engine {
-  /// All volumes by name.
+  /// All volumes, sorted by name.
   public var volumes: [Volume] { disk.volumes.values }
 
-  /// Whether there is a volume of this name.
   public func has(volume name: String) -> Bool { disk.volumes.contains(name) }
 
-  /// The volume of this name.
+  /// Returns the volume with this name.
   public func volume(_ name: String) throws(EngineError) -> Volume {
     guard let volume = disk.volumes[name] else { throw .noSuchVolume(name) }
     return volume
   }
 
-  /// The containers that use a volume, oldest first.
+  /// Returns the containers that use a volume, oldest first.
   public func users(ofVolume name: String) -> [ContainerID] {
     disk.containers.values.filter { $0.mounts.contains { $0.kind == .volume && $0.source == name } }.map(\.id)
   }
 
-  /// Makes a volume; one of that name that is there already is no error. An empty name is replaced by a drawn one.
+  /// Creates a volume, or returns the existing one with that name. An empty name creates an anonymous volume.
   ///
   /// Source: moby/moby `daemon/volume/service/store.go`, `daemon/volume/local/local.go`.
   @discardableResult
@@ -46,7 +45,7 @@ extension Engine {
     } else if name.utf8.count > 255 {
       throw .longVolumeName(name)
     }
-    if driver == "local", let fault = Volume.fault(of: options ?? [:]) { throw .volumeOptions(fault, volume: name) }
+    if driver == "local", let problem = Volume.fault(of: options ?? [:]) { throw .volumeOptions(problem, volume: name) }
     try checkDiskSpace(for: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
     var volume = Volume(name, created: now)
     volume.driver = driver
@@ -57,7 +56,7 @@ extension Engine {
     return volume
   }
 
-  /// Removes a volume that no container uses. With force, one that is not there is no error.
+  /// Removes a volume that no container uses. With `force`, a missing volume is not an error.
   public mutating func removeVolume(
     _ name: String, force: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
@@ -74,7 +73,7 @@ extension Engine {
 
   /// Removes volumes that no container uses: anonymous ones, or all.
   ///
-  /// - Returns: their names, in order.
+  /// - Returns: the sorted names of the removed volumes.
   public mutating func pruneVolumes(all: Bool, at now: Instant, into out: inout Outbox<EngineNotice>) -> [String] {
     var removed: [String] = []
     for volume in disk.volumes.values where all || volume.isAnonymous {
@@ -83,7 +82,7 @@ extension Engine {
     return removed
   }
 
-  /// Tells that a container uses its volumes from now on, or no longer.
+  /// Emits a `mount` or `unmount` event for each of a container's volumes.
   ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`UnmountVolumes`), `daemon/volumes_unix.go`
   /// (`setupMounts`).
@@ -100,8 +99,8 @@ extension Engine {
     }
   }
 
-  /// The mounts of a container, with volumes made and named: `-v` options, `--mount` options, `--tmpfs`, then for paths that
-  /// nothing else covers those of other containers, and the image's volumes.
+  /// Resolves a container's mounts and creates their volumes. `-v`, `--mount` and `--tmpfs` come first;
+  /// `--volumes-from` and the image's volumes apply only to paths that those do not cover.
   mutating func resolveMounts(
     _ config: ContainerConfig, _ host: HostConfig, isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {
@@ -157,9 +156,10 @@ extension Engine {
     return asked + inherited
   }
 
-  /// What `--volumes-from` brings: the other containers' volumes and binds, the last one's where two have the same place.
+  /// Returns the volumes and binds inherited through `--volumes-from`. For a duplicate target, the last one wins.
   ///
-  /// Source: moby/moby `daemon/volumes.go` (`registerMountPoints`), `volume/mounts/linux_parser.go` (`ParseVolumesFrom`).
+  /// Source: moby/moby `daemon/volumes.go` (`registerMountPoints`), `volume/mounts/linux_parser.go`
+  /// (`ParseVolumesFrom`).
   private func inheritedMounts(_ host: HostConfig) throws(EngineError) -> [Mount] {
     var found: [Mount] = []
     for text in host.volumesFrom ?? [] {
@@ -181,7 +181,7 @@ extension Engine {
 }
 
 extension HostConfig {
-  /// Whether a volume was asked for by its name, and not made for the container.
+  /// Returns whether this config mounts a volume by name, as opposed to an anonymous volume.
   func names(volume name: String) -> Bool {
     (binds ?? []).contains { $0.hasPrefix(name + ":") }
       || (mounts ?? []).contains { $0.kind == .volume && $0.source == name }

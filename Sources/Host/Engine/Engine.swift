@@ -2,34 +2,34 @@ import Shell
 import SimBase
 import Workloads
 
-/// One machine's Docker, without a swarm: images, containers, commands in them, volumes, local networks, logs, events.
+/// One machine's simulated Docker engine, without swarm mode: images, containers, execs, volumes, local networks, logs
+/// and events.
 ///
-/// It decides what happens in one engine and when. Calls change it at once or refuse with an `EngineError`; what takes
-/// time (a pull, a start, a stop, a probe) ends in a later `advance`, which is due at `nextDeadline` and posts
-/// `EngineNotice`s for those who wait. Everything on disk is in `EngineDisk`, which outlives a crash; processes, execs,
-/// pulls and events are in `EngineMemory`, which does not.
+/// A call either changes the state immediately or throws an `EngineError`. Operations that take time (a pull, start,
+/// stop or health probe) complete in a later call to `advance`, which is due at `nextDeadline` and posts
+/// `EngineNotice`s. Persistent state is in `EngineDisk` and survives a crash; processes, execs, pulls and events are
+/// in `EngineMemory` and do not.
 ///
-/// A container's life:
+/// A container's lifecycle:
 ///
 ///     create ─▶ created ─start─▶ (starting) ─▶ running ◀─▶ paused
 ///                  ▲                              │ its process ends
 ///                  └ start refused                ▼
 ///                              exited ◀─ (ending) ─▶ restarting ─▶ (starting)
 ///
-/// *Starting* and *ending* last what containerd takes; `docker ps` shows the state before.
+/// *Starting* and *ending* model containerd's latency. During them, `docker ps` shows the previous state.
 ///
-/// **Differs from Docker:** a start that must fail (no such binary, port taken) fails at once, not after containerd's
-/// 0.1 s. A container's end waits for nobody: Docker can take 2 s longer when a process keeps its output open. A machine
-/// has as much room as a lab can spare: 64 MiB of memory for a container, 128 MiB for all logs, 256 MiB for all that
-/// containers write into files; see `EngineConfig`.
+/// **Differs from Docker:** a start that is bound to fail (missing binary, port in use) fails immediately instead of
+/// after containerd's 0.1 s. An exit is never delayed, whereas Docker can take 2 s longer if a process keeps its output
+/// open. Resources are capped at 64 MiB of memory per container, 128 MiB for all logs and 256 MiB for all files that
+/// containers write; see `EngineConfig`.
 public struct Engine: Sendable {
   /// The machine's host name.
   public var hostname: String
-  /// What machine and engine are like.
   public var config: EngineConfig
-  /// Whether the machine is in a swarm: a network that is not here may then be the swarm's.
+  /// Whether the machine is in a swarm, in which case a network unknown to this engine may be a swarm network.
   public var isInSwarm = false
-  /// Whether it cannot fetch an overlay's table from other nodes: the first container there then starts late.
+  /// Whether gossip with other nodes is blocked, which delays the start of the first container on each overlay.
   public var waitsForGossipInVain = false
   public var condition: MachineCondition = MachineCondition()
   var disk: EngineDisk
@@ -39,12 +39,12 @@ public struct Engine: Sendable {
   private var nameDice: Dice
   var processDice: Dice
 
-  /// An engine on an empty disk or on one that was left behind. Its containers begin in `boot`.
+  /// Creates an engine on an empty or existing disk. Call `boot` to restore its containers.
   public init(hostname: String, dice: Dice, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk()) {
     self.hostname = hostname
     self.config = config
     self.disk = disk
-    // An engine on an old disk must not draw the IDs that are there.
+    // Fork by boot count so that an engine on an existing disk does not generate the same IDs again.
     idDice = dice.forked("ids/\(disk.boots)")
     costDice = dice.forked("costs")
     nameDice = dice.forked("names/\(disk.boots)")
@@ -57,10 +57,10 @@ public struct Engine: Sendable {
     }
   }
 
-  /// When `advance` must be called next; nil while nothing is under way.
+  /// When `advance` must next be called; nil if nothing is pending.
   public var nextDeadline: Instant? { memory.deadlines.first?.instant }
 
-  /// Does everything that is due by now, in order of time.
+  /// Handles all deadlines up to `now`, in chronological order.
   public mutating func advance(to now: Instant, into out: inout Outbox<EngineNotice>) {
     while let due = memory.deadlines.popFirst(upTo: now) {
       switch due.key {
@@ -73,23 +73,23 @@ public struct Engine: Sendable {
     }
   }
 
-  // MARK: Looking things up
+  // MARK: Lookup
 
-  /// The container with this ID, name or beginning of an ID.
+  /// Returns the container with this ID, name or ID prefix.
   public func container(_ key: ContainerKey) throws(EngineError) -> Container {
     disk.containers[existing: try find(key)]
   }
 
-  /// The container with this ID; nil if it is gone.
+  /// Returns the container with this ID, or nil if it does not exist.
   public func container(_ id: ContainerID) -> Container? { disk.numbers[id].flatMap { disk.containers[$0] } }
 
   /// All containers, oldest first.
   public var containers: [Container] { disk.containers.values }
 
-  /// How many containers there are in all.
   public var containerCount: Int { disk.containers.count }
 
-  /// Source: moby/moby `daemon/container.go` (`GetContainer`): full ID, then name, then a beginning that is unique.
+  /// Looks up a container by full ID, name or unique ID prefix. Source: moby/moby `daemon/container.go`
+  /// (`GetContainer`).
   func find(_ key: ContainerKey) throws(EngineError) -> ContainerNumber {
     switch key {
     case .typed(let text): return try find(text)
@@ -115,18 +115,18 @@ public struct Engine: Sendable {
     return found
   }
 
-  // MARK: Drawing
+  // MARK: Random values
 
   mutating func drawID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idDice) }
   mutating func drawCost(_ range: Range<Duration>) -> Duration { costDice.duration(in: range) }
   mutating func drawName(attempt: Int) -> String { ContainerName.drawn(from: &nameDice, attempt: attempt) }
 }
 
-/// What an engine holds in its memory and loses in a crash.
+/// An engine's volatile state, which is lost in a crash.
 struct EngineMemory: Sendable {
   var running: Table<ContainerNumber, RunningContainer> = [:]
   var restarts: Table<ContainerNumber, RestartTimer> = [:]
-  /// What attached clients have sent to containers whose process has yet to begin.
+  /// Stdin data from attached clients for containers whose process has not started yet.
   var earlyInput: Table<ContainerNumber, EarlyInput> = [:]
   var execs: Table<Int, Exec> = [:]
   var execNumbers: Table<ExecID, Int> = [:]
@@ -134,65 +134,64 @@ struct EngineMemory: Sendable {
   var pulls: Table<PullID, Pull> = [:]
   var nextPull = 0
   var pushes: Table<PushID, Push> = [:]
-  /// What is asked of registries and has yet to be carried there.
+  /// Registry calls that have not been drained yet.
   var registryCalls: [RegistryCall] = []
   var nextRegistryCall = 0
   var hostPorts: Table<HostPort, [PortHolder]> = [:]
-  /// Ports that the routing mesh has on this machine.
+  /// The host ports that the routing mesh has reserved.
   var meshPorts: Table<HostPort, Bool> = [:]
   var deadlines = DeadlineHeap<Due>()
   var events = ChunkedList<EngineEvent>()
   var watches: Table<ContainerNumber, Watch> = [:]
   var eventFollowers = 0
-  /// The last config that was filled from an image: tasks of one service share it.
+  /// The most recent config merged with an image's defaults, cached so that a service's tasks share it.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
-  /// What the last container got from its machine: the same goes for it.
+  /// The most recent host config, cached so that a service's tasks share it.
   var lastHost: Shared<HostConfig>?
   var nextPID = 2_000
   var sparePID: Int?
   var plugins: [LegacyPlugin] = []
-  /// Programs that talk over the network, what they want of it, and what is new of their containers' places on it.
+  /// The running network programs.
   var programs: Table<ProgramID, RunningProgram> = [:]
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
   var endpointNews: [EndpointNews] = []
-  /// What has become of containers that are machines.
+  /// Machine events that have not been drained yet.
   var machineNews: [MachineNews] = []
-  /// Who waits for the commands that the world carries out on those.
+  /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: Table<Int, NodeCommandCaller> = [:]
-  /// What containers that are machines show of their nodes' files.
+  /// Each node container's view of its node's files.
   var nodeViews: Table<ContainerID, NodeView> = [:]
   var nodeConditions: Table<ContainerID, MachineCondition> = [:]
-  /// What was written through those containers, until it is sent to their nodes.
+  /// Writes made through node containers that have not been sent to their nodes yet.
   var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
-  /// What mounts showed when a container's process last ran, so that changes on either side are told apart.
+  /// Each mount's contents when the container's process last ran, used to detect which side has changed since.
   var seenMounts: Table<ContainerNumber, [FileTree]> = [:]
-  /// Files that are handed to a container from outside: secrets and configs. They are never on a disk.
+  /// Each container's secret and config files, which are never written to disk.
   var handedFiles: Table<ContainerNumber, [HandedFile]> = [:]
-  /// What images do, by image: looking it up by name is slow.
+  /// A cache of each image's persona, because the lookup by name is slow.
   var personas: Table<ImageID, Shared<Persona>> = [:]
-  /// Containers in which a build carries out a step.
+  /// The containers that run a build step.
   var buildSteps: Table<ContainerNumber, Bool> = [:]
-  /// What BuildKit's builds have made.
   var buildCache = BuildCache()
-  /// The files of mounted volumes that are in memory or on a server, by name.
+  /// The files of mounted tmpfs and network share volumes, by volume name.
   var mountedFiles: Table<String, FileTree> = [:]
   var serverNeeds: [ServerNeeds] = []
-  /// The files of fresh containers, by image.
+  /// A cache of each image's initial file system.
   var freshFiles: Table<ImageID, FileTree> = [:]
-  /// How much containers have written to the disk, or a little more; nil where that has to be counted.
+  /// An upper bound on the bytes that containers have written to the disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
   var real = RealMemory()
 }
 
-/// Who watches a container.
+/// The number of clients that are attached to a container or follow its log.
 struct Watch: Sendable {
   var outputs = 0
   var logs = 0
 }
 
-/// What a deadline belongs to.
+/// Identifies the owner of an entry in the engine's deadline heap.
 enum Due: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
   case exec(Int)

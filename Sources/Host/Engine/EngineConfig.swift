@@ -4,55 +4,55 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// What a machine and its engine are like: valid by default.
+/// The configuration of a simulated machine and its engine. The defaults are valid.
 public struct EngineConfig: Sendable {
-  /// How long things take.
+  /// The latencies of engine operations.
   public var costs = EngineCosts()
   /// How many processors the machine has.
   public var cpus = 2
-  /// How much memory it has, in bytes.
+  /// The machine's memory, in bytes.
   public var memory: UInt64 = 25_276_510_208
-  /// What its engine was started with.
+  /// The `dockerd` flags that the engine was started with.
   public var daemon = DaemonFlags()
-  /// The images that its registries have.
+  /// The personas of the images that public registries provide.
   public var library = Shared(PersonaLibrary())
-  /// The images that a new machine has on its disk already.
+  /// The images that are preinstalled on a new machine.
   public var imagesAtHand: [ImageReference] = []
-  /// Whether somebody carries what it asks of registries; else all that they have is made up.
+  /// Whether a lab carries the engine's registry calls and endpoint events. If not, images are generated from personas.
   public var reachesLab = false
-  /// Blocks of addresses that are around the machine itself: its networks get others.
+  /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
   public var surroundings: [IPv4Subnet] = []
-  /// File servers and log collectors that are taken to be there, as `HOST` or `HOST:PORT`.
+  /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
-  /// Whether containers of the image `docker:dind` are machines of the lab: so it is on the laptop's own Docker.
+  /// Whether `docker:dind` containers are lab nodes. True for the laptop's engine.
   public var hostsMachines = false
-  /// How many of those it takes.
+  /// The maximum number of node containers.
   public var machineLimit: Int = InputLimits.nodes
-  /// How many replicas the services of its swarm may have together.
+  /// The maximum total number of replicas of the swarm's services.
   public var taskLimit: Int = InputLimits.tasks
-  /// The source of the certificates that such machines have made for their clients; nil if they have none.
+  /// The key source for the client certificates that node containers generate; nil if they generate none.
   public var machineAuthority: DockerAuthority.KeySource?
-  /// Programs that machines have beside their own: `docker`.
+  /// Extra commands available in containers, such as `docker`.
   public var commands = CommandShelf()
-  /// Which containers a real engine runs; nil if there is none.
+  /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
   public var real: RealChoice?
-  /// How long `docker stop` waits if neither it nor the container says.
+  /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
-  /// Whether the swarm behaves as it did in labs of format 1, whose histories are repeated: tasks stop without the pause of
-  /// their runner, at once where they are unhealthy, and leave their networks behind; updates go by the numbers of slots.
+  /// Whether to behave as in lab format 1, so that such labs replay identically: tasks stop without their runner's
+  /// delay, stop immediately when unhealthy and leave their networks behind, and updates proceed in slot order.
   public var behavesAsInFormat1 = false
-  /// How many bytes the logs of all its containers may take together. Beyond that, the largest loses its oldest lines.
+  /// The maximum total size of all container logs, in bytes. Beyond it, the largest log loses its oldest lines.
   public var logSpace = 128 << 20
-  /// How many bytes its containers may write into files and volumes before its disk is full.
+  /// The number of bytes that containers can write to files and volumes before the disk is full.
   public var fileSpace = 256 << 20
 
-  /// The machine's own address, on which ports may be bound; nil where any will do.
+  /// The machine's IP address, on which ports can be published; nil to accept any address.
   public var address: IPv4Address?
 
-  /// A small machine with the built-in images.
+  /// Creates the config of a small machine with the built-in images.
   public init() {}
 
-  /// Keeps the files of images as they were up to format 3: what such a lab has stored is laid over those.
+  /// Uses the minimal image file systems of lab format 3 and earlier, on top of which such labs stored their changes.
   public mutating func keepImagesSparse() {
     var sparse = library.value
     sparse.isFurnished = false
@@ -60,12 +60,12 @@ public struct EngineConfig: Sendable {
   }
 }
 
-/// Commands that are written for people's terminals, and that containers may have as well: whoever makes a lab brings them.
+/// Extra command-line programs, such as `docker`, that the creator of a lab makes available in containers.
 public struct CommandShelf: Sendable {
-  /// The program that a command line calls; nil where it calls none of them.
+  /// Returns the program that a command line invokes, or nil if it is not in the catalog.
   public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)?
 
-  /// These programs, or none.
+  /// Creates a catalog from a lookup function. The default catalog is empty.
   public init(
     _ program: @escaping @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)? = { _, _ in nil }
   ) {
@@ -73,28 +73,28 @@ public struct CommandShelf: Sendable {
   }
 }
 
-/// How long an engine takes for things, drawn evenly from these ranges.
+/// The latencies of engine operations. Each delay is drawn uniformly from its range.
 ///
 /// Source: a real 28.5.2 swarm on one machine: a container whose process ends at once lives 0.2 s from request to
-/// report, one that obeys SIGTERM is reported dead 0.19 s later, a cheap health probe takes 0.07 to 0.1 s.
+/// report, one that handles SIGTERM is reported dead 0.19 s later, a cheap health probe takes 0.07 to 0.1 s.
 public struct EngineCosts: Sendable, Hashable {
-  /// From the request until the process runs.
+  /// The delay from a start request until the process runs.
   public var start = Duration.milliseconds(120)..<Duration.milliseconds(180)
-  /// From the end of the process until it is reported.
+  /// The delay from a process's exit until the engine reports it.
   public var exit = Duration.milliseconds(60)..<Duration.milliseconds(120)
-  /// From the request until a command in a running container runs.
+  /// The delay from an exec request until the command runs.
   public var exec = Duration.milliseconds(50)..<Duration.milliseconds(90)
-  /// What a registry takes to say what it has.
+  /// The time that a registry takes to return a manifest.
   public var manifest = Duration.milliseconds(25)..<Duration.milliseconds(45)
-  /// Bytes a second that come from a registry.
+  /// The registry download rate, in bytes per second.
   public var downloadRate: Int64 = 120_000_000
-  /// Bytes a second that are unpacked.
+  /// The layer extraction rate, in bytes per second.
   public var unpackRate: Int64 = 400_000_000
 
-  /// Costs as measured.
+  /// Creates the measured default latencies.
   public init() {}
 
-  /// Nothing takes any time: for tests that are about something else.
+  /// Zero latencies, for tests that do not depend on timing.
   public static var none: EngineCosts {
     var costs = EngineCosts()
     let nothing = Duration.zero..<Duration.zero

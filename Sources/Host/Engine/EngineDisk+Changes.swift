@@ -2,19 +2,19 @@ import Shell
 import SimBase
 import Workloads
 
-/// The byte form of an engine's disk: what has changed since an earlier copy of it, or since an empty one.
+/// Serializes an engine's disk as a delta from an earlier copy, or from an empty disk.
 ///
-/// A lab keeps it on the laptop's own disk, so the order of the fields is for ever: a later build that adds one puts it at
-/// the end and knows from the format of the lab's folder whether it is there.
+/// Labs persist this encoding, so the field order must never change. Append new fields at the end, and use the lab's
+/// format version to decide whether to read them.
 extension EngineDisk: Archivable {
-  /// A disk without even the files that every machine has, which may be others in a later build.
+  /// A completely empty disk. It lacks the default machine files, because those can differ between builds.
   public static let blank = {
     var disk = EngineDisk()
     disk.machineFiles = FileTree()
     return disk
   }()
 
-  /// Whether nothing has been written to it since an earlier copy was made, as far as a glance tells.
+  /// Returns whether the disk is unchanged since the copy `old`. The check is cheap and can give false negatives.
   public func isUntouched(since old: EngineDisk) -> Bool {
     images.isShared(with: old.images) && imageNames.isShared(with: old.imageNames) && tagged.isShared(with: old.tagged)
       && containers.isShared(with: old.containers) && volumes.isShared(with: old.volumes)
@@ -23,13 +23,13 @@ extension EngineDisk: Archivable {
       && boots == old.boots
   }
 
-  /// All of it.
+  /// Archives the whole disk.
   public mutating func archive(_ a: inout Archive) {
     if a.isReading { self = .blank }
     archiveChanges(&a, since: .blank)
   }
 
-  /// What has changed since an earlier copy; when reading, this disk takes it in.
+  /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EngineDisk) {
     a.changes(of: &images, since: old.images, ImageID(), Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.changes(of: &imageNames, since: old.imageNames, "", ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
@@ -74,8 +74,8 @@ extension Container {
       && log.endNumber == old.log.endNumber && log.count == old.log.count && files == old.files
   }
 
-  /// What a container is made with is written once; the rest, where it has changed at all, whole, but for its files and
-  /// its log, of which only what is new.
+  /// Archives a changed container. Creation-time fields are written only once, files and the log as deltas, and all
+  /// other fields in full.
   fileprivate mutating func archiveChanges(_ a: inout Archive, since old: Container) {
     var isNew = id != old.id
     var logChange = a.isReading ? LogChange() : LogChange(from: old.log, to: log)
@@ -93,7 +93,7 @@ extension Container {
     }
     a.field(&health)
     archiveFiles(&a, since: old)
-    // Up to format 4 the new lines stood here.
+    // Up to format 4, the new log lines were stored here.
     var lines: [LogLine] = []
     a.field(lines: &lines)
     guard a.isReading else { return }
@@ -116,7 +116,7 @@ extension Container {
       mounts: mounts)
   }
 
-  /// Its files are the image's until somebody touches them, and then a tree of their own.
+  /// Archives the container's file tree, if it has one, as a delta from its previous tree or else in full.
   private mutating func archiveFiles(_ a: inout Archive, since old: Container) {
     var hasOwn = files != nil
     var continues = old.files != nil

@@ -2,7 +2,7 @@ import Shell
 import SimBase
 
 extension EngineDisk {
-  /// Names the files and images that consist of these bytes, for a report of damage.
+  /// Returns descriptions of the files and images whose content is `bytes`, for reporting data corruption.
   public func users(of bytes: [UInt8]) -> [String] {
     func files(in tree: FileTree, of owner: String) -> [String] {
       tree.paths.filter { tree.linkEntry($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }

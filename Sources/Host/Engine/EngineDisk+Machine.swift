@@ -2,9 +2,9 @@ import Shell
 import SimBase
 import Workloads
 
-/// What every Linux machine with Docker has on its disk: stacks bind it into their containers.
+/// The standard files of a Linux Docker host, which stacks often bind-mount into containers.
 extension EngineDisk {
-  /// Whether a bind mount finds something at a path of the machine. Of what the kernel and Docker keep, everything is there.
+  /// Returns whether a bind mount's source exists. Every path under a system-managed directory is assumed to exist.
   func hasOnMachine(_ path: String) -> Bool {
     machineFiles.exists(path) || EngineDisk.isKeptBySystem(path)
   }
@@ -15,7 +15,7 @@ extension EngineDisk {
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
   ]
 
-  /// What a bind mount shows. A machine's name is its own, while the rest of a fresh disk is shared by all.
+  /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated, as all machines share one tree.
   func machineTree(at path: String, hostname: String) -> FileTree {
     guard path == "/etc/hostname", machineFiles.text(path) == "" else { return machineFiles.subtree(at: path) }
     var named = FileTree()
@@ -24,7 +24,7 @@ extension EngineDisk {
     return named.subtree(at: path)
   }
 
-  /// A disk that an earlier build wrote lacks what machines have had since.
+  /// Adds the standard host files to a disk that was saved by an earlier build without them.
   mutating func completeMachine() {
     if machineFiles.exists("/proc") { return }
     let fresh = EngineDisk.freshMachine
@@ -37,7 +37,7 @@ extension EngineDisk {
     }
   }
 
-  /// Made once: all machines share it until they write.
+  /// The initial host file system. It is built once and shared by all machines until they write to it.
   package static let freshMachine: FileTree = {
     var tree = FileTree()
     let directories = """
@@ -46,7 +46,7 @@ extension EngineDisk {
       /usr/local/bin /usr/sbin /usr/share/zoneinfo /var/cache /var/lib/docker/containers /var/lib/docker/overlay2
       /var/lib/docker/swarm /var/lib/docker/volumes /var/log /var/run /var/spool /var/tmp
       """
-    // Nothing is in the way in a new tree.
+    // These calls cannot fail in an empty tree.
     for path in directories.split(whereSeparator: \.isWhitespace) {
       try? tree.makeDirectory(String(path), parents: true, at: .zero)
     }

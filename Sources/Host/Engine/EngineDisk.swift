@@ -2,36 +2,35 @@ import Shell
 import SimBase
 import Workloads
 
-/// What an engine keeps on its machine's disk, and finds there after a crash.
+/// An engine's persistent state, which survives a crash.
 ///
-/// Invariant: the indexes hold exactly the containers of the table. Only the table is written; the indexes are made
-/// again.
+/// Invariant: `numbers` and `names` index exactly the entries of `containers`. The indexes are not archived but
+/// rebuilt on reading.
 public struct EngineDisk: Sendable {
   var images: Table<ImageID, Image> = [:]
   /// Names of images: `nginx:alpine`, `nginx@sha256:…`.
   var imageNames: Table<String, ImageID> = [:]
-  /// When each image was last given a name.
+  /// When each image was last tagged.
   var tagged: Table<ImageID, Instant> = [:]
   var containers: Table<ContainerNumber, Container> = [:]
   var numbers: Table<ContainerID, ContainerNumber> = [:]
   var names: Table<String, ContainerNumber> = [:]
-  /// Links between containers: `web/db` and the container that it names.
+  /// Legacy links: maps a link name such as `web/db` to its target container.
   var links: Table<String, ContainerID> = [:]
   var nextContainer = 0
-  /// What was pushed to registries that run in containers.
+  /// The images pushed to each registry container.
   var shelves: Table<ContainerID, RegistryShelf> = [:]
   var volumes: Table<String, Volume> = [:]
   var networks: Table<EngineNetworkID, NetworkRecord> = [:]
-  /// The machine's own files: what bind mounts show.
+  /// The host's file system, which is the source of bind mounts.
   var machineFiles = EngineDisk.freshMachine
-  /// How many engines have begun on it: each draws its own IDs.
+  /// The number of engine starts on this disk, so that each start generates different IDs.
   var boots: UInt64 = 0
-  /// The next machine's port that is handed out freely; it only moves up.
+  /// The next ephemeral host port to assign.
   ///
   /// Source: measured, a real 28.5.2 engine: serial from 32768, not reused until it wraps.
   var nextHostPort: UInt16 = 32_768
 
-  /// An empty disk.
   public init() {}
 
   mutating func insert(_ container: Container) -> ContainerNumber {

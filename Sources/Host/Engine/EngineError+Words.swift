@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 extension EngineError {
-  /// The HTTP status's meaning.
+  /// The error's category, which determines its HTTP status.
   public var kind: Kind {
     switch self {
     case .noSuchContainer, .noSuchImage, .noSuchExec, .noSuchVolume, .noSuchNetwork, .pullDenied, .manifestUnknown,
@@ -28,11 +28,11 @@ extension EngineError {
       .system
     case .rename(let cause): cause.kind
     case .networking(let cause): cause.kind
-    case .network(let fault): fault.kind
+    case .network(let error): error.kind
     }
   }
 
-  /// Docker's words.
+  /// Docker's exact error message.
   ///
   /// Source: moby/moby `daemon/errors.go`, `daemon/names.go`, `daemon/delete.go`, `daemon/images/image_delete.go`; a
   /// real 28.5.2 engine.
@@ -58,7 +58,7 @@ extension EngineError {
     case .defaultLink: "Conflict, cannot remove the default link name of the container"
     case .noCommand: "no command specified"
     case .invalidReference(let refusal): refusal.sentence
-    case .invalidConfig(let fault): fault.sentence
+    case .invalidConfig(let error): error.sentence
     case .duplicateMountPoint(let target): "Duplicate mount point: \(target)"
     case .alreadyStarted: "container is already running"
     case .alreadyStopped: "container is already stopped"
@@ -132,13 +132,13 @@ extension EngineError {
     case .volumeOptions(let reason, let name): "create \(name): \(reason)"
     case .noSuchVolumeDriver(let driver, let name):
       "create \(name): error looking up volume plugin \(driver): plugin \"\(driver)\" not found"
-    case .network(let fault): fault.message
+    case .network(let error): error.message
     }
   }
 }
 
 extension EngineError {
-  /// How every refusal of containerd's runtime begins.
+  /// The prefix of every error from containerd's runtime.
   private static let runc =
     "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: "
 }
@@ -217,8 +217,8 @@ extension EngineError.ConfigFault {
 }
 
 extension EngineError {
-  /// Source: measured, a real 28.5.2 engine: registries on the machine itself may do without TLS, so that is tried
-  /// last.
+  /// Returns Docker's "connection refused" message for a registry. Source: measured, a real 28.5.2 engine: for a
+  /// registry on localhost, plain HTTP is tried last.
   fileprivate static func refusal(of address: String) -> String {
     let host = address.prefix { $0 != ":" }
     let port = address.dropFirst(host.count + 1)

@@ -2,76 +2,68 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Why an engine refuses, with the facts; `message` has Docker's words for it.
+/// An error from an engine operation. `message` gives Docker's text for it.
 public enum EngineError: Error, Sendable, Hashable {
-  // Looking things up.
+  // Lookup.
   /// A name or ID is empty.
   case emptyIdentifier
-  /// There is no such container.
   case noSuchContainer(String)
-  /// The digits begin several IDs.
+  /// The ID prefix matches more than one container.
   case ambiguousPrefix(String)
-  /// There is no such image.
   case noSuchImage(String)
-  /// There is no such exec.
   case noSuchExec(String)
-  /// There is no such volume.
   case noSuchVolume(String)
-  /// There is no such network.
   case noSuchNetwork(String)
 
-  // Making containers.
+  // Creating containers.
   /// A container's name has forbidden characters.
   case invalidContainerName(String)
-  /// The name is taken.
+  /// Another container already has the name.
   case containerNameInUse(name: String, by: ContainerID)
-  /// A link to a container that does not run: its name, and the link's.
+  /// A linked container is not running. The values are its name and the link's name.
   case linkToStopped(String, alias: String)
-  /// A link to a container that is not on the engine's own bridge.
+  /// A linked container is not on the default bridge.
   case linkOffBridge(ContainerID)
-  /// The folder of a volume or an image that is to be mounted is not there.
+  /// The subpath of a volume or image mount does not exist.
   case noSuchSubpath(String)
-  /// The container whose processes (`PID`) or shared memory (`IPC`) are to be shared does not run.
+  /// The container whose `PID` or `IPC` namespace is to be joined is not running.
   case sharesWithStopped(namespace: String, ContainerID)
-  /// A link was to be removed, but the name is a container's own.
+  /// The name given for link removal is a container's own name rather than a link.
   case defaultLink
-  /// Neither image nor user says what to run.
+  /// Neither the image nor the request specifies a command.
   case noCommand
-  /// The reference is not well-formed.
+  /// The image reference is malformed.
   case invalidReference(ImageReference.Refusal)
-  /// A setting is not allowed.
+  /// A container setting is invalid.
   case invalidConfig(ConfigFault)
-  /// Two mounts have one target.
+  /// Two mounts have the same target.
   case duplicateMountPoint(String)
 
-  // Life of containers.
-  /// It runs already: 304.
+  // Container lifecycle.
+  /// The container is already running (HTTP 304).
   case alreadyStarted
-  /// It is stopped already: 304.
+  /// The container is already stopped (HTTP 304).
   case alreadyStopped
-  /// It is paused, so it cannot be started.
+  /// A paused container cannot be started.
   case startOfPaused
-  /// It is being removed.
+  /// The container is being removed.
   case markedForRemoval
-  /// It does not run.
   case notRunning(ContainerID)
-  /// It does not run, so it cannot be killed.
+  /// A container that is not running cannot be killed.
   case cannotKill(name: String, ContainerID)
-  /// There is no such signal; what was to be done with it, in Docker's words.
+  /// The signal name is invalid. The second value is the operation that was requested.
   case invalidSignal(String, SignalUse)
-  /// It is paused already.
   case alreadyPaused(ContainerID)
-  /// It is not paused.
   case notPaused(ContainerID)
-  /// It waits for its restart.
+  /// The container is waiting for its restart policy's delay.
   case isRestarting(ContainerID)
-  /// It runs, and no force was asked for.
+  /// A running container cannot be removed without force.
   case cannotRemove(name: String, status: ContainerState.Status)
-  /// A name to rename from or to is empty.
+  /// The old or new name in a rename request is empty.
   case emptyRename
-  /// The new name is the old one.
+  /// The new name equals the container's current name.
   case sameName
-  /// The new name cannot be had.
+  /// The new name could not be reserved.
   indirect case rename(EngineError)
   /// The command cannot be started in the container.
   case launch(LaunchRefusal)
@@ -79,96 +71,92 @@ public enum EngineError: Error, Sendable, Hashable {
   case unknownUser(String)
   /// The image's `/etc/group` has no such group.
   case unknownGroup(String)
-  /// A kernel setting that a container has no copy of its own of.
+  /// The sysctl is not namespaced, so a container cannot set it.
   case sharedSysctl(String)
-  /// What the real engine has said, or why it could not be asked.
+  /// An error message from the real Docker engine, or from the attempt to reach it.
   case real(String)
-  /// A failure of the machine or of a registry, in its own words.
+  /// A machine or registry failure, with its error message.
   case system(String)
-  /// A device that the machine does not have.
+  /// A mapped device does not exist on the host.
   case noSuchDevice(String)
-  /// A device with a limit that the machine does not have.
+  /// A rate-limited block device does not exist on the host.
   case noSuchBlockDevice(String)
-  /// No driver has such devices.
+  /// No device driver provides the requested capabilities.
   case noDeviceDriver(String, capabilities: [[String]])
   /// The container's networks could not be set up.
   indirect case networking(EngineError)
-  /// Its log driver cannot be read.
+  /// The container's log driver does not support reading.
   case logsNotReadable
 
-  // Commands in running containers.
-  /// It is paused.
+  // Execs.
+  /// An exec cannot run in a paused container.
   case execInPaused(String)
   /// No command was given.
   case noExecCommand
-  /// It has run.
+  /// The exec has already run.
   case execHasRun(ExecID)
-  /// It runs.
+  /// The exec is already running.
   case execIsRunning(ExecID)
-  /// It does not run, so its terminal has no size.
+  /// The terminal of an exec that is not running cannot be resized.
   case resizeOfStopped
 
   // Images.
-  /// The registry denies that it is there.
+  /// The repository does not exist or requires a login.
   case pullDenied(repository: String)
   /// The registry has no such tag.
   case manifestUnknown(String)
   /// There is no image of this name to push.
   case nothingToPush(String)
-  /// The registry does not answer.
+  /// The registry's host name does not resolve.
   case registryUnreachable(String)
-  /// Nothing listens where the registry should be.
+  /// The connection to the registry was refused.
   case registryRefused(String)
-  /// The registry asks for a login; what was asked of it stands before that.
+  /// The registry requires a login. The value describes the failed request and prefixes the message.
   case noCredentials(String)
-  /// The registry answers in the clear and should not.
+  /// The registry replied with plain HTTP where HTTPS is required.
   case registrySpeaksNoTLS(String)
-  /// The last name of an image that a container uses.
+  /// The last reference to an image that a container uses cannot be removed without force.
   case imageNameInUse(name: String, by: ContainerID, ImageID)
   /// An image cannot be removed.
   case imageInUse(ImageID, canBeForced: Bool, ImageUse)
 
   // Volumes.
-  /// Containers use it.
+  /// The volume is used by these containers.
   case volumeInUse(String, by: [ContainerID])
   /// A volume's name has forbidden characters.
   case invalidVolumeName(String)
-  /// A volume's name is longer than a file's may be.
+  /// A volume's name exceeds the maximum file name length.
   case longVolumeName(String)
   /// A volume's name is a single character.
   case shortVolumeName(String)
-  /// There is no such volume driver.
   case noSuchVolumeDriver(String, volume: String)
-  /// The local driver does not take a volume's options; why.
+  /// The local driver rejects a volume's options. The first value is the reason.
   case volumeOptions(String, volume: String)
 
   // Networks.
-  /// A network error of §14 of the real engine's texts.
+  /// A network operation failed.
   case network(NetworkFault)
 
-  /// What a signal was asked for.
+  /// The operation for which a signal was specified, with the container's name.
   public enum SignalUse: Sendable, Hashable {
-    /// `kill`, of the container called so.
     case kill(String)
-    /// `stop`.
     case stop(String)
-    /// `restart`.
     case restart(String)
   }
 
-  /// What keeps an image.
+  /// The reason why an image cannot be removed.
   public enum ImageUse: Sendable, Hashable {
-    /// A container that runs.
+    /// A running container uses the image.
     case running(ContainerID)
-    /// One that does not.
+    /// A stopped container uses the image.
     case stopped(ContainerID)
-    /// Names in several repositories.
+    /// The image is tagged in several repositories.
     case severalRepositories
-    /// Images that were made on top of it.
+    /// Other images were built on top of the image.
     case children
   }
 
-  /// A setting that is not allowed.
+  /// An invalid container setting.
   public enum ConfigFault: Sendable, Hashable {
     /// A duration of a health check is under a millisecond.
     case shortHealthDuration(String)
@@ -178,17 +166,17 @@ public enum EngineError: Error, Sendable, Hashable {
     case relativeWorkingDirectory(String)
     /// An environment variable has no name.
     case emptyVariable(String)
-    /// A restart policy's count where it has no sense.
+    /// A maximum retry count was given with a policy other than `on-failure`.
     case retryCountWithoutFailure
     /// A restart policy's count is negative.
     case negativeRetryCount
-    /// A policy and removal at the end exclude each other.
+    /// `--rm` was combined with a restart policy.
     case autoRemoveWithPolicy
-    /// A signal that does not exist.
+    /// The stop signal is unknown.
     case signal(String)
-    /// A published port is no port.
+    /// A published host port is not a valid port or range.
     case port(String)
-    /// Limits that do not go together, or are out of their range: the engine's sentence.
+    /// Resource limits conflict or are out of range. The value is the error message.
     case limits(String)
     /// A memory limit is below 6 MiB.
     case lowMemory
@@ -196,79 +184,79 @@ public enum EngineError: Error, Sendable, Hashable {
     case relativeTarget(String)
     /// The target of a `-v` option is relative.
     case relativeBindTarget(bind: String, String)
-    /// The target of memory is relative.
+    /// The target of a tmpfs mount is relative.
     case relativeTmpfsTarget(String)
     /// A `-v` option that has too many parts.
     case badBind(String)
-    /// A bind's source is not there.
+    /// A bind mount's source does not exist.
     case missingBindSource(String)
-    /// A mount of a kind that this platform has not.
+    /// The mount type is not supported on Linux.
     case unknownMountType(String)
     /// A mount over the root of the file system.
     case mountOverRoot(String)
     /// A log driver has no such option.
     case unknownLogOption(String, driver: String)
-    /// There is no such capability; the list it stands in comes first.
+    /// A capability is unknown. `list` is `CapAdd` or `CapDrop`.
     case unknownCapability(list: String, String)
-    /// More processors asked for than there are.
+    /// `--cpus` exceeds the number of CPUs.
     case tooManyCPUs(Int)
-    /// A mode of a namespace that is none: `IPC`, `PID`, `UTS`, `cgroup namespace`.
+    /// The mode of the `IPC`, `PID`, `UTS` or cgroup namespace is invalid.
     case namespaceMode(kind: String, String)
-    /// An isolation, which only other systems have.
+    /// An isolation mode was requested, which Linux does not support.
     case isolation(String)
     /// An entry of `--add-host` without a colon.
     case extraHost(String)
-    /// A runtime that is not there.
+    /// The container runtime is unknown.
     case runtime(String)
-    /// A log driver that is not there.
+    /// The log driver is unknown.
     case logDriver(String)
-    /// An adjustment for the killer of processes out of range.
+    /// The OOM score adjustment is out of range.
     case oomScore(Int)
-    /// Shared memory of a negative size.
+    /// The `/dev/shm` size is negative.
     case negativeSharedMemory
-    /// Less memory with swap than without.
+    /// The memory-plus-swap limit is below the memory limit.
     case lowSwap
-    /// Processors that are not there.
+    /// `--cpuset-cpus` names CPUs that do not exist.
     case processors(asked: String, available: Int)
-    /// The container to take volumes from is not there.
+    /// The `--volumes-from` container does not exist.
     case volumesFrom(String)
-    /// A mode of `--volumes-from` that is none.
+    /// The mode of a `-v` or `--volumes-from` option is invalid.
     case badMode(String)
-    /// The container to be linked to is not there.
+    /// The `--link` target does not exist.
     case link(String)
-    /// Published ports with another container's network.
+    /// Published ports conflict with the `container:` network mode.
     case portsWithContainerNetwork
-    /// A host name with another container's network.
+    /// A host name conflicts with the `container:` network mode.
     case hostnameWithContainerNetwork
-    /// The network of a container that is not named.
+    /// The `container:` network mode lacks a container name.
     case unnamedContainerNetwork
-    /// Links in the network of another container.
+    /// Links conflict with the `container:` network mode.
     case linksWithContainerNetwork
-    /// Name servers in the network of another container.
+    /// DNS servers conflict with the `container:` network mode.
     case dnsWithContainerNetwork
-    /// Hosts of one's own in the network of another container.
+    /// `--add-host` conflicts with the `container:` network mode.
     case hostsWithContainerNetwork
-    /// Exposed ports in the network of another container.
+    /// Exposed ports conflict with the `container:` network mode.
     case exposedWithContainerNetwork
-    /// A host name in the machine's own namespace of names.
+    /// A host name conflicts with `--uts host`.
     case hostnameWithHostNames
-    /// Links in the machine's network, or to a container there.
+    /// The container or its link target uses the host network, which conflicts with links.
     case linksWithHostNetwork
   }
 
-  /// What Docker's HTTP status for it says.
+  /// An error category. The raw value is Docker's HTTP status code.
   public enum Kind: Int, Sendable, Hashable {
-    /// It is so already.
+    /// The object is already in the requested state.
     case notModified = 304
-    /// The request makes no sense.
+    /// The request is invalid.
     case invalid = 400
-    /// It may not be done.
+    /// The operation is not permitted.
     case forbidden = 403
-    /// There is no such thing.
+    /// The object does not exist.
     case notFound = 404
-    /// It cannot be done as things are.
+    /// The operation conflicts with the object's current state.
     case conflict = 409
-    /// It failed.
+    /// An internal error occurred.
     case system = 500
   }
 }

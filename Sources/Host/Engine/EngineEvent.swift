@@ -1,29 +1,20 @@
 import SimBase
 
-/// Something that `docker events` tells.
+/// An event reported by `docker events`.
 public struct EngineEvent: Sendable, Equatable {
-  /// What kind of thing it happened to.
+  /// The type of object that the event is about.
   public enum Kind: UInt8, Hashable, Sendable {
-    /// A container.
     case container
-    /// An image.
     case image
-    /// A network.
     case network
-    /// A volume.
     case volume
-    /// A node of the swarm.
     case node
-    /// A service of the swarm.
     case service
-    /// A secret of the swarm.
     case secret
-    /// A config of the swarm.
     case config
-    /// The engine itself.
     case daemon
 
-    /// Docker's word for it.
+    /// The event type as Docker prints it.
     public var text: String {
       switch self {
       case .container: "container"
@@ -39,18 +30,16 @@ public struct EngineEvent: Sendable, Equatable {
     }
   }
 
-  /// When.
   public var instant: Instant
-  /// To what kind of thing.
   public var kind: Kind
-  /// What: `start`, `exec_create: ls -l`.
+  /// The action, such as `start` or `exec_create: ls -l`.
   public var action: String
-  /// To which.
+  /// The ID or name of the object that the event is about.
   public var actor: String
-  /// Whether the swarm tells it, not this engine.
+  /// Whether the event has swarm scope rather than local scope.
   public var isSwarm: Bool
   private var own: [Attribute]
-  /// A container's labels and image are looked up only when somebody reads the event: most are never read.
+  /// The container's config, from which labels and image are read lazily, because most events are never read.
   private var config: Shared<ContainerConfig>?
   private var task: Shared<TaskMark>?
 
@@ -59,7 +48,6 @@ public struct EngineEvent: Sendable, Equatable {
     var value: String
   }
 
-  /// An event.
   public init(
     _ kind: Kind, _ action: String, actor: String, attributes: [(String, String)] = [], isSwarm: Bool = false,
     at instant: Instant
@@ -79,7 +67,7 @@ public struct EngineEvent: Sendable, Equatable {
     own.append(Attribute(key: "name", value: container.name))
   }
 
-  /// What is told about the actor, by key: a container's labels too.
+  /// The actor's attributes, including a container's labels.
   public var attributes: Table<String, String> {
     var table = config?.value.labels ?? [:]
     for label in task?.value.labels ?? [] { table[label.key] = label.value }
@@ -88,6 +76,6 @@ public struct EngineEvent: Sendable, Equatable {
     return table
   }
 
-  /// The image of a container, as it was asked for.
+  /// For a container event, the image reference that the container was created with.
   public var from: String? { config?.value.image }
 }

@@ -2,53 +2,52 @@ import Shell
 import SimBase
 import Workloads
 
-/// Names a pull that is under way. Numbers never repeat within an engine.
+/// Identifies an image pull. IDs are never reused within an engine.
 public struct PullID: Hashable, Comparable, Sendable {
-  /// The number.
   public let number: Int
 
-  /// Earlier pulls come first.
+  /// Orders pulls by creation.
   public static func < (a: PullID, b: PullID) -> Bool { a.number < b.number }
 }
 
-/// What has happened in an engine that somebody may be waiting for: API requests, the swarm's agent.
+/// A notification from an engine to its waiting clients, such as API requests and the swarm agent.
 ///
-/// The engine posts notices in the order of what happened; its driver hands them on after every call.
+/// The engine posts notices in chronological order, and its driver dispatches them after every call.
 public enum EngineNotice: Sendable, Equatable {
-  /// A pull has come further.
+  /// A pull made progress.
   case pullProgressed(PullID)
-  /// A pull has ended; the error, if it failed.
+  /// A pull finished, with an error if it failed.
   case pulled(PullID, EngineError?)
-  /// A push has ended; the error, if it failed.
+  /// A push finished, with an error if it failed.
   case pushed(PushID, EngineError?)
-  /// A registry has answered somebody who asked it.
+  /// A registry replied to a call that is not part of a pull or push.
   case registryReplied(RegistryCallID, RegistryReply)
-  /// A container runs.
+  /// A container's main process started.
   case started(ContainerID)
   /// A container could not be started by its restart policy or by a restart request.
   case startFailed(ContainerID, EngineError)
-  /// A container's process has ended; Docker's `wait` answers now.
+  /// A container's main process exited, which completes `docker wait`.
   case died(ContainerID, exitCode: Int32)
-  /// A stop request on this container has been obeyed.
+  /// A stop request completed.
   case stopped(ContainerID)
-  /// A restart request on this container has been obeyed.
+  /// A restart request completed.
   case restarted(ContainerID)
   /// A container's health has changed.
   case healthChanged(ContainerID, Health.Status)
-  /// A container is gone.
+  /// A container was removed.
   case removed(ContainerID)
-  /// A container that somebody is attached to has written something.
+  /// A container with an attached client wrote output.
   case output(ContainerID, OutputStream, [UInt8])
-  /// A container whose log somebody follows has new lines.
+  /// A container whose log is being followed has new log lines.
   case logged(ContainerID)
-  /// A command in a container has begun.
+  /// An exec's process started.
   case execStarted(ExecID)
-  /// A command in a container has written something.
+  /// An exec wrote output.
   case execOutput(ExecID, OutputStream, [UInt8])
-  /// A command in a container has ended.
+  /// An exec exited.
   case execEnded(ExecID, exitCode: Int32)
-  /// There are new events, and somebody follows them.
+  /// New events are available to event subscribers.
   case eventsAdded
-  /// All containers have been stopped, as `shutDown` asked.
+  /// All containers have stopped after a call to `shutDown`.
   case shutDown
 }

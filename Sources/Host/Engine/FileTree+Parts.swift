@@ -2,10 +2,10 @@ import Shell
 import SimBase
 
 extension FileTree {
-  /// The name under which a subtree that is a single file keeps it.
+  /// The reserved path at which a subtree stores its content when the subtree is a single file.
   static var lone: String { "/\u{1}" }
 
-  /// What is at a path as a tree of its own; an empty one if nothing is.
+  /// Returns a copy of the file or directory at `path` as a separate tree; an empty tree if the path does not exist.
   package func subtree(at path: String) -> FileTree {
     var tree = FileTree()
     if let entry = entry(path), case .file(let bytes) = entry.content {
@@ -18,7 +18,7 @@ extension FileTree {
     return tree
   }
 
-  /// Puts a tree at a path, in place of what is there.
+  /// Replaces whatever is at `path` with the contents of `tree`.
   package mutating func graft(_ tree: FileTree, at path: String, at now: Instant) {
     if let entry = tree.entry(FileTree.lone), case .file(let bytes) = entry.content {
       makeParent(of: path, at: now)
@@ -36,7 +36,7 @@ extension FileTree {
     try? setOwner(path, user: entry.user, group: entry.group)
   }
 
-  /// All paths but the root's, parents before children.
+  /// All paths except the root, with parents before their children.
   var paths: [String] {
     var found: [String] = []
     var open = ["/"]

@@ -1,17 +1,17 @@
 import SimBase
 
-/// What a container's health checks have found.
+/// A container's health status and recent probe results.
 public struct Health: Equatable, Sendable {
-  /// The three states; a container without a check has none.
+  /// The health status of a container that has a health check.
   public enum Status: UInt8, Hashable, Sendable {
     /// No probe has succeeded yet, and not enough have failed.
     case starting
     /// The last probe that counts succeeded.
     case healthy
-    /// Too many failed in a row.
+    /// The number of consecutive failures reached the retry limit.
     case unhealthy
 
-    /// Docker's word for it.
+    /// The status as Docker prints it.
     public var text: String {
       switch self {
       case .starting: "starting"
@@ -21,31 +21,26 @@ public struct Health: Equatable, Sendable {
     }
   }
 
-  /// One probe.
+  /// The result of one health probe.
   public struct Result: Hashable, Sendable {
-    /// When it began.
     public var start: Instant
-    /// When it ended.
     public var end: Instant
-    /// Its exit code; -1 for a probe that took too long.
+    /// The probe's exit code; -1 if it timed out or could not start.
     public var exitCode: Int32
-    /// What it printed, at most 4096 bytes and an ellipsis.
+    /// The probe's output, truncated to 4096 bytes plus an ellipsis.
     public var output: String
   }
 
-  /// The state.
   public internal(set) var status = Status.starting
   /// How many probes have failed in a row.
   public internal(set) var failingStreak = 0
   /// The last five probes, oldest first.
   public internal(set) var log: [Result] = []
 
-  /// Nothing known.
   public init() {}
 }
 
 extension Health: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&status)
     a.field(&failingStreak)

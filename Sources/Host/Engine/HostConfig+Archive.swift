@@ -2,9 +2,7 @@ import SimBase
 import Workloads
 
 extension RestartPolicy: Archivable {
-  /// Never.
   public init() { self.init(.no) }
-  /// Name and count.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.field(&maximumRetryCount)
@@ -12,9 +10,7 @@ extension RestartPolicy: Archivable {
 }
 
 extension PortBinding: Archivable {
-  /// Port 0.
   public init() { self.init(ContainerPort()) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&port)
     a.field(&hostAddress)
@@ -23,9 +19,7 @@ extension PortBinding: Archivable {
 }
 
 extension ResourceLimit: Archivable {
-  /// A limit of nothing.
   public init() { self.init("", soft: 0, hard: 0) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.field(&soft)
@@ -38,7 +32,6 @@ extension Archive {
 }
 
 extension HostConfig.Notes: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&idFile)
@@ -48,7 +41,6 @@ extension HostConfig.Notes: Archivable {
 }
 
 extension HostConfig: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&binds)
     a.field(&logDriver)

@@ -1,14 +1,14 @@
 import Shell
 import SimBase
 
-/// What a machine refuses of a container's settings before it looks at anything else.
+/// Validation of a container's host config.
 extension HostConfig {
-  /// The last of the processors that it is to run on.
+  /// The highest CPU number in `cpusetCpus`.
   var lastProcessor: Int? {
     cpusetCpus.split(whereSeparator: { ",-".contains($0) }).compactMap { Int($0) }.max()
   }
 
-  /// A mode of a namespace that is none.
+  /// The error for the first invalid namespace mode, if any.
   var namespaceFault: EngineError.ConfigFault? {
     let modes: [(kind: String, mode: String, known: [String], canShare: Bool)] = [
       ("IPC", ipcMode, ["", "none", "private", "shareable", "host"], true),
@@ -23,7 +23,7 @@ extension HostConfig {
     return nil
   }
 
-  /// What is wrong with its limits for memory and processors among each other.
+  /// The error message for resource limits that conflict or are out of range, if any.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`).
   var limitFault: String? {
@@ -49,7 +49,7 @@ extension HostConfig {
     return nil
   }
 
-  /// A capability that Linux does not have.
+  /// The error for the first unknown capability, if any.
   ///
   /// Source: moby/moby `daemon/container.go` (`validateCapabilities`), `daemon/pkg/oci/caps/utils.go`.
   var capabilityFault: EngineError.ConfigFault? {
@@ -62,7 +62,7 @@ extension HostConfig {
     return nil
   }
 
-  /// The first kernel setting that belongs to the whole machine; nil if the container has its own copy of all.
+  /// The first sysctl that is not namespaced and so would affect the whole host, if any.
   ///
   /// Source: opencontainers/runc `libcontainer/configs/validate/validator.go` (`sysctl`).
   var sharedSysctl: String? {

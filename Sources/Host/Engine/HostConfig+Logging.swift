@@ -1,15 +1,15 @@
 import EngineTypes
 import SimBase
 
-/// What an engine makes of a container's log driver and its options.
+/// Defaults and validation for a container's log driver and its options.
 ///
 /// Source: moby/moby `daemon/logger/factory.go` (`ValidateLogOpts`), and each driver's `ValidateLogOpt` and `New`.
 extension HostConfig {
-  /// Options of every driver.
+  /// The options that every log driver accepts.
   private static let commonLogOptions: String = """
     cache-compress cache-disabled cache-max-file cache-max-size env env-regex labels labels-regex max-buffer-size mode tag
     """
-  /// Each driver's own; one that ends in a dash stands for all that begin with it.
+  /// The driver-specific options. A name that ends in a dash is a prefix.
   private static let ownLogOptions: Table<String, String> = [
     "awslogs": "awslogs-", "journald": "", "json-file": "compress max-file max-size",
     "local": "compress max-file max-size",
@@ -21,7 +21,7 @@ extension HostConfig {
     "syslog": "syslog-address syslog-facility syslog-format syslog-tls-",
   ]
 
-  /// The same with the daemon's driver where it names none, and with that driver's default options.
+  /// Returns this config with the daemon's default log driver and options applied where it specifies none.
   func withLogDefaults(of daemon: DaemonFlags) -> HostConfig {
     var host = self
     if logDriver.isEmpty { host.logDriver = daemon.logDriver }
@@ -30,7 +30,7 @@ extension HostConfig {
     return host
   }
 
-  /// A driver that is not there, or an option that it does not know.
+  /// The error for an unknown log driver or log option, if any.
   var logFault: EngineError.ConfigFault? {
     if logDriver == "none" { return nil }
     guard let own = Self.ownLogOptions[logDriver] else { return .logDriver(logDriver) }
@@ -40,7 +40,7 @@ extension HostConfig {
       .map { .unknownLogOption($0, driver: logDriver) }
   }
 
-  /// Why the driver cannot begin with these values.
+  /// The error with which the log driver fails to start because of invalid option values, if any.
   var logStartFault: String? {
     if logDriver == "gelf", !logOptions.contains("gelf-address") { return "gelf-address is a required parameter" }
     guard !logOptions.isEmpty, ["json-file", "local"].contains(logDriver) else { return nil }

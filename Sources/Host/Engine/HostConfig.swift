@@ -2,20 +2,19 @@ import Shell
 import SimBase
 import Workloads
 
-/// When an engine starts a container again by itself.
+/// A container's restart policy (`--restart`).
 public struct RestartPolicy: Hashable, Sendable {
-  /// The four policies.
   public enum Name: UInt8, Hashable, Sendable {
-    /// Never.
+    /// Never restart the container.
     case no
-    /// Whenever it ends, unless a user stopped it.
+    /// Restart the container whenever it exits, unless a user stopped it.
     case always
-    /// If it ends with a code other than 0.
+    /// Restart the container if it exits with a non-zero code.
     case onFailure
-    /// As `always`; and not after the engine's restart if a user had stopped it.
+    /// Like `always`, but a container that a user stopped stays stopped when the engine restarts.
     case unlessStopped
 
-    /// Docker's word for it.
+    /// The policy name as Docker prints it.
     public var text: String {
       switch self {
       case .no: "no"
@@ -25,7 +24,7 @@ public struct RestartPolicy: Hashable, Sendable {
       }
     }
 
-    /// The policy of this name; the empty one is `no`. Nil if there is none.
+    /// Parses a policy name, treating an empty one as `no`. Returns nil for an unknown name.
     public init?(text: String) {
       switch text {
       case "", "no": self = .no
@@ -37,28 +36,25 @@ public struct RestartPolicy: Hashable, Sendable {
     }
   }
 
-  /// Which policy.
   public var name: Name
-  /// How often `onFailure` tries; 0 for ever.
+  /// The maximum number of restarts under `onFailure`; 0 for unlimited.
   public var maximumRetryCount: Int
 
-  /// A policy.
   public init(_ name: Name = .no, maximumRetryCount: Int = 0) {
     self.name = name
     self.maximumRetryCount = maximumRetryCount
   }
 }
 
-/// Where a container's port is to be reached on its machine.
+/// A request to publish a container port on the host (`-p`).
 public struct PortBinding: Hashable, Sendable {
   /// The container's port.
   public var port: ContainerPort
-  /// The machine's address; empty for all.
+  /// The host address; empty for all addresses.
   public var hostAddress: String
-  /// The machine's port, a range of them, or empty for any.
+  /// The host port or port range; empty for an ephemeral port.
   public var hostPort: String
 
-  /// A binding.
   public init(_ port: ContainerPort, hostAddress: String = "", hostPort: String = "") {
     self.port = port
     self.hostAddress = hostAddress
@@ -66,16 +62,12 @@ public struct PortBinding: Hashable, Sendable {
   }
 }
 
-/// A limit on what a container's processes may use: `nofile`.
+/// A ulimit for a container's processes, such as `nofile`.
 public struct ResourceLimit: Hashable, Sendable {
-  /// Its name.
   public var name: String
-  /// What it is at first.
   public var soft: Int64
-  /// How far it may be raised.
   public var hard: Int64
 
-  /// A limit.
   public init(_ name: String, soft: Int64, hard: Int64) {
     self.name = name
     self.soft = soft
@@ -83,31 +75,27 @@ public struct ResourceLimit: Hashable, Sendable {
   }
 }
 
-/// What a container gets from its machine: the `HostConfig` of Docker's create request. Nil lists are JSON's null.
+/// A container's host-dependent settings: the `HostConfig` of Docker's create request. A nil list represents JSON null.
 public struct HostConfig: Equatable, Sendable {
   /// `-v` options as written.
   public var binds: [String]?
-  /// The log driver; empty for the daemon's, until the container is made.
+  /// The log driver. Empty means the daemon's default, which is filled in when the container is created.
   public var logDriver = ""
-  /// Its options.
   public var logOptions: Table<String, String> = [:]
   /// `bridge`, `host`, `none`, `container:X` or a network; empty and `default` mean `bridge`.
   public var networkMode = ""
-  /// Published ports; nil is JSON's null.
+  /// The published ports; nil represents JSON null.
   public var portBindings: [PortBinding]?
-  /// When to start again.
   public var restartPolicy = RestartPolicy()
-  /// Whether it is removed when it ends.
+  /// Whether the container is removed when it exits.
   public var autoRemove = false
-  /// The driver of volumes made for `-v`.
+  /// The driver for volumes created by `-v`.
   public var volumeDriver = ""
-  /// Containers whose mounts it shares.
+  /// The containers whose mounts this container inherits.
   public var volumesFrom: [String]?
-  /// Rows and columns of its terminal at first.
+  /// The terminal's initial rows and columns.
   public var consoleSize = [0, 0]
-  /// Capabilities added.
   public var capAdd: [String]?
-  /// Capabilities taken.
   public var capDrop: [String]?
   /// Name servers.
   public var dns: [String]?
@@ -117,33 +105,28 @@ public struct HostConfig: Equatable, Sendable {
   public var dnsSearch: [String]?
   /// `host:address` for `/etc/hosts`.
   public var extraHosts: [String]?
-  /// Groups beyond the user's.
+  /// Supplementary groups for the container's user.
   public var groupAdd: [String]?
-  /// `container:alias`.
+  /// Legacy links, as `container:alias`.
   public var links: [String]?
   /// IPC mode; empty for `private`.
   public var ipcMode = ""
-  /// PID mode.
   public var pidMode = ""
-  /// UTS mode.
   public var utsMode = ""
   /// User namespace mode.
   public var usernsMode = ""
   /// Cgroup namespace mode; empty for the engine's.
   public var cgroupnsMode = ""
-  /// Whether it is all-powerful.
   public var isPrivileged = false
   /// Whether all exposed ports are published.
   public var publishesAllPorts = false
-  /// Whether its file system cannot be written.
+  /// Whether the container's root file system is read-only.
   public var isReadOnly = false
-  /// Security options.
   public var securityOptions: [String]?
   /// The size of `/dev/shm` in bytes; 0 for 64 MiB.
   public var shmSize: Int64 = 0
   /// The runtime; empty for `runc`.
   public var runtime = ""
-  /// Isolation.
   public var isolation = ""
   /// Relative weight of processor time.
   public var cpuShares: Int64 = 0
@@ -155,73 +138,69 @@ public struct HostConfig: Equatable, Sendable {
   public var memoryReservation: Int64 = 0
   /// Memory and swap together; -1 for no limit.
   public var memorySwap: Int64 = 0
-  /// How willingly it is swapped out.
+  /// The kernel's swappiness for the container, from 0 to 100.
   public var memorySwappiness: Int64?
   /// Processor period in microseconds.
   public var cpuPeriod: Int64 = 0
   /// Processor quota in microseconds.
   public var cpuQuota: Int64 = 0
-  /// Processors it may use.
+  /// The CPUs that the container may run on.
   public var cpusetCpus = ""
-  /// Memory nodes it may use.
+  /// The NUMA memory nodes that the container may use.
   public var cpusetMems = ""
   /// The parent control group.
   public var cgroupParent = ""
-  /// How many processes it may have.
+  /// The maximum number of processes.
   public var pidsLimit: Int64?
-  /// How readily it is killed for want of memory.
+  /// The adjustment to the container's OOM killer score.
   public var oomScoreAdjustment = 0
-  /// Whether it is spared then.
   public var isOOMKillDisabled = false
-  /// Limits on its processes.
+  /// The container's ulimits.
   public var limits: [ResourceLimit]?
-  /// How fast it may use block devices.
+  /// Block I/O rate limits.
   public var blockIO = BlockIO()
-  /// Devices of the machine that it gets.
+  /// Host devices mapped into the container.
   public var devices: [DeviceMapping]?
-  /// Devices that drivers shall give it.
+  /// Requests for devices from drivers, such as `--gpus`.
   public var deviceRequests: [DeviceRequest]?
   /// `--mount` options.
   public var mounts: [Mount]?
   /// `--tmpfs` options: path to options.
   public var tmpfs: Table<String, String> = [:]
-  /// Kernel settings.
   public var sysctls: Table<String, String> = [:]
-  /// Rules about devices: `c 7:128 rwm`; nil is JSON's null.
+  /// Device cgroup rules, such as `c 7:128 rwm`; nil represents JSON null.
   public var deviceRules: [String]?
-  /// Whether an init process reaps for it; nil for the engine's default.
+  /// Whether the container runs an init process (`--init`); nil for the engine's default.
   public var usesInit: Bool?
-  /// What is only kept, to be shown.
+  /// Settings that are stored only so that `docker inspect` can show them.
   public var notes = Notes()
 
-  /// Settings that change nothing here.
+  /// Host config settings that have no effect in the simulation.
   public struct Notes: Equatable, Sendable {
-    /// For the runtime.
+    /// OCI annotations for the container runtime.
     public var annotations: Table<String, String> = [:]
-    /// Where the client has written the container's ID.
+    /// The file to which the client wrote the container's ID (`--cidfile`).
     public var idFile = ""
-    /// Paths of the kernel's that are hidden; nil for the usual ones.
+    /// Paths in `/proc` and `/sys` that are masked; nil for the defaults.
     public var maskedPaths: [String]?
-    /// Those that cannot be written; nil for the usual ones.
+    /// Paths in `/proc` and `/sys` that are read-only; nil for the defaults.
     public var readonlyPaths: [String]?
 
-    /// None.
     public init() {}
   }
 
-  /// All defaults.
   public init() {}
 
-  /// Whether its first network is one that every engine has.
+  /// Whether the network mode is `bridge`, `host` or `none`.
   public var hasPredefinedNetwork: Bool { ["bridge", "host", "none"].contains(effectiveNetworkMode) }
-  /// The network mode with the default put in.
+  /// The network mode, with an empty or `default` mode resolved to `bridge`.
   public var effectiveNetworkMode: String {
     networkMode.isEmpty || networkMode == "default" ? "bridge" : networkMode
   }
 }
 
 extension HostConfig {
-  /// What its superuser may do. Source: moby/moby `oci/caps/utils.go` (`TweakCapabilities`).
+  /// The capabilities of root in the container. Source: moby/moby `oci/caps/utils.go` (`TweakCapabilities`).
   var capabilities: Capabilities {
     if isPrivileged { return .all }
     let added = Capabilities((capAdd ?? []).compactMap { Capabilities(named: $0) })
@@ -229,12 +208,12 @@ extension HostConfig {
     return added == .all ? added.subtracting(dropped) : Capabilities.usual.subtracting(dropped).union(added)
   }
 
-  /// The first thing about it that makes no sense on a machine of so many processors; nil if all does.
+  /// Returns the first validation error of this config on a machine with `cpus` CPUs, or nil if it is valid.
   func fault(cpus: Int) -> EngineError.ConfigFault? {
     if autoRemove && restartPolicy.name != .no { return .autoRemoveWithPolicy }
     if restartPolicy.maximumRetryCount != 0 && restartPolicy.name != .onFailure { return .retryCountWithoutFailure }
     if restartPolicy.maximumRetryCount < 0 { return .negativeRetryCount }
-    if let fault = capabilityFault ?? logFault { return fault }
+    if let error = capabilityFault ?? logFault { return error }
     if memory != 0 && memory < 6 << 20 { return .lowMemory }
     if nanoCPUs < 0 || nanoCPUs > Int64(cpus) * 1_000_000_000 { return .tooManyCPUs(cpus) }
     if shmSize < 0 { return .negativeSharedMemory }

@@ -1,33 +1,32 @@
 import SimBase
 
-/// Tells container IDs from others.
+/// The phantom type that distinguishes container IDs.
 public enum ContainerTag {}
-/// Tells exec IDs from others.
+/// The phantom type that distinguishes exec IDs.
 public enum ExecTag {}
-/// Tells image IDs from others.
+/// The phantom type that distinguishes image IDs.
 public enum ImageTag {}
-/// Tells endpoint IDs from others.
+/// The phantom type that distinguishes endpoint IDs.
 public enum EndpointTag {}
-/// Tells the IDs of local networks from others.
+/// The phantom type that distinguishes network IDs.
 public enum NetworkTag {}
 
-/// A container's name for life: 64 hexadecimal digits.
+/// A container ID: 64 hexadecimal digits.
 public typealias ContainerID = HexID<ContainerTag>
-/// An exec's.
 public typealias ExecID = HexID<ExecTag>
-/// An image's: the digest of its configuration, without `sha256:`.
+/// An image ID: the digest of the image's config, without `sha256:`.
 public typealias ImageID = HexID<ImageTag>
-/// An endpoint's: a container's foothold on a network.
+/// The ID of a container's network endpoint.
 public typealias EndpointID = HexID<EndpointTag>
 
-/// A network as an engine knows it: its own ones have 64 hexadecimal digits, the swarm's 25 characters.
+/// A network ID: 64 hexadecimal digits for a local network, or 25 characters for a swarm network.
 public enum EngineNetworkID: Hashable, Comparable, Sendable {
-  /// A network of this engine alone.
+  /// A network that is local to this engine.
   case local(HexID<NetworkTag>)
-  /// A network of the swarm, by the number of its ID.
+  /// A swarm-scoped network.
   case swarm(ID<NetworkTag>)
 
-  /// The ID with this text; nil if it is of neither form.
+  /// Parses a network ID of either form.
   public init?(_ text: String) {
     if let id = HexID<NetworkTag>(text) {
       self = .local(id)
@@ -38,7 +37,7 @@ public enum EngineNetworkID: Hashable, Comparable, Sendable {
     }
   }
 
-  /// By text within a kind, local ones first.
+  /// Orders local networks before swarm networks, and each kind by ID.
   public static func < (a: EngineNetworkID, b: EngineNetworkID) -> Bool {
     switch (a, b) {
     case (.local(let x), .local(let y)): x < y
@@ -50,7 +49,6 @@ public enum EngineNetworkID: Hashable, Comparable, Sendable {
 }
 
 extension EngineNetworkID: CustomStringConvertible {
-  /// The ID's text.
   public var description: String {
     switch self {
     case .local(let id): id.description
@@ -60,9 +58,8 @@ extension EngineNetworkID: CustomStringConvertible {
 }
 
 extension EngineNetworkID: Archivable {
-  /// A blank one.
   public init() { self = .local(HexID()) }
-  /// The kind, then the number.
+  /// Archives the optional swarm ID, followed by the local ID if there is no swarm ID.
   public mutating func archive(_ a: inout Archive) {
     var swarm: ID<NetworkTag>?
     var local = HexID<NetworkTag>()
@@ -76,17 +73,15 @@ extension EngineNetworkID: Archivable {
   }
 }
 
-/// How a caller names a container: as a user typed it, or by its ID.
+/// A reference to a container: either text that a user typed, or an exact ID.
 public enum ContainerKey: Hashable, Sendable, ExpressibleByStringLiteral, CustomStringConvertible {
-  /// A name, an ID or the beginning of one.
+  /// A container name, ID or ID prefix.
   case typed(String)
-  /// An ID.
   case id(ContainerID)
 
-  /// A name that is written in the source.
   public init(stringLiteral value: String) { self = .typed(value) }
 
-  /// As errors show it.
+  /// The reference as error messages show it.
   public var description: String {
     switch self {
     case .typed(let text): text
@@ -95,7 +90,7 @@ public enum ContainerKey: Hashable, Sendable, ExpressibleByStringLiteral, Custom
   }
 }
 
-/// A container's place in the order of creation: the engine's own short name for it.
+/// A container's sequence number in creation order, which the engine uses as a compact internal key.
 struct ContainerNumber: Hashable, Comparable, Sendable {
   var raw: Int
 

@@ -5,24 +5,19 @@ import Workloads
 
 /// An image on an engine's disk.
 ///
-/// The ID, digest and layers of a pulled one follow from its name, so every engine sees the same. One that was made
-/// here, by a commit, a build, an import or a load, has a document (its config as JSON), whose SHA-256 is its ID, and
-/// files.
+/// A pulled image's ID, digest and layers are derived from its name, so they are the same on every engine. An image
+/// created by commit, build, import or load has real files and a `document` (its config JSON), whose SHA-256 is its ID.
 public struct Image: Sendable, Equatable {
-  /// One step of how an image came to be.
+  /// One entry of an image's history.
   public struct HistoryEntry: Hashable, Sendable {
-    /// When.
     public var created: Instant
-    /// By which command.
+    /// The Dockerfile instruction or command of this step.
     public var createdBy: String
-    /// What its author says of it.
     public var comment: String
-    /// Who made it.
     public var author: String
-    /// Whether it made no layer.
+    /// Whether the step produced no layer.
     public var isEmpty: Bool
 
-    /// A step.
     public init(
       created: Instant, createdBy: String = "", comment: String = "", author: String = "", isEmpty: Bool = false
     ) {
@@ -34,35 +29,32 @@ public struct Image: Sendable, Equatable {
     }
   }
 
-  /// Its ID.
   public internal(set) var id: ImageID
-  /// The digest of its manifest with `sha256:`: what pins a service's image.
+  /// The manifest digest, including `sha256:`, by which services pin the image.
   public internal(set) var digest: String
-  /// The persona whose behaviour it has.
+  /// The name of the persona that simulates the image.
   public internal(set) var persona: String
-  /// The persona's tag, where it has several.
+  /// The persona's tag, if the persona has several.
   public internal(set) var personaTag: String?
-  /// When it was built; before the world's zero for pulled ones.
+  /// When the image was built. For a pulled image this is before simulated time zero.
   public internal(set) var created: Instant
-  /// What it says about its containers.
+  /// The image's defaults for containers.
   public internal(set) var config: ImageConfig
-  /// Its layers, lowest first.
+  /// The layers, base layer first.
   public internal(set) var layers: [Layer]
-  /// Who made it.
   public internal(set) var author = ""
-  /// Which version of Docker made it; empty for BuildKit.
+  /// The Docker version that built the image; empty for BuildKit.
   public internal(set) var dockerVersion = ""
-  /// The image that it was made on top of here; nil for one that came from elsewhere.
+  /// The local image that this one was built on; nil for a pulled or loaded image.
   public internal(set) var parent: ImageID?
-  /// The words of the command that made it out of its parent: what a build looks for in its cache.
+  /// The command that produced the image from its parent, which the classic builder uses as its cache key.
   public internal(set) var step: [String] = []
-  /// How it came to be, first step first; that of a pulled one which was built is made up when
-  /// it is asked for.
+  /// The recorded history, oldest first. It is empty for most pulled images, whose `history` is generated on demand.
   public internal(set) var ownHistory: [HistoryEntry] = []
-  /// Its config as JSON; nil for a pulled one.
+  /// The image config as JSON; nil for a pulled image.
   public internal(set) var document: Shared<[UInt8]>?
 
-  /// What a registry has under a reference.
+  /// Creates the image that a public registry has for a persona under `reference`.
   public init(of persona: Persona, as reference: ImageReference) {
     let name = "\(persona.name):\(reference.tag ?? persona.tags.first ?? "latest")"
     id = ImageID(hashOf: "config \(name)")
@@ -79,46 +71,46 @@ public struct Image: Sendable, Equatable {
     }
   }
 
-  /// An image without anything, for others to be made on.
+  /// Returns the empty `scratch` base image.
   public static func scratch(at now: Instant) -> Image {
     var image = Image(of: PersonaLibrary.scratch, as: ImageReference.scratch)
     image.created = now
     return image
   }
 
-  /// Its size unpacked, in bytes.
+  /// The unpacked size, in bytes.
   public var size: UInt64 { layers.reduce(0) { $0 + $1.size } }
 
-  /// Whether it has files and a document of its own.
+  /// Whether the image was created in the lab, and so has real files and a config document.
   public var isOwn: Bool { document != nil }
 
-  /// What its author says of it.
+  /// The comment of the image's last history entry.
   public var comment: String { ownHistory.last?.comment ?? (isOwn ? "" : "buildkit.dockerfile.v0") }
 
-  /// How it came to be, first step first.
+  /// The image's history, oldest first.
   public var history: [HistoryEntry] {
     if isOwn || persona == PersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
     var entries: [HistoryEntry] = []
-    func note(_ command: String, isEmpty: Bool = true) {
+    func addEntry(_ command: String, isEmpty: Bool = true) {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
     func list(_ words: [String]) -> String { "[" + words.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
     for (index, layer) in layers.enumerated() {
       let isFirst = index == 0
-      note(
+      addEntry(
         isFirst ? "/bin/sh -c #(nop) ADD file:\(layer.digest) in / " : "RUN /bin/sh -c set -x # buildkit",
         isEmpty: false)
     }
-    if let entrypoint = config.entrypoint { note("ENTRYPOINT \(list(entrypoint))") }
-    for port in config.exposedPorts.reversed() { note("EXPOSE map[\(port):{}]") }
-    if let command = config.command { note("CMD \(list(command))") }
+    if let entrypoint = config.entrypoint { addEntry("ENTRYPOINT \(list(entrypoint))") }
+    for port in config.exposedPorts.reversed() { addEntry("EXPOSE map[\(port):{}]") }
+    if let command = config.command { addEntry("CMD \(list(command))") }
     return entries
   }
 
-  /// An image made out of this one: it has another layer, unless that is empty, and one more step of history.
+  /// Returns a child image with one more history entry and, unless `layer` is empty, one more layer.
   ///
-  /// It has no ID before it is sealed with its document.
+  /// Call `seal(with:)` on the result to give it its own ID.
   public func child(
     _ layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
     by dockerVersion: String, at now: Instant
@@ -141,10 +133,10 @@ public struct Image: Sendable, Equatable {
     return child
   }
 
-  /// Whether it is what others begin with when they begin with nothing.
+  /// Whether this is the empty `scratch` image.
   private var isBlank: Bool { layers.isEmpty && document == nil }
 
-  /// An image as an archive of images tells of it.
+  /// Creates an image from the metadata in an image archive, as `docker load` does.
   public init(
     persona: String, tag: String?, config: ImageConfig, layers: [Layer], history: [HistoryEntry], author: String,
     dockerVersion: String, created: Instant
@@ -154,7 +146,7 @@ public struct Image: Sendable, Equatable {
     (ownHistory, self.author, self.dockerVersion, self.created) = (history, author, dockerVersion, created)
   }
 
-  /// Gives it its document, and the ID that follows from that.
+  /// Sets the image's config JSON and derives the image ID from it.
   public mutating func seal(with document: [UInt8]) {
     self.document = Shared(document)
     id = ImageID(bytes: SHA256.digest(document))
@@ -163,12 +155,10 @@ public struct Image: Sendable, Equatable {
 }
 
 extension Image: Archivable {
-  /// A blank one.
   public init() {
     self.init(of: Persona("", layers: []), as: ImageReference.scratch)
   }
 
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&digest)

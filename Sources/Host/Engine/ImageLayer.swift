@@ -5,18 +5,18 @@ import SimBase
 import Workloads
 
 extension Image {
-  /// One layer.
+  /// An image layer.
   ///
-  /// A pulled image's layers are as large as the real ones, and empty: what its containers find is its persona's. The
-  /// layers of images that are made here, by commits, builds, imports and loads, are archives.
+  /// A pulled image's layers have realistic sizes but no content: its containers get their files from the persona. The
+  /// layers of an image created by commit, build, import or load are tar archives.
   public struct Layer: Hashable, Sendable {
-    /// Its digest without `sha256:`; the first twelve digits name it while it is pulled.
+    /// The digest, without `sha256:`. Pull progress shows its first twelve digits.
     public var digest: String
-    /// Its size unpacked, in bytes.
+    /// The unpacked size, in bytes.
     public var size: UInt64
-    /// Its size on the wire, in bytes.
+    /// The download size, in bytes.
     public var downloadSize: UInt64
-    /// What is in it, where that is known.
+    /// The layer's tar archive; nil for a pulled layer.
     public internal(set) var content: LayerContent?
 
     init(digest: String, size: UInt64, downloadSize: UInt64) {
@@ -25,10 +25,10 @@ extension Image {
       self.downloadSize = downloadSize
     }
 
-    /// A layer of these files.
+    /// Creates a layer from a tar archive.
     public init(_ archive: TarArchive) { self.init(LayerContent(archive.bytes), unpacked: archive) }
 
-    /// A layer of these files as somebody has packed them.
+    /// Creates a layer from an already encoded archive, preserving its bytes and digest.
     public init(_ content: LayerContent, unpacked archive: TarArchive) {
       let size = archive.items.reduce(UInt64(0)) { sum, item in
         switch item.kind {
@@ -41,22 +41,21 @@ extension Image {
       self.content = content
     }
 
-    /// The layer that makes one tree into another.
+    /// Creates the layer that transforms `before` into `after`.
     public init(from before: FileTree, to after: FileTree) {
       self.init(TarArchive(after.changes(since: before), of: after))
     }
 
-    /// Whether there is nothing in it at all: such a layer is none.
+    /// Whether the layer has no entries. Empty layers are not added to images.
     public var isEmpty: Bool { digest == LayerContent.emptyDigest }
 
-    /// By digest.
+    /// Compares layers by digest and size.
     public static func == (a: Layer, b: Layer) -> Bool { a.digest == b.digest && a.size == b.size }
-    /// By digest.
     public func hash(into hasher: inout Hasher) { hasher.combine(digest) }
   }
 }
 
-/// The files of a layer: an archive of what is added and changed, and of marks for what is taken away.
+/// A layer's tar archive: added and changed files, plus whiteout entries for deleted ones.
 ///
 /// Source: OCI image specification `layer.md` (whiteouts).
 public struct LayerContent: Sendable {
@@ -64,39 +63,35 @@ public struct LayerContent: Sendable {
   /// The digest of the archive, without `sha256:`.
   public let digest: String
 
-  /// The content of an archive.
   public init(_ bytes: [UInt8]) {
     shared = Shared(bytes)
     digest = hexText(SHA256.digest(bytes))
   }
 
-  /// The content whose digest is known.
+  /// Creates the content with a precomputed digest.
   fileprivate init(_ bytes: [UInt8], digest: String) {
     shared = Shared(bytes)
     self.digest = digest
   }
 
-  /// The archive.
   public var bytes: [UInt8] { shared.value }
 
-  /// The digest of an archive without anything.
+  /// The digest of an empty archive.
   static let emptyDigest = LayerContent(TarArchive().bytes).digest
-  /// What marks a path as taken away: before its last name.
+  /// The file name prefix that marks a path as deleted.
   static let whiteout = ".wh."
-  /// What marks a directory as new: nothing of what was in it below is left.
+  /// The file name that marks a directory as opaque, hiding its contents in lower layers.
   static let opaque = ".wh..wh..opq"
 }
 
 extension Image.Layer: Archivable {
-  /// A blank one.
   public init() { self.init(digest: "", size: 0, downloadSize: 0) }
 
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&digest)
     a.field(&size)
     a.field(&downloadSize)
-    // Its own digest beside it: to find it again would take longer than all the rest of an engine's start.
+    // Store the digest too, because recomputing it would dominate an engine's startup time.
     var (bytes, ownDigest) = (content?.bytes ?? [], content?.digest ?? "")
     a.field(&ownDigest)
     a.field(sharing: &bytes)
@@ -105,7 +100,7 @@ extension Image.Layer: Archivable {
 }
 
 extension FileTree {
-  /// The tree that layers make, the lowest first.
+  /// Creates a file tree by applying layers in order, base layer first.
   public init(_ layers: [Image.Layer]) {
     self.init()
     for layer in layers {
@@ -113,7 +108,7 @@ extension FileTree {
     }
   }
 
-  /// Puts a layer over what is here.
+  /// Applies a layer, including its whiteouts, to this tree.
   mutating func apply(_ layer: TarArchive) {
     for item in layer.items {
       let parts = item.path.split(separator: "/")
@@ -132,7 +127,7 @@ extension FileTree {
 }
 
 extension TarArchive {
-  /// The layer that holds these changes of a tree.
+  /// Creates a layer archive from the given changes to `tree`.
   init(_ changes: [FileChange], of tree: FileTree) {
     self.init()
     var gone = ""
@@ -140,10 +135,10 @@ extension TarArchive {
       let path = String(change.path.dropFirst())
       switch change.kind {
       case .added, .changed:
-        // What is mounted has a directory to be mounted on, whether or not anybody has looked at it.
+        // A mount point may be missing from the tree if it was never accessed; add it as a directory.
         add(path, tree.linkEntry(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
       case .deleted:
-        // A directory takes all that is in it along.
+        // The whiteout of a directory covers everything in it.
         if !gone.isEmpty && change.path.hasPrefix(gone + "/") { continue }
         gone = change.path
         let parts = path.split(separator: "/").map(String.init)
@@ -155,7 +150,7 @@ extension TarArchive {
 }
 
 extension Persona {
-  /// The layers of its image with the files that its containers find: all in the topmost.
+  /// Returns `layers` with content added: the persona's files in the top layer, and empty archives below.
   func filled(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = freshFiles()

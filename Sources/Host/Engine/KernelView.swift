@@ -1,9 +1,9 @@
 import Shell
 import SimBase
 
-/// What the kernel tells a container of itself and of its machine.
+/// The data from which a container's `/proc` and `/sys` are generated.
 ///
-/// **Differs from Docker:** only what people look at is there, and `/proc/self` is the container's first process.
+/// **Differs from Docker:** only commonly read files exist, and `/proc/self` is always the container's main process.
 ///
 /// Source: Linux `Documentation/filesystems/proc.rst`; measured, a real 28.5.2 engine with control groups of version 1.
 struct KernelView: Sendable {
@@ -96,7 +96,7 @@ struct KernelView: Sendable {
 }
 
 extension Engine {
-  /// The kernel as a container sees it.
+  /// Returns a container's view of the kernel.
   func kernel(of number: ContainerNumber, at now: Instant) -> KernelView {
     let container = disk.containers[existing: number]
     return KernelView(
@@ -108,7 +108,7 @@ extension Engine {
 }
 
 extension String {
-  /// The text at the right edge of a column.
+  /// Returns the string right-aligned in a column of `width` characters.
   package func flushRight(_ width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - count)) + self
   }

@@ -1,14 +1,14 @@
 import SimBase
 import Workloads
 
-/// The stored form of what has changed in a container's log.
+/// The persisted delta of a container's log.
 ///
-/// New lines are encoded in segments of their own, so that damage to one costs only its lines.
+/// New lines are encoded in separate segments, so that a corrupt segment loses only its own lines.
 struct LogChange: Archivable, Equatable {
   private static let linesPerSegment: Int = 8_192
 
   private var segments: [[UInt8]] = []
-  /// How many lines the log has afterwards, as rotation drops old ones; nil if nothing has changed.
+  /// The number of lines that remain after rotation; nil if the log has not changed.
   private var lineCount: UInt64?
 
   init() {}

@@ -2,22 +2,18 @@ import EngineTypes
 import Shell
 import SimBase
 
-/// Something from outside that a container sees at a path.
+/// A bind mount, volume, tmpfs or image mounted into a container.
 public struct Mount: Hashable, Sendable {
-  /// What it is.
   public enum Kind: UInt8, Hashable, Sendable {
-    /// A path of the machine.
     case bind
-    /// A volume.
     case volume
-    /// Memory.
     case tmpfs
     /// A named pipe, which only Windows has.
     case npipe
-    /// The files of an image, for reading.
+    /// An image's files, mounted read-only.
     case image
 
-    /// Docker's word for it.
+    /// The mount type as Docker prints it.
     public var text: String {
       switch self {
       case .bind: "bind"
@@ -29,36 +25,33 @@ public struct Mount: Hashable, Sendable {
     }
   }
 
-  /// What it is.
   public var kind: Kind
-  /// A volume's or an image's name, or a path of the machine; empty for memory, and for a volume without a name of its own.
+  /// The volume name, image name or host path; empty for a tmpfs or an anonymous volume.
   public var source: String
-  /// Where the container sees it.
+  /// The mount point inside the container.
   public var target: String
-  /// Whether it cannot be written.
   public var isReadOnly: Bool
-  /// What follows the second colon of `-v`: `z`, `ro`.
+  /// The options after the second colon of `-v`, such as `z` or `ro`.
   public var mode: String
-  /// A bind's propagation: `rprivate`.
+  /// A bind mount's propagation mode, such as `rprivate`.
   public var propagation: String
-  /// The driver of a volume that has to be made.
+  /// The volume driver to use if the volume must be created.
   public var driver: String
-  /// The labels of a volume that has to be made.
+  /// The labels to set if the volume must be created.
   public var labels: Table<String, String> = [:]
-  /// The options of a volume that has to be made.
+  /// The driver options to use if the volume must be created.
   public var options: Table<String, String> = [:]
-  /// Whether a fresh volume stays empty where the image has files at its place.
+  /// Whether `nocopy` is set, so that an empty volume is not populated from the image.
   public var isNotFilled = false
-  /// Whether somebody spoke of the volume's driver, if only to say nothing.
+  /// Whether the request had a `DriverConfig`, even an empty one.
   public var hasDriverConfig = false
-  /// How much memory it may take, in bytes; nil where nobody said, 0 for no limit.
+  /// The tmpfs size limit in bytes; nil if unspecified, 0 for unlimited.
   public var memorySize: Int64?
-  /// The mode of its root, where it is memory; 0 for the usual one.
+  /// The file mode of the tmpfs root; 0 for the default.
   public var memoryMode: Int64 = 0
-  /// What few mounts say.
+  /// Rarely used mount options.
   public var details = MountDetails()
 
-  /// A mount.
   public init(
     _ kind: Kind, source: String = "", target: String, isReadOnly: Bool = false, mode: String = "",
     propagation: String = "", driver: String = ""
@@ -72,7 +65,7 @@ public struct Mount: Hashable, Sendable {
     self.driver = driver
   }
 
-  /// By all fields that tell one from another; labels and options only matter when a volume is made.
+  /// Hashes the kind, source and target. Labels and options matter only when a volume is created.
   public func hash(into hasher: inout Hasher) {
     hasher.combine(kind)
     hasher.combine(source)
@@ -81,15 +74,15 @@ public struct Mount: Hashable, Sendable {
 }
 
 extension Mount {
-  /// The folder of its volume or image that it shows.
+  /// The normalized subpath of the volume or image that is mounted.
   var part: String { FileTree.normal(details.subpath) }
 
-  /// The value of an option of memory: `10m` of `size=10m`.
+  /// Returns the value of a tmpfs option, such as `10m` for `size=10m`.
   func memoryOption(_ name: String) -> Substring? {
     details.memoryOptions.last { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1)
   }
 
-  /// Memory as it is mounted: empty, and open to all unless its options say otherwise.
+  /// The initial contents of a tmpfs: an empty root that is world-writable unless the options set a mode.
   var freshMemory: FileTree {
     var tree = FileTree()
     let mode = memoryOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)
@@ -100,9 +93,7 @@ extension Mount {
 }
 
 extension Mount: Archivable {
-  /// A mount of nothing.
   public init() { self.init(.bind, target: "") }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&kind)
     a.field(&source)
@@ -121,13 +112,13 @@ extension Mount: Archivable {
 }
 
 extension Mount {
-  /// How mounts below a bind show on its other side. Source: Linux `Documentation/filesystems/sharedsubtree.rst`.
+  /// The bind propagation modes. Source: Linux `Documentation/filesystems/sharedsubtree.rst`.
   private static let propagations = ["private", "rprivate", "rshared", "rslave", "shared", "slave"]
 
   /// Source: moby/moby `daemon/volume/mounts/linux_parser.go`.
   private static let modes = ["ro", "rw", "z", "Z", "nocopy", "cached", "consistent", "delegated"]
 
-  /// Reads `-v`'s form: `data:/data`, `/etc/x:/y:ro`, `/anonymous`.
+  /// Parses a `-v` option, such as `data:/data`, `/etc/x:/y:ro` or `/anonymous`.
   init(bindOption text: String) throws(EngineError) {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard (1...3).contains(parts.count), let target = parts.count == 1 ? parts.first : parts.dropFirst().first else {

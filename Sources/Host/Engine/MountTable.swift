@@ -2,9 +2,9 @@ import EngineTypes
 import Shell
 import SimBase
 
-/// What is mounted in a container, in the order of a real one: the kernel's file systems, then by depth.
+/// A container's mount table, ordered like a real one: kernel file systems first, then other mounts by path depth.
 ///
-/// **Differs from Docker:** the sizes of file systems in memory are shown, and what is in them is not counted.
+/// **Differs from Docker:** a tmpfs reports its size, but its usage is always zero.
 ///
 /// Source: measured, a real 28.5.2 engine.
 struct MountTable {
@@ -13,7 +13,7 @@ struct MountTable {
     let path: String
     let type: String
     let options: String
-    /// Its size in KiB; 0 for one that holds no files of its own.
+    /// The size in KiB; 0 for a pseudo file system.
     let size: Int64
 
     init(_ source: String, _ path: String, _ type: String, _ options: String, size: Int64 = 0) {
@@ -65,20 +65,20 @@ struct MountTable {
     return Row("tmpfs", mount.target, "tmpfs", options.joined(separator: ","), size: size)
   }
 
-  /// The bytes of `10m`.
+  /// Parses a size such as `10m` into bytes.
   private static func size(_ text: Substring) -> Int64? {
     let digits = text.prefix(while: \.isNumber)
     guard let power = ["", "k", "m", "g"].firstIndex(of: text.dropFirst(digits.count).lowercased()) else { return nil }
     return Int64(digits).map { $0 << (10 * power) }
   }
 
-  /// What `mount` prints.
+  /// The output of `mount`.
   var text: String { rows.map { "\($0.source) on \($0.path) type \($0.type) (\($0.options))\n" }.joined() }
 
-  /// What `/proc/mounts` says.
+  /// The contents of `/proc/mounts`.
   var procText: String { rows.map { "\($0.source) \($0.path) \($0.type) \($0.options) 0 0" }.joined(separator: "\n") }
 
-  /// What busybox's `df` prints.
+  /// Returns the output of busybox's `df` for this command line.
   func usage(_ command: ExternalCommand) -> String {
     let words = command.arguments.dropFirst()
     let letters = words.filter { $0.hasPrefix("-") }.joined()
@@ -92,7 +92,8 @@ struct MountTable {
       let tenths = (size * 10) >> (10 * power)
       return "\(tenths / 10).\(tenths % 10)\(["K", "M", "G"][power])"
     }
-    let unit = letters.contains("h") ? "Size" : letters.contains("m") ? "1M-blocks" : "1K-blocks"
+    let blockUnit = letters.contains("m") ? "1M-blocks" : "1K-blocks"
+    let unit = letters.contains("h") ? "Size" : blockUnit
     var text = "Filesystem           \(unit.flushRight(9))      Used Available Use% Mounted on\n"
     for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100

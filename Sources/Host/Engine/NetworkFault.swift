@@ -1,87 +1,85 @@
 import SimBase
 
-/// Why an engine refuses something about a network.
+/// An error from a network operation on an engine.
 ///
 /// Source: a real 28.5.2 engine, each text measured through its API.
 public enum NetworkFault: Sendable, Hashable {
-  /// A network without a name.
   case emptyName
-  /// One of the names that Docker keeps for itself.
+  /// The name is reserved for a predefined network.
   case predefinedName(String)
-  /// The name is taken.
+  /// Another network already has the name.
   case nameInUse(String)
-  /// Everything that is wrong with the addresses asked for.
+  /// The IPAM config is invalid. The value lists all problems.
   case badConfig([String])
-  /// A bridge has one subnet.
+  /// A bridge network was given more than one IPv4 subnet.
   case severalSubnets
   /// The subnet overlaps another network's.
   case poolOverlap
-  /// No subnet is left.
+  /// The default address pools are exhausted.
   case poolsUsedUp
-  /// There is no such driver.
   case noSuchDriver(String)
-  /// One of a kind.
+  /// The driver allows only one network, which already exists.
   case onlyOne(driver: String)
-  /// A template with settings that only networks have.
+  /// A config-only network has ingress, internal, attachable or scope set.
   case operatorFields
-  /// A template made from a template.
+  /// A config-only network uses `--config-from`.
   case nestedConfiguration
-  /// Settings beside a template; with true, options of the driver.
+  /// A `--config-from` network has settings of its own. `isOption` is true if they are driver options.
   case settingsBesideConfiguration(isOption: Bool)
-  /// There is no such template.
+  /// The `--config-from` network does not exist.
   case noConfiguration(String)
-  /// A template that networks are made from.
+  /// A config-only network that other networks use cannot be removed.
   case configurationInUse(String)
-  /// An overlay that is to be the engine's own.
+  /// An overlay network cannot have local scope.
   case downgradedScope(driver: String)
-  /// Neither IPv4 nor IPv6.
+  /// Both IPv4 and IPv6 are disabled.
   case noFamily
-  /// An ingress network that is not the swarm's.
+  /// An ingress network must have swarm scope.
   case localIngress
-  /// A prefix that begins several IDs.
+  /// The ID prefix matches more than one network.
   case ambiguous(String, count: Int)
-  /// Docker's own network.
+  /// A predefined network cannot be removed.
   case removePredefined(String)
-  /// It has endpoints.
+  /// A network with active endpoints cannot be removed.
   case activeEndpoints(String, endpoints: [String])
-  /// All addresses are taken.
+  /// The network has no free addresses.
   case addressesUsedUp(name: String, id: String)
-  /// The address asked for is taken.
+  /// The requested address is in use.
   case addressInUse
-  /// The container has an interface of the name that is asked for; `link` is what the new one is called until then.
+  /// The container already has an interface with the requested name. `link` is the new veth's temporary name.
   case interfaceExists(String, link: String)
-  /// A container is on it already.
+  /// The container is already connected to the network.
   case endpointExists(container: String, network: String)
-  /// A container is not on it.
+  /// The container is not connected to the network.
   case notConnected(ContainerID, network: String, isRunning: Bool)
-  /// The network of the machine.
+  /// A container cannot be connected to the host network after creation.
   case connectToHost
-  /// Out of the network of the machine.
+  /// A container cannot be disconnected from the host network.
   case disconnectFromHost
-  /// The network `none` goes with no other.
+  /// The `none` network cannot be combined with another network.
   case severalWithNone
-  /// A container that has another's network.
+  /// A container that shares a network namespace cannot join other networks.
   case sharedNamespace
-  /// A hardware address that is none.
+  /// The MAC address is malformed.
   case badMACAddress(String)
-  /// What is wrong with the endpoint's settings; with a network's name when a container is made.
+  /// The endpoint settings are invalid. The network's name is included when a container is being created.
   case badEndpoint([String], network: String?)
-  /// The port is another container's.
+  /// Another container has already published the host port.
   case portAllocated(endpoint: String, EndpointID, address: String, port: UInt16)
-  /// The kernel will not bind a port: the routing mesh has it, or the address is not the machine's.
+  /// Binding the host port failed, for example because the routing mesh uses it or the address is not the host's.
   case portNotBound(endpoint: String, EndpointID, BoundPort, container: IPv4Address, reason: String)
   /// Neither the engine nor its swarm has a network of this name.
   case couldNotAttach(String)
-  /// A swarm's network has been told of the endpoint under its container's first name.
+  /// Renaming a container failed because its endpoint was already announced on a swarm network.
   case endpointAnnounced(newName: String, network: String, EndpointID)
-  /// The container whose network is to be shared is not there.
+  /// The container named in a `container:` network mode does not exist.
   case joinMissing(String)
-  /// A container that is to share its own network.
+  /// A container named itself in its `container:` network mode.
   case joinSelf
-  /// The container whose network is to be shared does not run.
+  /// The container named in a `container:` network mode is not running.
   case joinStopped(name: String, status: String)
 
-  /// The HTTP status's meaning.
+  /// The error's category, which determines its HTTP status.
   public var kind: EngineError.Kind {
     switch self {
     case .emptyName, .badConfig, .poolsUsedUp, .noFamily, .ambiguous, .connectToHost, .disconnectFromHost,
@@ -100,7 +98,7 @@ public enum NetworkFault: Sendable, Hashable {
     }
   }
 
-  /// Docker's words.
+  /// Docker's exact error message.
   public var message: String {
     switch self {
     case .emptyName: "invalid name: name is empty"
@@ -169,7 +167,7 @@ public enum NetworkFault: Sendable, Hashable {
     }
   }
 
-  /// One reason stands alone, several get a star each.
+  /// Formats one reason as it is, or several as a bulleted list.
   private static func list(_ reasons: [String]) -> String {
     reasons.count == 1 ? reasons[0] : reasons.map { "* " + $0 }.joined(separator: "\n")
   }

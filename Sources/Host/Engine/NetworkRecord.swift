@@ -1,21 +1,19 @@
 import Addresses
 import SimBase
 
-/// A block of addresses of a network, as asked for and as inspect shows it.
+/// One entry of a network's IPAM config, as requested and as `docker network inspect` shows it.
 public struct SubnetConfig: Equatable, Sendable {
-  /// The block: `172.19.0.0/16`.
+  /// The subnet in CIDR notation, such as `172.19.0.0/16`.
   public var subnet = ""
-  /// The part of it that is handed out freely; empty for all.
+  /// The range from which addresses are allocated dynamically (`--ip-range`); empty for the whole subnet.
   public var range = ""
   /// The gateway's address; empty for the first free one.
   public var gateway = ""
-  /// Addresses set aside, by name.
+  /// Reserved addresses (`--aux-address`), by name.
   public var auxiliary: Table<String, String> = [:]
 
-  /// Nothing asked.
   public init() {}
 
-  /// A block with a gateway.
   public init(subnet: String, gateway: String = "", range: String = "") {
     self.subnet = subnet
     self.gateway = gateway
@@ -24,7 +22,6 @@ public struct SubnetConfig: Equatable, Sendable {
 }
 
 extension SubnetConfig: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&subnet)
     a.field(&range)
@@ -33,48 +30,41 @@ extension SubnetConfig: Archivable {
   }
 }
 
-/// A network as one engine knows it: its own, or one of the swarm's that a task brought here.
+/// A network on one engine: a local network, or a swarm network that a task on this node uses.
 public struct NetworkRecord: Equatable, Sendable {
-  /// Its ID.
   public var id: EngineNetworkID
-  /// Its name.
   public var name: String
-  /// When it was made.
   public var created: Instant
-  /// `bridge`, `host`, `null`, `overlay`, `macvlan`.
+  /// The network driver, such as `bridge`, `host`, `null`, `overlay` or `macvlan`.
   public var driver: String
-  /// Whether it has IPv4.
   public var hasIPv4 = true
-  /// Whether it has IPv6.
   public var hasIPv6 = false
-  /// The address manager's options; nil is JSON's null.
+  /// The IPAM driver's options; nil represents JSON null.
   public var ipamOptions: Table<String, String>?
-  /// Its blocks of addresses; empty for networks without.
+  /// The IPAM config; empty for a network without addresses.
   public var subnets: [SubnetConfig] = []
-  /// The gateway that a block was given because none was asked for.
+  /// The gateway that the engine chose because none was requested.
   var impliedGateway: IPv4Address?
-  /// Whether the node's own endpoint, of the routing mesh or of load balancing, was taken off by force.
+  /// Whether the node's ingress or load balancer endpoint was forcibly disconnected.
   public private(set) var lacksSandbox = false
-  /// Whether the blocks were asked for, so that containers may ask for addresses in them.
+  /// Whether the user specified the subnets, which allows containers to request static addresses.
   public var hasOwnSubnet = false
-  /// Whether it leads nowhere else.
+  /// Whether the network has no external connectivity.
   public var isInternal = false
-  /// Whether plain containers may join a swarm's network.
+  /// Whether standalone containers can join this swarm network.
   public var isAttachable = false
-  /// Whether it is the routing mesh's.
+  /// Whether this is the routing mesh's network.
   public var isIngress = false
-  /// The template that it was made from.
+  /// The config-only network that this network's settings were copied from.
   public var configFrom = ""
-  /// Whether it is a template itself.
+  /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// The driver's options.
   public var options: Table<String, String> = [:]
-  /// Its labels.
   public var labels: Table<String, String> = [:]
-  /// Addresses in use, ascending: the gateway's, those set aside, containers'. The swarm hands out its own elsewhere.
+  /// The gateway, auxiliary and container addresses in use. Addresses that the swarm allocates are not tracked here.
   var used = IDSpace(0...UInt32.max)
 
-  /// A network.
   public init(_ id: EngineNetworkID, name: String, driver: String, created: Instant) {
     self.id = id
     self.name = name
@@ -82,12 +72,12 @@ public struct NetworkRecord: Equatable, Sendable {
     self.created = created
   }
 
-  /// Whether it is the swarm's.
+  /// Whether the network has swarm scope.
   public var isSwarm: Bool { if case .swarm = id { true } else { false } }
-  /// Whether the swarm gives out its addresses: on one of the swarm's that works on a single node each engine does.
+  /// Whether the swarm allocates the addresses. On a swarm network with a node-local driver, each engine does instead.
   public var hasSwarmAddresses: Bool { isSwarm && driver == "overlay" }
 
-  /// Takes the settings of a template.
+  /// Copies the settings of a config-only network.
   mutating func take(_ template: NetworkRecord) {
     (hasIPv4, hasIPv6) = (template.hasIPv4, template.hasIPv6)
     if let options = template.ipamOptions, !options.isEmpty { ipamOptions = options }
@@ -95,52 +85,49 @@ public struct NetworkRecord: Equatable, Sendable {
     if !template.labels.isEmpty { labels = template.labels }
   }
 
-  /// Whether it is one of the three that every engine has.
+  /// Whether this is the predefined `bridge`, `host` or `none` network.
   public var isPredefined: Bool { !isSwarm && NetworkRecord.predefinedNames.contains(name) }
-  /// Its IPv4 block.
+  /// The network's first IPv4 subnet.
   public var subnet: IPv4Subnet? { subnets.lazy.compactMap { IPv4Subnet($0.subnet) }.first }
-  /// Its gateway's address.
   public var gateway: IPv4Address? {
     subnets.lazy.compactMap { IPv4Address($0.gateway) }.first ?? impliedGateway
   }
-  /// Its IPv6 block with its gateway; nil where the engine hands out no such addresses.
+  /// The IPv6 subnet and gateway; nil if the engine assigns no IPv6 addresses on this network.
   public var block6: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
     guard hasIPv6, !hasSwarmAddresses, let block = subnets.first(where: { $0.subnet.contains(":") }),
       let subnet = NetworkPrefix(block.subnet)
     else { return nil }
     return (subnet, NetworkAddress(block.gateway) ?? subnet.address(at: 1))
   }
-  /// The part that is handed out freely.
+  /// The range from which addresses are allocated dynamically.
   var range: IPv4Subnet? { subnets.lazy.compactMap { IPv4Subnet($0.range) }.first ?? subnet }
 
   static let predefinedNames = ["bridge", "host", "none"]
 
-  /// Takes the node's own endpoint off.
+  /// Marks the node's ingress or load balancer endpoint as disconnected.
   mutating func loseSandbox() { lacksSandbox = true }
 
-  /// The lowest free address, taken; nil if there is none.
+  /// Allocates the lowest free address; returns nil if there is none.
   ///
   /// Source: moby/moby `daemon/libnetwork/internal/addrset/addrset.go`; measured: released addresses come back at once.
   mutating func takeAddress() -> IPv4Address? {
     guard let subnet, let range else { return nil }
-    // The network's own address and the broadcast address are nobody's, except where there are no others.
+    // The network and broadcast addresses are reserved, except in /31 and /32 subnets.
     let edge: UInt32 = subnet.prefixLength < 31 ? 1 : 0
     let (first, last) = (max(range.base.raw, subnet.base.raw + edge), min(range.last.raw, subnet.last.raw - edge))
     guard first <= last, let free = try? used.takeAny(in: first...last, isSerial: false) else { return nil }
     return IPv4Address(raw: free)
   }
 
-  /// Takes this very address; false if it is taken already.
+  /// Reserves a specific address. Returns false if it is already in use.
   mutating func take(_ address: IPv4Address) -> Bool { (try? used.take(address.raw)) != nil }
 
-  /// Gives an address back.
+  /// Frees an address for reuse.
   mutating func release(_ address: IPv4Address) { used.release(address.raw) }
 }
 
 extension NetworkRecord: Archivable {
-  /// A blank one.
   public init() { self.init(EngineNetworkID(), name: "", driver: "", created: .zero) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&name)
@@ -168,11 +155,14 @@ extension NetworkRecord: Archivable {
 
 /// Source: moby/moby `libnetwork/drivers/overlay/ov_network.go` (`maxMTU`).
 extension NetworkRecord {
-  /// The largest packet that its traffic puts on a node's cable.
+  /// The MTU of the node's link that carries this network's traffic.
   public var linkMTU: Int {
     options["com.docker.network.driver.mtu"].flatMap { Int($0) }.flatMap { $0 > 0 ? $0 : nil } ?? 1500
   }
 
   /// The bytes that VXLAN and IPsec add to a packet.
-  public var tunnelOverhead: Int { driver != "overlay" ? 0 : options.contains("encrypted") ? 76 : 50 }
+  public var tunnelOverhead: Int {
+    if driver != "overlay" { return 0 }
+    return options.contains("encrypted") ? 76 : 50
+  }
 }

@@ -1,19 +1,19 @@
 import SimBase
 import SimSockets
 
-/// A port that somebody listens on, as `netstat` and `ss` show it. Connections come and go too quickly to be seen.
+/// A listening socket, as `netstat` and `ss` show it. Established connections are too short-lived to be listed.
 public struct OpenSocket: Sendable {
   public let port: UInt16
   public let transport: Transport
   let address: String
-  /// Empty for the kernel, and where it is not known.
+  /// The owning program; empty for a kernel socket or if unknown.
   let program: String
 
   public init(_ port: UInt16, _ transport: Transport, at address: String = "0.0.0.0", of program: String = "") {
     (self.port, self.transport, self.address, self.program) = (port, transport, address, program)
   }
 
-  /// What `netstat` or `ss` prints for these words.
+  /// Returns the output of a `netstat` or `ss` command line for these sockets.
   public static func listing(_ sockets: [OpenSocket], _ words: [String]) -> String {
     let letters = words.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
     let wanted = [("t", Transport.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)

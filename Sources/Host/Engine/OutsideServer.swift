@@ -13,14 +13,14 @@ public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
     (self.host, self.port) = (["", "localhost"].contains(host) ? "127.0.0.1" : host, port)
   }
 
-  /// Reads `HOST`, `HOST:PORT` or a URL.
+  /// Parses `HOST`, `HOST:PORT` or a URL.
   private init(_ address: String, usualPort: UInt16) {
     let rest = address.firstRange(of: "://").map { address[$0.upperBound...] } ?? address[...]
     let parts = rest.prefix { $0 != "/" }.split(separator: ":", omittingEmptySubsequences: false)
     self.init(host: String(parts[0]), port: parts.dropFirst().last.flatMap { UInt16($0) } ?? usualPort)
   }
 
-  /// The collector that a log driver connects to as it starts; nil where it connects to none, or not at once.
+  /// Returns the collector that a log driver connects to at startup; nil if it has none or connects lazily.
   public init?(logDriver: String, options: Table<String, String>) {
     let address = options[logDriver + "-address"] ?? ""
     func isOn(_ name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
@@ -36,16 +36,16 @@ public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
     }
   }
 
-  /// Whether `HOST` or `HOST:PORT` means it.
+  /// Returns whether `address`, written as `HOST` or `HOST:PORT`, refers to this server.
   public func isNamed(by address: String) -> Bool { OutsideServer(address, usualPort: port) == self }
 }
 
-/// A folder of an NFS or SMB server.
+/// A directory exported by an NFS or SMB server.
 public struct NetworkShare: Sendable, Hashable {
   public let server: OutsideServer
   public let path: String
 
-  /// Reads the options of a local volume; nil where they name no share.
+  /// Parses a local volume's options. Returns nil if they do not describe a network share.
   public init?(volumeOptions options: Table<String, String>) {
     let settings = (options["o"] ?? "").split(separator: ",")
     let address = settings.last { $0.hasPrefix("addr=") }.map { String($0.dropFirst(5)) }

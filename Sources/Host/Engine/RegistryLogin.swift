@@ -2,15 +2,14 @@ import Crypto
 import EngineTypes
 import SimBase
 
-/// Who somebody says he is to a registry.
+/// The user name and password that a client presents to a registry.
 public struct RegistryLogin: Sendable {
   private let user: String
   private let password: String
 
-  /// A name and a password.
   public init(user: String, password: String) { (self.user, self.password) = (user, password) }
 
-  /// Reads the header `X-Registry-Auth`; nil where it names nobody.
+  /// Parses an `X-Registry-Auth` header. Returns nil if it has no user name.
   init?(header: String) {
     let plain = header.replacing("-", with: "+").replacing("_", with: "/")
     guard let bytes = Base64.bytes(plain), let fields = (try? JSON.parse(bytes))?.fields else { return nil }
@@ -19,15 +18,15 @@ public struct RegistryLogin: Sendable {
     self.init(user: text("username"), password: text("password"))
   }
 
-  /// The same as that header has it.
+  /// The credentials encoded as an `X-Registry-Auth` header.
   public var header: String {
     let fields: JSON = ["username": .string(user), "password": .string(password)]
     return Base64.text(fields.text.utf8)
   }
 
-  /// Whether a file of `htpasswd` lets him in.
+  /// Returns whether an `htpasswd` file accepts these credentials.
   ///
-  /// **Differs from Docker:** of a password only SHA-1 is checked; with another hash, any will do.
+  /// **Differs from Docker:** only SHA-1 hashes are verified. With any other hash, every password is accepted.
   func isListed(in file: [UInt8]) -> Bool {
     String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline).contains { line in
       guard line.hasPrefix(user + ":") else { return false }

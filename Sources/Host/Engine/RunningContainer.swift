@@ -2,10 +2,10 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// A container's process and what goes on around it: all that a crash takes away.
+/// The volatile state of a starting, running or exiting container, which is lost in a crash.
 ///
-/// Its phases: *starting* until the process runs, *running*, *ending* from the process's end until it is reported.
-/// While starting, what a user asks (stop, kill) waits in `asked`.
+/// The phase is *starting* until the process runs, then *running*, then *ending* from the exit until it is reported.
+/// Signals sent during the starting phase are queued in `pendingSignals`.
 struct RunningContainer: Sendable {
   enum Phase: Sendable, Hashable {
     case starting(Instant)
@@ -14,40 +14,40 @@ struct RunningContainer: Sendable {
   }
 
   var phase: Phase
-  /// What the process will be, until it is one.
+  /// The program that the main process will run.
   let launch: Launch
   var process: Process?
-  /// Signals that came while it was starting.
+  /// Signals received while the container was starting.
   var asked: [Signal] = []
-  /// Why its start will fail.
+  /// The error message with which the pending start will fail.
   var startFailure: String?
-  /// When patience with a stop request ends.
+  /// When the stop timeout expires and SIGKILL is sent.
   var killAt: Instant?
   var isStopAsked = false
-  /// Whether it is to start again at once: `docker restart`.
+  /// Whether the container starts again right after it exits, as for `docker restart`.
   var restartsAfter = false
-  /// Whether this start is a restart request's, which reports it.
+  /// Whether this start completes a restart request, so that `.restarted` must be posted.
   var isRestart = false
-  /// Whether it is to be removed when it has ended, and its anonymous volumes with it.
+  /// Set if the container must be removed after it exits.
   var removal: Removal?
   var pausedAt: Instant?
   var hungAt: Instant?
   var failsProbes: Bool = false
   var terminal = Terminal()
-  /// Whether networks have changed since its files were last made up.
+  /// Whether the generated files in `/etc` are out of date because the container's networks changed.
   var hasStaleFiles = true
   /// When the process ended.
   var endedAt: Instant?
   var probe: HealthProbe?
   var nextProbe: Instant?
-  /// What it answers while its main program is up.
+  /// The servers that the container provides while its main process is up.
   var services: [PersonaService] = []
-  /// Who answers on its ports, by the place of the service among these; made when first asked.
+  /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: Table<Int, ProgramID> = [:]
   var hasStartedWorkers = false
-  /// What has come for its programs while it is paused or hangs.
+  /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: ProgramID, event: NetEvent)] = []
-  /// Output that no line feed has ended yet.
+  /// Stdout data after the last newline.
   var unfinishedOutput: [UInt8] = []
   var unfinishedError: [UInt8] = []
 
@@ -60,7 +60,7 @@ struct RunningContainer: Sendable {
     self.launch = launch
   }
 
-  /// When something is due.
+  /// The time of the container's next timer, if any.
   var nextDeadline: Instant? {
     switch phase {
     case .starting(let instant): instant == .distantFuture ? nil : instant
@@ -74,14 +74,14 @@ struct RunningContainer: Sendable {
   }
 }
 
-/// A container's restart policy at work.
+/// The backoff state of a container's restart policy.
 struct RestartTimer: Sendable {
-  /// How long it last waited; doubled from time to time.
+  /// The most recent restart delay, which doubles with each restart.
   var wait = Duration.zero
-  /// When it starts the container; nil while that runs.
+  /// When the container restarts; nil while it is running.
   var due: Instant?
 
-  /// The next wait: 100 ms, doubled each time up to a minute; from the beginning after a run of ten seconds.
+  /// Returns the next restart delay: 100 ms, doubling up to a minute. A run of ten seconds resets it.
   ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go`.
   mutating func nextWait(afterRunOf span: Duration) -> Duration {
@@ -91,7 +91,7 @@ struct RestartTimer: Sendable {
   }
 }
 
-/// A port of the machine.
+/// A TCP, UDP or SCTP port on the host.
 struct HostPort: Hashable, Comparable, Sendable {
   var transport: ContainerPort.Transport
   var number: UInt16
@@ -99,7 +99,7 @@ struct HostPort: Hashable, Comparable, Sendable {
   static func < (a: HostPort, b: HostPort) -> Bool { (a.transport, a.number) < (b.transport, b.number) }
 }
 
-/// Who holds a port of the machine, and on which of its addresses.
+/// The container that has bound a host port, and the host address that it bound.
 struct PortHolder: Sendable {
   var container: ContainerNumber
   var address: IPv4Address

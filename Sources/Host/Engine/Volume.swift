@@ -3,34 +3,29 @@ import SimBase
 
 /// A volume of one engine.
 public struct Volume: Sendable, Equatable {
-  /// Its name.
   public var name: String
-  /// When it was made.
   public var created: Instant
-  /// Its driver.
   public var driver = "local"
-  /// Its labels; nil is JSON's null.
+  /// The volume's labels; nil represents JSON null.
   public var labels: Table<String, String>?
-  /// The driver's options; nil is JSON's null.
+  /// The driver's options; nil represents JSON null.
   public var options: Table<String, String>?
 
-  /// Its files.
   var files = FileTree()
 
-  /// A volume.
   public init(_ name: String, created: Instant) {
     self.name = name
     self.created = created
   }
 
-  /// Where its files are on the machine.
+  /// The path of the volume's files on the host.
   public var mountpoint: String { "/var/lib/docker/volumes/\(name)/_data" }
-  /// Whether it has a drawn name, and goes with its container if that is removed with its volumes.
+  /// Whether the volume has a generated name, so that `docker rm -v` removes it with its container.
   public var isAnonymous: Bool { labels?["com.docker.volume.anonymous"] != nil }
 }
 
 extension Volume {
-  /// Why the local driver does not take these options; nil if it does. No file system here counts sizes by itself.
+  /// Returns the local driver's error for these options, or nil if they are valid. Size quotas are never supported.
   ///
   /// Source: moby/moby `daemon/volume/local/local_unix.go` (`validateOpts`).
   static func fault(of options: Table<String, String>) -> String? {
@@ -47,7 +42,7 @@ extension Volume {
 }
 
 extension Volume {
-  /// All fields; of its files those that have changed since an earlier copy.
+  /// Archives the volume's metadata in full, and its files as a delta from `old`.
   mutating func archiveChanges(_ a: inout Archive, since old: Volume) {
     a.field(&name)
     a.field(&created)

@@ -1,22 +1,21 @@
 import Shell
 import SimBase
 
-/// What an engine was started with: its flags and its `daemon.json`.
+/// The configuration that an engine was started with: the `dockerd` flags and `daemon.json`.
 ///
-/// `--label KEY=VALUE` gives the engine a label (`engine.labels.KEY` in constraints), `--node-generic-resource KIND=VALUE`
-/// something to reserve: a number of them, or with several flags of one kind a set of names. `--lab-cpus N` and `--lab-memory BYTES`
-/// are the lab's own, and size the machine.
+/// `--label KEY=VALUE` sets an engine label (`engine.labels.KEY` in constraints). `--node-generic-resource KIND=VALUE`
+/// advertises a resource that tasks can reserve: a count, or a set of names if the flag is repeated for one kind.
+/// `--lab-cpus N` and `--lab-memory BYTES` exist only in swarmlab and set the size of the simulated machine.
 ///
 /// Source: moby/moby `daemon/command/config.go`; moby/swarmkit `api/genericresource/parse.go`.
 public struct DaemonFlags: Sendable, Equatable {
-  /// Something that tasks may reserve, beside processors and memory.
+  /// A generic resource that tasks can reserve in addition to CPU and memory.
   public enum Resource: Sendable, Equatable {
-    /// So many of a kind.
+    /// A count of interchangeable units.
     case discrete(kind: String, count: Int64)
-    /// Things of a kind that have names.
+    /// A set of individually named units.
     case named(kind: String, [String])
 
-    /// The kind.
     public var kind: String {
       switch self {
       case .discrete(let kind, _), .named(let kind, _): kind
@@ -24,30 +23,29 @@ public struct DaemonFlags: Sendable, Equatable {
     }
   }
 
-  /// Why flags cannot be used; the words are Docker's.
+  /// An invalid `dockerd` flag or `daemon.json` setting, with Docker's error message.
   public struct Fault: Error, Sendable, Equatable, CustomStringConvertible {
-    /// What is wrong.
     public var text: String
     public var description: String { text }
 
     package init(text: String) { self.text = text }
   }
 
-  /// The words as given.
+  /// The command-line arguments as given.
   public private(set) var words: [String] = []
   package private(set) var settings: DaemonSettings = DaemonSettings()
-  /// What tasks may reserve, by kind.
+  /// The generic resources that tasks can reserve, sorted by kind.
   public private(set) var resources: [Resource] = []
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
-  /// What else it knows as a process of the user's machine; nil on a machine of a lab.
+  /// Extra settings of a daemon that runs as a process on the user's machine; nil on a lab node.
   public var hosted: HostedDaemon?
 
-  /// No flags.
   public init() {}
 
-  /// Reads flags; a leading `dockerd` is passed over. Of another command, such as a shell that starts the daemon, and with
-  /// `isLenient`, only the flags that `dockerd` knows are read: labs of earlier builds may hold others.
+  /// Parses `dockerd` arguments, skipping a leading `dockerd`. Unknown flags are ignored if the command is something
+  /// else, such as a shell that starts the daemon, or if `isLenient` is set, because labs saved by earlier builds may
+  /// have them.
   public init(_ words: [String], isLenient: Bool = false) throws(Fault) {
     let flags = words.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
     try self.init(DaemonSettings(Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
@@ -74,17 +72,17 @@ public struct DaemonFlags: Sendable, Equatable {
 
   /// Labels, `key=value`, in the order given.
   public var labels: [String] { settings.list("label") }
-  /// Whether containers are meant to outlive the daemon, which no member of a swarm may ask for.
+  /// Whether `--live-restore` is set. It is incompatible with swarm mode.
   public var restoresLive: Bool { settings.has("live-restore") }
-  /// The log driver of containers that name none.
+  /// The default log driver for containers.
   public var logDriver: String { settings["log-driver"] ?? "json-file" }
 
-  /// The options of that driver.
+  /// The options of the default log driver.
   var logOptions: Table<String, String> {
     Table(settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
   }
 
-  /// The same with what a machine's `daemon.json` adds.
+  /// Returns these flags merged with the `daemon.json` found in `files`.
   public func configured(by files: FileTree) throws(Fault) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
     guard let bytes = try? files.read(path) else { return self }
@@ -95,14 +93,14 @@ public struct DaemonFlags: Sendable, Equatable {
     } catch { throw Fault(text: DaemonSettings.refusal(of: path, error.text)) }
     var host = HostConfig()
     (host.logDriver, host.logOptions) = (flags.logDriver, flags.logOptions)
-    if let fault = host.logFault {
-      throw Fault(text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(fault).message)")
+    if let error = host.logFault {
+      throw Fault(text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(error).message)")
     }
     flags.words = words
     return flags
   }
 
-  /// These flags with those of the others that may change while a daemon runs.
+  /// Returns these flags with the settings that SIGHUP reloads taken from `other`.
   public func reloading(_ other: DaemonFlags) -> DaemonFlags {
     var flags = self
     flags.settings.reload(from: other.settings)
@@ -117,7 +115,7 @@ public struct DaemonFlags: Sendable, Equatable {
     return size
   }
 
-  /// The words of a line of flags: blanks part them, quotes hold them together.
+  /// Splits a command line into arguments at whitespace, honouring single and double quotes.
   public static func words(_ line: String) -> [String] {
     var words: [String] = []
     var word: String?

@@ -2,7 +2,7 @@ import SimBase
 
 /// An option of `dockerd`. Source: moby/moby `cmd/dockerd/config.go`, `config_unix.go`, `options.go`.
 package struct DaemonOption: Sendable {
-  /// What it takes.
+  /// The type of value that an option takes.
   enum Kind {
     case flag
     case text
@@ -11,14 +11,14 @@ package struct DaemonOption: Sendable {
 
   let name: String
   let kind: Kind
-  /// What it does here; nil for one that is about what a simulated engine does not have.
+  /// The help text; nil for an option that has no effect on a simulated engine.
   let help: String?
 
   private init(_ name: String, _ kind: Kind, _ help: String? = nil) {
     (self.name, self.kind, self.help) = (name, kind, help)
   }
 
-  /// All that Docker 28.5 knows, and `--allow-other-users`.
+  /// All `dockerd` options of Docker 28.5, plus `--allow-other-users`.
   static let all =
     [
       DaemonOption("allow-other-users", .flag, "Admit every user of this machine on tcp:// sockets without TLS"),
@@ -65,10 +65,10 @@ package struct DaemonOption: Sendable {
       userland-proxy-path userns-remap
       """)
 
-  /// The lab's own, which size a machine.
+  /// The swarmlab-only options that set a simulated machine's size.
   private static let sizes: [DaemonOption] = [DaemonOption("lab-cpus", .text), DaemonOption("lab-memory", .text)]
 
-  /// The names that a letter stands for.
+  /// The long option name for each single-letter shorthand.
   static let letters: Table<Character, String> = [
     "b": "bridge", "D": "debug", "G": "group", "h": "help", "H": "host", "l": "log-level", "p": "pidfile",
     "s": "storage-driver", "v": "version",
@@ -78,16 +78,15 @@ package struct DaemonOption: Sendable {
     names.split(whereSeparator: \.isWhitespace).map { DaemonOption(String($0), kind) }
   }
 
-  /// The option of this name.
   static func named(_ name: String) -> DaemonOption? { (all + sizes).first { $0.name == name } }
 
-  /// The option that a key of `daemon.json` sets: lists have the plural there.
+  /// Returns the option that a `daemon.json` key sets. List options have plural keys in that file.
   static func configured(by key: String) -> DaemonOption? {
     let irregular = ["insecure-registries": "insecure-registry", "runtimes": "add-runtime"]
     return named(irregular[key] ?? key) ?? all.first { $0.kind == .list && $0.name + "s" == key }
   }
 
-  /// What `--help` prints.
+  /// The text that `dockerd --help` prints.
   package static var usage: String {
     let rows = all.compactMap { option in
       let letter = letters.first { $0.value == option.name }.map { "-\($0.key)," } ?? "   "

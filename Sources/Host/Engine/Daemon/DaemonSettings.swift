@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// What a `dockerd` is told by its command line and its configuration file. The refusals are Docker's.
+/// The option values from `dockerd`'s command line and configuration file. Error messages match Docker's.
 ///
 /// Source: moby/moby `cmd/dockerd/daemon.go` (`loadDaemonCliConfig`), `daemon/config/config.go`; spf13/pflag.
 package struct DaemonSettings: Sendable, Equatable {
   /// The values of the options that are set, by name.
   package var values: Table<String, [String]> = [:]
-  /// The flags that no `dockerd` has, where those were skipped.
+  /// The unknown flags that lenient parsing skipped.
   private(set) var unknownFlags: [String] = []
 
   package init() {}
@@ -16,20 +16,20 @@ package struct DaemonSettings: Sendable, Equatable {
   package func list(_ name: String) -> [String] { values[name] ?? [] }
   /// Whether a flag is on.
   package func has(_ name: String) -> Bool { self[name] == "true" }
-  /// The value of an option; the last one counts, and an empty one is none.
+  /// The last value given for an option; nil if it is unset or empty.
   package subscript(name: String) -> String? {
     get { values[name]?.last.flatMap { $0.isEmpty ? nil : $0 } }
     set { values[name] = newValue.map { [$0] } }
   }
 
-  /// The options that are set and do nothing here.
+  /// The names of the options that are set but have no effect in the simulation.
   package var passedOver: [String] {
     DaemonOption.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
   }
 
-  // MARK: Reading
+  // MARK: Parsing
 
-  /// Reads a command line; with `isLenient`, only the words in it that `dockerd` knows.
+  /// Parses `dockerd` arguments. With `isLenient`, invalid arguments are skipped.
   package init(_ words: [String], isLenient: Bool = false) throws(DaemonFlags.Fault) {
     var rest = words[...]
     while let word = rest.popFirst() {
@@ -76,7 +76,7 @@ package struct DaemonSettings: Sendable, Equatable {
     self[option.name] = "\(isOn)"
   }
 
-  /// Takes in a `daemon.json`.
+  /// Parses a `daemon.json` and adds its settings.
   package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.Fault) {
     let bytes = Array(SavedText(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
@@ -101,7 +101,16 @@ package struct DaemonSettings: Sendable, Equatable {
 
   private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.Fault) -> [String] {
     func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.Fault {
-      let kind = value.string != nil ? "string" : value.bool != nil ? "bool" : value.double != nil ? "number" : "object"
+      let kind: String =
+        if value.string != nil {
+          "string"
+        } else if value.bool != nil {
+          "bool"
+        } else if value.double != nil {
+          "number"
+        } else {
+          "object"
+        }
       return .init(text: "json: cannot unmarshal \(kind) into Go struct field Config.\(field.key) of type \(type)")
     }
     if option.name == "log-opt", let fields = field.value.fields {
@@ -113,12 +122,12 @@ package struct DaemonSettings: Sendable, Equatable {
     return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }
   }
 
-  /// What a daemon says of a configuration file that it cannot use.
+  /// Returns `dockerd`'s error message for an invalid configuration file.
   package static func refusal(of file: String, _ reason: String) -> String {
     "unable to configure the Docker daemon with file \(file): \(reason)"
   }
 
-  /// Takes over what may change while a daemon runs.
+  /// Copies from `other` the settings that can be reloaded while the daemon runs.
   package mutating func reload(from other: DaemonSettings) {
     for name in ["debug", "insecure-registry", "label", "shutdown-timeout"] { values[name] = other.values[name] }
   }

@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// What an engine remembers of its real processes.
+/// An engine's volatile state for the processes that run on the real Docker engine.
 struct RealMemory: Sendable {
   var owners: Table<RealProcessID, ProcessOwner> = [:]
   var orders: [RealOrder] = []
@@ -11,25 +11,25 @@ struct RealMemory: Sendable {
   func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
 
-/// Containers whose processes a real engine runs.
+/// Containers whose processes run on a real Docker engine.
 ///
-/// All else about them stays this engine's: names, states, logs, events, restart policies, grace periods and the counting of
-/// health checks. In the place of each real process stands one that does nothing. What that is told goes out as an order,
-/// and what is reported is taken as its own doing. SIGKILL needs no report, so a real engine that hangs holds up no node.
+/// This engine still owns their names, states, logs, events, restart policies, grace periods and health status. An idle
+/// placeholder represents each real process: its input is forwarded as a `RealAction`, and each `RealReport` is handled
+/// as if it came from the placeholder. SIGKILL needs no report, so a hung real engine cannot block a node.
 extension Engine {
-  /// What stands for a real process.
+  /// The idle placeholder program that represents a real process.
   static let standIn = Launch.program(Shared(Program(onStop: .none)))
 
-  /// Whether something is wanted of the real engine.
+  /// Whether there are actions for the real engine that have not been drained yet.
   public var hasRealOrders: Bool { !memory.real.orders.isEmpty }
 
-  /// Takes out what is wanted, in order.
+  /// Removes and returns the pending actions for the real engine, oldest first.
   public mutating func drainRealOrders() -> [RealOrder] {
     defer { memory.real.orders = [] }
     return memory.real.orders
   }
 
-  /// Whether a container is real.
+  /// Returns whether a container runs on the real Docker engine.
   public func isReal(_ id: ContainerID) -> Bool { config.real != nil && disk.numbers[id].map(isReal) ?? false }
 
   func isReal(_ number: ContainerNumber) -> Bool {
@@ -41,12 +41,12 @@ extension Engine {
 
   func asksToBeReal(_ asked: ContainerConfig) -> Bool { config.real != nil && asked.labels[RealChoice.label] == "true" }
 
-  /// The present run of a real container; nil for any other.
+  /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
   public func realRun(of id: ContainerID) -> RealProcessID? {
     config.real == nil ? nil : disk.numbers[id].flatMap { memory.real.process(of: .main($0)) }
   }
 
-  /// What its real containers are to be like.
+  /// The desired state of each of this engine's real containers.
   public var realPlans: [RealPlan] { disk.containers.keys.filter(isReal).map(realPlan) }
 
   private func realPlan(of number: ContainerNumber) -> RealPlan {
@@ -56,7 +56,7 @@ extension Engine {
       guard let address = endpoint.address, let subnet = disk.networks[endpoint.network]?.subnet else { return nil }
       return RealPlan.Interface(address: address, subnet: subnet)
     }
-    // The digest of a simulated image is made up.
+    // Drop the digest: a simulated image's digest does not exist on the real engine.
     let name = String(container.config.value.image.prefix { $0 != "@" })
     return RealPlan(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
@@ -65,9 +65,9 @@ extension Engine {
       run: memory.real.process(of: .main(number)))
   }
 
-  // MARK: Orders
+  // MARK: Actions
 
-  /// Has a container started; it is starting until that is reported.
+  /// Asks the real engine to start a container, which stays in the starting phase until `.started` is reported.
   mutating func orderStart(of number: ContainerNumber) {
     let id: RealProcessID = drawID()
     memory.real.owners[id] = .main(number)
@@ -75,14 +75,14 @@ extension Engine {
     memory.running[existing: number].phase = .starting(.distantFuture)
   }
 
-  /// Has a command run, if its container is real.
+  /// Asks the real engine to run an exec. Does nothing for a simulated container.
   mutating func orderExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
     guard isReal(number) else { return }
     memory.real.owners[id] = owner
     memory.real.orders.append(.exec(id, disk.containers[existing: number].id, spec))
   }
 
-  /// Passes on what is meant for a real process; false where a simulated one is to take it.
+  /// Forwards an input to a real process. Returns false if the simulated process should handle it instead.
   mutating func passOn(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
@@ -91,21 +91,21 @@ extension Engine {
     return true
   }
 
-  /// A process is over; nothing more is heard of it.
+  /// Ends a real process. Later reports about it are ignored.
   mutating func endRealProcess(of owner: ProcessOwner) {
     guard let id = memory.real.process(of: owner) else { return }
     memory.real.owners[id] = nil
     memory.real.orders.append(.end(id))
   }
 
-  /// The program that stands for all that talks in a real container.
+  /// Returns the placeholder program that represents all network activity of a real container.
   func realProgram(of number: ContainerNumber) -> ProgramID? {
     memory.real.process(of: .main(number)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
   }
 
   // MARK: Reports
 
-  /// Takes what has happened at the real engine. What concerns a process that is over here is passed over.
+  /// Handles a report from the real engine. Reports about processes that have already ended here are ignored.
   public mutating func take(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
     switch report {
     case .image(let image, let name):
@@ -141,17 +141,18 @@ extension Engine {
   private mutating func fail(
     _ id: RealProcessID, _ why: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    let words = ProcessOrder.write(.error, Array((why + "\n").utf8))
+    let writeMessage = ProcessOrder.write(.error, Array((why + "\n").utf8))
     guard case .main(let number)? = memory.real.owners[id] else {
-      return act(as: id, [words, .exit(126)], at: now, into: &out)
+      return act(as: id, [writeMessage, .exit(126)], at: now, into: &out)
     }
     disk.containers[existing: number].state.error = why
     guard case .starting? = memory.running[number]?.phase else {
-      return act(as: id, [words, .exit(Engine.lostExitCode)], at: now, into: &out)
+      return act(as: id, [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
     let isMissing = why.includes("executable file not found") || why.includes("no such file or directory")
-    let code: Int32 = isMissing ? 127 : why.includes("permission denied") ? 126 : 128
+    let codeIfPresent: Int32 = why.includes("permission denied") ? 126 : 128
+    let code: Int32 = isMissing ? 127 : codeIfPresent
     endRealProcess(of: .main(number))
     failStart(number, .real(why), code: code, at: now, into: &out)
   }

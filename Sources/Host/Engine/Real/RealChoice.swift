@@ -2,20 +2,19 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Which of a lab's containers a real engine runs: those of some images, and those that ask for it by a label.
+/// Selects which of a lab's containers run on a real Docker engine: by image repository, or by a container label.
 public struct RealChoice: Sendable, Equatable {
-  /// The repositories, as patterns: `redis`, `me/*`.
+  /// Repository patterns, such as `redis` or `me/*`.
   public var patterns: [String]
 
-  /// The label by which a container of any image asks to be real.
+  /// The label that makes a container of any image run on the real engine.
   public static let label = "swarmlab.real"
-  /// All that can be real.
+  /// Selects every image that can run on the real engine.
   public static let all = RealChoice(patterns: ["**"])
 
-  /// The images of these repositories.
   public init(patterns: [String]) { self.patterns = patterns }
 
-  /// Whether an image comes from the real engine. Registries and machines are parts of the lab itself, like its own images.
+  /// Returns whether an image comes from the real engine. `registry`, `docker` and `lab/*` are always simulated.
   public func includes(_ reference: ImageReference) -> Bool {
     let name = reference.familiarName
     if name.hasPrefix("lab/") || ["registry", "docker"].contains(name) { return false }
@@ -26,13 +25,13 @@ public struct RealChoice: Sendable, Equatable {
 extension Image {
   private static let realTag = "real"
 
-  /// What a node knows of an image of the real engine, which keeps its files.
+  /// Creates a node's record of an image whose files are stored on the real engine.
   public init(real id: ImageID, digest: String, config: ImageConfig, size: UInt64, created: Instant) {
     self = .scratch(at: created)
     (self.id, self.digest, self.config, personaTag) = (id, digest, config, Image.realTag)
     layers = [Layer(digest: id.description, size: size, downloadSize: 0)]
   }
 
-  /// Whether it is one of the real engine's.
+  /// Whether the image is stored on the real engine.
   public var isReal: Bool { personaTag == Image.realTag && persona == PersonaLibrary.scratch.name && !isOwn }
 }

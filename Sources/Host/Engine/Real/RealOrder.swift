@@ -3,86 +3,84 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Names a real process: a command or a probe by the ID of its exec, a run of a container by one that is drawn for it.
+/// Identifies a real process: the exec ID of an exec or probe, or a random ID for each run of a container.
 public typealias RealProcessID = ExecID
 
-/// What an engine of the lab wants of the real one. What lasts (a pause, a limit, a removal) is no order: see `RealPlan`.
+/// A one-time request from a simulated engine to the real one. Lasting state (pause, limits, removal) is in `RealPlan`.
 public enum RealOrder: Sendable {
-  /// To find or pull an image; `.fetched` or `.notFetched` follows.
+  /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)
-  /// To start a container; `.started` or `.failed` follows.
+  /// Starts a container. The reply is `.started` or `.failed`.
   case start(RealProcessID, ContainerID)
-  /// To run a command in a container.
+  /// Runs a command in a container.
   case exec(RealProcessID, ContainerID, ExecSpec)
-  /// To hand a process a signal or its input.
+  /// Sends a signal or stdin data to a process.
   case tell(RealProcessID, ProcessInput)
-  /// To hand a container what the lab's network has for it.
+  /// Delivers an event from the lab's network to a container.
   case carry(RealProcessID, NetEvent)
-  /// To call a container.
+  /// Offers an incoming connection to a container.
   case offer(RealProcessID, RealOffer)
-  /// To let go of a process, which is over for the lab; a container is killed if it still runs.
+  /// Releases a process that has ended in the lab, killing its container if it is still running.
   case end(RealProcessID)
 }
 
-/// Somebody's call to a port of a real container.
+/// An incoming connection to a port of a real container.
 public struct RealOffer: Sendable {
-  /// What the connection is called from here on.
+  /// The socket number that identifies the connection.
   public var socket: SocketNumber
-  /// The port.
+  /// The destination port.
   public var port: ListeningPort
-  /// Who calls.
+  /// The client's address.
   public var caller: SocketAddress
 
-  /// A call.
   public init(_ socket: SocketNumber, to port: ListeningPort, from caller: SocketAddress) {
     (self.socket, self.port, self.caller) = (socket, port, caller)
   }
 }
 
-/// What has happened at the real engine.
+/// An event reported by the real Docker engine.
 public enum RealReport: Sendable, Equatable {
-  /// It has an image of this name.
+  /// The real engine has an image with this name.
   case image(Image, name: String)
-  /// The image that was asked for.
+  /// The requested image was found or pulled.
   case fetched(call: Int, Image)
-  /// Why there is none.
+  /// The requested image could not be fetched. The text is the reason.
   case notFetched(call: Int, String)
-  /// A container runs.
+  /// A container started.
   case started(RealProcessID)
-  /// Why a process could not begin, or was lost.
+  /// A process failed to start or was lost. The text is the reason.
   case failed(RealProcessID, String)
   /// A process has written something.
   case wrote(RealProcessID, OutputStream, [UInt8])
   /// A process has ended.
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
-  /// A container wants something of the lab's network. It takes a connection by sending no bytes, and refuses it by a reset.
+  /// A container performed a network action. It accepts a connection by sending zero bytes, and refuses one with a
+  /// reset.
   case talked(RealProcessID, NetOrder)
 }
 
-/// What a real container is to be like at present.
+/// The desired state of a real container.
 public struct RealPlan: Sendable {
-  /// One of its addresses.
+  /// A network interface of a real container.
   public struct Interface: Sendable, Hashable {
-    /// The address.
     public var address: IPv4Address
-    /// The block that it is in.
     public var subnet: IPv4Subnet
   }
 
-  /// The container as its node has it.
+  /// The container's record on its simulated node.
   public var container: Container
-  /// What the real engine calls its image.
+  /// The image's name or ID on the real engine.
   public var image: String
-  /// Its secrets and configs.
+  /// The container's secret and config files.
   public var files: [HandedFile]
-  /// The container whose network it has: itself, mostly.
+  /// The container that owns the network namespace, which is usually this container.
   public var namespace: ContainerID
-  /// Its addresses; the last one is its way out, if it has any.
+  /// The network interfaces. The last one carries outbound traffic.
   public var interfaces: [Interface]
-  /// Whether it reaches more than its own networks.
+  /// Whether the container can reach addresses outside its own networks.
   public var leadsOut: Bool
-  /// Its `/etc/hosts`.
+  /// The contents of the container's `/etc/hosts`.
   public var hosts: String
-  /// Its present run; nil if it is not to run.
+  /// The ID of the current run; nil if the container should not be running.
   public var run: RealProcessID?
 }
