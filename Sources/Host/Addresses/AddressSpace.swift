@@ -1,29 +1,29 @@
 import SimBase
 
-/// Why address management refused. The words are Docker's own.
+/// An IP address management (IPAM) error, with Docker's message.
 ///
 /// Source: moby/moby `daemon/libnetwork/ipamapi/contract.go`.
 public enum IPAMError: Error, Sendable, Equatable {
-  /// The subnet shares addresses with one in use.
+  /// The subnet overlaps one that is in use.
   case poolOverlaps
   /// All predefined pools are used up.
   case noMoreSubnets
-  /// The subnet's text makes no sense, or no pool can give one of that size.
+  /// The subnet is malformed, or no pool can provide a subnet of that size.
   case invalidPool
-  /// The range's text makes no sense, or it came without a subnet.
+  /// The IP range is malformed, or was given without a subnet.
   case invalidSubPool
   /// No such subnet is in use.
   case unknownPool
   /// The subnet is full.
   case noAvailableAddresses
-  /// This address is in use.
+  /// The requested address is in use.
   case addressInUse
-  /// This address is not of the subnet.
+  /// The requested address is outside the subnet.
   case addressOutOfRange
 }
 
 extension IPAMError: CustomStringConvertible {
-  /// Docker's words.
+  /// Docker's exact error message.
   public var description: String {
     switch self {
     case .poolOverlaps: "invalid pool request: Pool overlaps with other one on this address space"
@@ -38,21 +38,21 @@ extension IPAMError: CustomStringConvertible {
   }
 }
 
-/// A large block that subnets of one size are cut from.
+/// A default address pool: a large block that is divided into subnets of one size.
 public struct PredefinedPool: Sendable, Equatable {
   /// The whole block.
   public var block: IPv4Subnet
   /// The prefix length of the subnets.
   public var subnetLength: Int
 
-  /// A block to be cut. Precondition: the subnets are not larger than the block.
+  /// Creates a pool. Precondition: the subnets are not larger than the block.
   public init(_ block: IPv4Subnet, subnetLength: Int) {
     precondition(block.prefixLength <= subnetLength && subnetLength <= 32, "\(block) has no /\(subnetLength)")
     self.block = block
     self.subnetLength = subnetLength
   }
 
-  /// What an engine cuts its local networks from: 15 subnets of /16, then 16 of /20.
+  /// The default pools for an engine's local networks: 15 subnets of /16, then 16 of /20.
   ///
   /// Source: moby/moby `daemon/libnetwork/ipamutils/utils.go`.
   public static let local: [PredefinedPool] = [
@@ -63,37 +63,36 @@ public struct PredefinedPool: Sendable, Equatable {
     return PredefinedPool(IPv4Subnet(containing: base, prefixLength: length), subnetLength: cut)
   }
 
-  /// What a swarm cuts its overlays from unless told otherwise: 10.0.0.0/8 in subnets of /24.
+  /// The default pool for a swarm's overlay networks: 10.0.0.0/8 divided into /24 subnets.
   public static let swarm = [
     PredefinedPool(IPv4Subnet(containing: IPv4Address(raw: 10 << 24), prefixLength: 8), subnetLength: 24)
   ]
 }
 
-/// What names a pool in use: its subnet, and the range in it that addresses are picked from.
+/// Identifies an allocated pool by its subnet and the range that addresses are allocated from.
 public struct PoolID: Hashable, Sendable {
-  /// The subnet.
   public let subnet: IPv4Subnet
   /// The range (`--ip-range`); nil for the whole subnet.
   public let range: IPv4Subnet?
 }
 
-/// The subnets and addresses of one scope: a swarm has one, and each engine has one for its local networks.
+/// The IPAM allocator of one scope: a swarm has one, and each engine has one for its local networks.
 ///
-/// It decides which subnet a network gets (the **lowest free** one of the predefined pools, or the one asked for unless it
-/// overlaps) and which address in it an endpoint gets (the lowest free one, or the next after the last). The network and the
-/// broadcast address are never given out, except in a /31 or /32.
+/// A network gets the subnet that it requests, unless that overlaps another, or else the **lowest free** subnet of the
+/// predefined pools. An endpoint gets the lowest free address, or in serial mode the next after the last. The network
+/// and broadcast addresses are never allocated, except in a /31 or /32.
 ///
-/// Docker's quirks are kept: a subnet with a range is not checked for overlaps, several ranges may share one subnet, and a
-/// range's first address is given out like any other.
+/// Docker's quirks are reproduced: a subnet with a range is not checked for overlaps, several ranges can share one
+/// subnet, and a range's first address is allocated like any other.
 ///
-/// **Differs from Docker**: IPv4 only. A subnet between two overlapping ones is never handed out twice, which the original's
-/// walk does not exclude.
+/// **Differs from Docker**: IPv4 only. A subnet between two overlapping ones is never allocated twice, which Docker's
+/// algorithm does not guarantee.
 ///
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space.go`, `allocator.go`.
 public struct AddressSpace: Sendable {
   private struct Pool: Sendable {
     var addresses: IDSpace
-    /// Ranges in use; the pool goes with the last of them if it was made for one.
+    /// The ranges in use. A pool that was created for a range is released with its last range.
     var ranges: [IPv4Subnet] = []
     var goesWithLastRange = false
   }
@@ -101,7 +100,7 @@ public struct AddressSpace: Sendable {
   private let predefined: [PredefinedPool]
   private var pools = Table<IPv4Subnet, Pool>()
 
-  /// A space that cuts subnets from these pools, in the order of their addresses. A pool inside another one is dropped.
+  /// Creates an address space that allocates from these pools in address order. A pool inside another is ignored.
   public init(_ pools: [PredefinedPool]) {
     var kept: [PredefinedPool] = []
     for pool in pools.sorted(by: { $0.block < $1.block })
@@ -114,12 +113,12 @@ public struct AddressSpace: Sendable {
   /// The subnets in use, ascending.
   public var subnets: [IPv4Subnet] { pools.keys }
 
-  /// Takes a subnet as a request words it.
+  /// Allocates a subnet for an IPAM request.
   ///
   /// - Parameters:
-  ///   - subnet: a CIDR; empty leaves the choice to the space, `0.0.0.0/N` asks for any of that size.
-  ///   - range: a CIDR in it that addresses are to be picked from; empty for all of it.
-  ///   - avoiding: subnets that must not be chosen freely, such as the host's routes.
+  ///   - subnet: a CIDR; empty for any subnet, or `0.0.0.0/N` for any subnet of that size.
+  ///   - range: a CIDR within the subnet to allocate addresses from; empty for the whole subnet.
+  ///   - avoiding: subnets that must not be chosen automatically, such as the host's routes.
   public mutating func requestPool(
     subnet: String, range: String = "", avoiding: [IPv4Subnet] = []
   ) throws(IPAMError) -> PoolID {
@@ -134,11 +133,11 @@ public struct AddressSpace: Sendable {
     }
     if range.isEmpty { return try take(wanted.subnet, range: nil) }
     guard let part = IPv4Interface(range)?.subnet else { throw .invalidSubPool }
-    // A range larger than its subnet counts as the whole of it.
+    // A range larger than its subnet is treated as the whole subnet.
     return try take(wanted.subnet, range: part.prefixLength < wanted.prefixLength ? wanted.subnet : part)
   }
 
-  /// Gives a subnet back, or its range; the subnet goes when nobody uses it any more. Nothing happens to an unknown one.
+  /// Releases a subnet or one of its ranges. The subnet is freed once it is unused. An unknown pool is ignored.
   public mutating func releasePool(_ id: PoolID) {
     guard pools.contains(id.subnet) else { return }
     let isUnused = pools.update(id.subnet) { pool in
@@ -148,7 +147,7 @@ public struct AddressSpace: Sendable {
     if isUnused == true { pools[id.subnet] = nil }
   }
 
-  /// Takes an address of a pool: the one asked for, or a free one.
+  /// Allocates the requested address in a pool, or any free address if none is requested.
   public mutating func requestAddress(
     in id: PoolID, preferring wanted: IPv4Address? = nil, isSerial: Bool
   ) throws(IPAMError) -> IPv4Interface {
@@ -170,7 +169,7 @@ public struct AddressSpace: Sendable {
     }
   }
 
-  /// Gives an address back; nothing happens if it was free or of another subnet.
+  /// Releases an address. Does nothing if the address is free or belongs to another subnet.
   public mutating func releaseAddress(_ address: IPv4Address, in id: PoolID) {
     pools.update(id.subnet) { $0.addresses.release(address.raw) }
   }
@@ -203,18 +202,18 @@ public struct AddressSpace: Sendable {
     return PoolID(subnet: free, range: nil)
   }
 
-  /// The first subnet of these pools that overlaps none of `blocked`, which ascend; nil if all are used up.
+  /// Returns the first subnet of these pools that overlaps nothing in the sorted list `blocked`; nil if there is none.
   public static func lowestFree(in pools: [PredefinedPool], besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
     for pool in pools { if let free = lowestFree(in: pool, besides: blocked) { return free } }
     return nil
   }
 
-  /// The lowest subnet of a pool that overlaps none of `blocked`, which ascend.
+  /// Returns the lowest subnet of a pool that overlaps nothing in the sorted list `blocked`.
   private static func lowestFree(in pool: PredefinedPool, besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
     var candidate = IPv4Subnet(containing: pool.block.base, prefixLength: pool.subnetLength)
     for used in blocked where used.last >= candidate.base {
       if used.base > candidate.last { break }
-      // The end of the numbers is the end of any pool.
+      // Use 64 bits so that the end of the IPv4 address space does not overflow.
       let next = UInt64(max(used.last.raw, candidate.last.raw)) + 1
       guard next <= UInt64(pool.block.last.raw) else { return nil }
       candidate = IPv4Subnet(containing: IPv4Address(raw: UInt32(next)), prefixLength: pool.subnetLength)

@@ -1,21 +1,21 @@
 import SimBase
 
-/// A range of numbers, each free or in use: ports, VXLAN ids, the addresses of a subnet.
+/// An allocator for a range of integers, such as ports, VXLAN IDs or the addresses of a subnet.
 ///
-/// Numbers in use are the bits of a sparse set of words, so a space of sixteen million costs nothing while it is empty.
-/// A number picked freely moves the cursor behind it, and a serial pick goes on from the cursor, wrapping round; a number
-/// asked for by name does not move it. That is why an address is not given out again at once, and why a new leader, who
-/// asks for everything recorded by name, begins at the bottom.
+/// Allocated numbers are stored in a sparse bitmap, so an empty space of sixteen million costs nothing. Allocating any
+/// free number moves a cursor past it, and serial allocation continues from the cursor, wrapping around. Reserving a
+/// specific number does not move the cursor. That is why a released address is not reused immediately, and why a new
+/// leader, which reserves every recorded number, starts again from the lowest.
 ///
 /// Source: moby/swarmkit `internal/idm/idm.go`, moby/moby `daemon/libnetwork/bitmap/sequence.go`.
 public struct IDSpace: Sendable {
-  /// Why a number could not be had.
+  /// The reason why a number could not be allocated.
   public enum Refusal: Error, Sendable, Equatable {
-    /// All are in use.
+    /// All numbers are in use.
     case exhausted
-    /// This one is in use.
+    /// The requested number is in use.
     case taken(UInt32)
-    /// This one is not of the space.
+    /// The requested number is outside the range.
     case outside(UInt32)
   }
 
@@ -24,18 +24,17 @@ public struct IDSpace: Sendable {
   /// How many numbers are in use.
   public private(set) var count = 0
 
-  /// Bits in use by word. Invariant: no word is zero.
+  /// The bitmap of allocated numbers, as 64-bit words by index. Invariant: no word is zero.
   private var words = Table<UInt32, UInt64>()
   private var cursor: UInt32?
 
-  /// A space with all numbers free.
   public init(_ range: ClosedRange<UInt32>) { self.range = range }
 
   /// The numbers in use, ascending.
   public var numbers: [UInt32] {
-    words.flatMap { (place: UInt32, word: UInt64) -> [UInt32] in
+    words.flatMap { (index: UInt32, word: UInt64) -> [UInt32] in
       let bits: [UInt32] = (0..<64).filter { (bit: UInt32) in word >> bit & 1 != 0 }
-      return bits.map { place << 6 | $0 }
+      return bits.map { index << 6 | $0 }
     }
   }
 
@@ -45,14 +44,14 @@ public struct IDSpace: Sendable {
     return (words[number >> 6] ?? 0) & (1 << UInt64(number & 63)) != 0
   }
 
-  /// Takes exactly this number. The cursor stays where it is.
+  /// Reserves a specific number without moving the cursor.
   public mutating func take(_ number: UInt32) throws(Refusal) {
     if !range.contains(number) { throw .outside(number) }
     if contains(number) { throw .taken(number) }
     mark(number)
   }
 
-  /// Takes a free number of `part`, or of all: the lowest, or if `isSerial` the next from the cursor on, wrapping round.
+  /// Allocates the lowest free number in `part` (default: the whole range), or if `isSerial`, the next from the cursor.
   public mutating func takeAny(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(Refusal) -> UInt32 {
     let part = (part ?? range).clamped(to: range)
     var free: UInt32?
@@ -63,7 +62,7 @@ public struct IDSpace: Sendable {
     return number
   }
 
-  /// Gives a number back; nothing happens if it was free.
+  /// Releases a number. Does nothing if it is already free.
   public mutating func release(_ number: UInt32) {
     if !contains(number) { return }
     let word = words[existing: number >> 6] & ~(1 << UInt64(number & 63))
@@ -92,14 +91,14 @@ public struct IDSpace: Sendable {
 }
 
 extension IDSpace: Equatable {
-  /// Whether the same numbers are in use; where a serial pick would go on does not matter.
+  /// Compares the ranges and allocated numbers, ignoring the cursors.
   public static func == (a: IDSpace, b: IDSpace) -> Bool {
     a.range == b.range && a.count == b.count && a.numbers == b.numbers
   }
 }
 
 extension IDSpace.Refusal: CustomStringConvertible {
-  /// The original's words, as a manager logs them.
+  /// SwarmKit's exact error message, as a manager logs it.
   public var description: String {
     switch self {
     case .exhausted: "no bit available"

@@ -1,21 +1,19 @@
 import SimBase
 
-/// An address with its subnet's size, as swarm records what it gives out: `10.0.1.2/24`.
+/// An IPv4 address with a prefix length, such as `10.0.1.2/24`, the form in which swarm records allocated addresses.
 public struct IPv4Interface: Hashable, Sendable, CustomStringConvertible {
-  /// The address.
   public var address: IPv4Address
-  /// The size of its subnet, 0 to 32.
+  /// The subnet's prefix length, from 0 to 32.
   public var prefixLength: Int
 
-  /// An address in a subnet of this size.
   public init(_ address: IPv4Address, prefixLength: Int) {
     self.address = address
     self.prefixLength = prefixLength
   }
 
-  /// The address and size of a text like `10.0.1.2/24`; nil for anything else.
+  /// Parses CIDR text such as `10.0.1.2/24`. Returns nil if it is malformed.
   public init?(_ text: String) {
-    // One walk over the bytes: an allocator reads a million of these, and lists of parts would cost ten times as much.
+    // Parse in a single pass: the allocator parses a million of these, and splitting would cost ten times as much.
     var (raw, part): (UInt32, UInt32) = (0, 0)
     var (digits, dots, slashes) = (0, 0, 0)
     for byte in text.utf8 {
@@ -40,7 +38,7 @@ public struct IPv4Interface: Hashable, Sendable, CustomStringConvertible {
 
   /// The subnet that the address is in.
   public var subnet: IPv4Subnet { IPv4Subnet(containing: address, prefixLength: prefixLength) }
-  /// `10.0.1.2/24`.
+  /// The address in CIDR notation, such as `10.0.1.2/24`.
   public var description: String {
     let raw = address.raw
     return "\(raw >> 24).\(raw >> 16 & 255).\(raw >> 8 & 255).\(raw & 255)/\(prefixLength)"
@@ -48,6 +46,6 @@ public struct IPv4Interface: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension IPv4Subnet {
-  /// Its addresses as numbers.
+  /// The subnet's addresses as a range of integers.
   var range: ClosedRange<UInt32> { base.raw...last.raw }
 }

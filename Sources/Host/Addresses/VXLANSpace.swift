@@ -1,25 +1,24 @@
 import SimBase
 
-/// The VXLAN ids of a swarm's overlay networks: one per subnet.
+/// The allocator for the VXLAN IDs of a swarm's overlay networks. Each subnet needs one ID.
 ///
-/// Free choice begins at 4096, above the VLAN ids that Windows refuses, and goes on serially; an id that was given back comes
-/// round only after 16 777 215. A user may ask for any id with the driver's option.
+/// Dynamic allocation starts at 4096, above the VLAN IDs that Windows rejects, and is serial: a released ID is reused
+/// only after 16 777 215 is reached. A user can request any ID through the driver option.
 ///
 /// Source: moby/moby `daemon/libnetwork/drivers/overlay/ovmanager/ovmanager.go`.
 public struct VXLANSpace: Sendable {
   /// The driver option that holds a network's ids, comma-separated, one per subnet.
   public static let option = "com.docker.network.driver.overlay.vxlanid_list"
-  /// Where free choice begins and ends.
+  /// The range of dynamically allocated IDs.
   public static let dynamic: ClosedRange<UInt32> = 4096...16_777_215
 
   private var ids = IDSpace(0...16_777_215)
 
-  /// All ids free.
   public init() {}
 
-  /// Takes an id for each of `count` subnets: those of the option's text first, free ones for the rest.
+  /// Allocates an ID for each of `count` subnets, using the IDs listed in the option `text` first and then free ones.
   ///
-  /// Takes all or none.
+  /// If any allocation fails, none takes effect.
   public mutating func take(_ count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
     var wanted: [UInt32] = []
     for part in text?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
@@ -43,16 +42,16 @@ public struct VXLANSpace: Sendable {
     return taken
   }
 
-  /// Gives ids back.
+  /// Releases VXLAN IDs for reuse.
   public mutating func release(_ taken: [UInt32]) {
     for id in taken { ids.release(id) }
   }
 }
 
-/// Why VXLAN ids could not be had.
+/// The reason why VXLAN IDs could not be allocated.
 public enum VXLANError: Error, Sendable, Equatable {
-  /// The option's text holds something else than numbers.
+  /// The driver option contains something other than numbers.
   case invalid(String)
-  /// The id for this subnet, counted from 0, is in use or none is left.
+  /// The ID for the subnet at this zero-based index is in use, or no ID is left.
   case refused(IDSpace.Refusal, subnet: Int)
 }
