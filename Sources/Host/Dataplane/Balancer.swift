@@ -2,18 +2,18 @@ import Engine
 import SimBase
 import SimKernel
 
-/// The tasks of a service among which a node deals out connections.
+/// The tasks of a service across which a node load-balances connections.
 public struct Rotation: Sendable {
   /// The service's ID.
   public let service: String
-  /// Its tasks, in the order of their turns.
+  /// The service's tasks, in round-robin order.
   public let places: [NetworkView.Place]
 }
 
-/// Whose turn it is: each node deals out the connections to a service one after the other, and nobody else's turns count.
+/// The round-robin (IPVS) load balancer. Each node keeps its own position for each service and network.
 ///
-/// A task that is about to end gets nothing new. Nobody looks whether a task listens: one that does not has its turn, and
-/// refuses.
+/// A stopping task gets no new connections. The balancer does not check whether a task is listening: one that is not
+/// still gets its share of connections and refuses them.
 ///
 /// Source: Linux `net/netfilter/ipvs/ip_vs_rr.c`; moby/moby `daemon/libnetwork/service_linux.go`.
 public struct Balancer: Sendable {
@@ -28,25 +28,24 @@ public struct Balancer: Sendable {
 
   private var last = Table<Turn, ContainerID>()
 
-  /// A balancer that has dealt out nothing.
   public init() {}
 
-  /// Who gets the next connection that a node deals out; nil if nobody takes one.
+  /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
   public mutating func next(of rotation: Rotation, on network: EngineNetworkID, at node: HostID) -> NetworkView.Place? {
-    let turn = Turn(node: node, network: network, service: rotation.service)
+    let key = Turn(node: node, network: network, service: rotation.service)
     let places = rotation.places
-    let start = last[turn].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0
+    let start = last[key].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0
     for step in places.indices {
       let place = places[(start + step) % places.count]
       if place.isDisabled { continue }
-      last[turn] = place.record.container
+      last[key] = place.record.container
       return place
     }
     return nil
   }
 
-  /// A node has started anew, and begins with the first.
+  /// Resets the round-robin positions of a node that has restarted.
   public mutating func forget(_ node: HostID) {
-    for turn in last.keys where turn.node == node { last[turn] = nil }
+    for key in last.keys where key.node == node { last[key] = nil }
   }
 }

@@ -3,11 +3,11 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// Every node's records of its containers' places on the swarm's networks, with what has befallen them and when.
+/// The endpoint records of all nodes on all swarm networks, with the times at which each joined, was disabled and left.
 ///
-/// What a node knows of the others' records is this table as it was a little earlier, or much earlier where gossip does
-/// not reach it: `NetworkView` is one node's picture of one network. So a healthy swarm pays nothing for the tables that
-/// its nodes would otherwise hand each other.
+/// A node sees other nodes' records as this table was slightly earlier, or much earlier if gossip is disrupted.
+/// `NetworkView` computes one node's view of one network. A healthy swarm therefore needs no per-node copies of the
+/// table and no gossip messages.
 public struct EndpointTable: Sendable {
   /// A record and its history.
   struct Entry: Sendable {
@@ -18,17 +18,17 @@ public struct EndpointTable: Sendable {
     var left: Instant?
   }
 
-  /// By network, in the order in which they joined.
+  /// The entries of each network, in the order in which they joined.
   private(set) var entries = Table<EngineNetworkID, [Entry]>()
-  /// Counts changes, so that pictures can be kept for as long as they are true.
+  /// A counter that increases with every change, for invalidating cached views.
   public private(set) var revision: UInt64 = 0
-  /// When it last changed.
+  /// When the table last changed.
   private(set) var lastChange = Instant.zero
 
-  /// For how long a record that is gone may still be known to somebody who hears little.
+  /// How long a departed endpoint's record is retained, since a node with disrupted gossip may still see it.
   private static let memory = Duration.minutes(5)
 
-  /// The ports of all services that have a task, in order.
+  /// The sorted routing mesh ports of all services that have a task.
   public var meshPorts: [MeshPort] {
     var ports = Table<UInt32, MeshPort>()
     for list in entries.values {
@@ -41,7 +41,7 @@ public struct EndpointTable: Sendable {
     return ports.values
   }
 
-  /// When a container left its service's rotation; nil if it is in one.
+  /// Returns when a container was removed from load balancing; nil if it has not been.
   public func departure(of container: ContainerID) -> Instant? {
     for list in entries.values {
       for entry in list where entry.record.container == container { return earliest(entry.disabled, entry.left) }
@@ -49,7 +49,7 @@ public struct EndpointTable: Sendable {
     return nil
   }
 
-  /// Whether an address is, or was a short while ago, one to which a name leads: a container's or a service's.
+  /// Returns whether a container or service name resolves, or recently resolved, to this address.
   public func isKnown(_ address: IPv4Address, as name: String) -> Bool {
     let name = name.lowercased().hasPrefix("tasks.") ? String(name.lowercased().dropFirst(6)) : name.lowercased()
     return entries.values.joined().contains { entry in
@@ -59,10 +59,9 @@ public struct EndpointTable: Sendable {
     }
   }
 
-  /// An empty table.
   public init() {}
 
-  /// A node's engine has news of its containers.
+  /// Applies an endpoint event from a node's engine.
   public mutating func take(_ news: EndpointNews, of owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
@@ -79,7 +78,7 @@ public struct EndpointTable: Sendable {
     }
   }
 
-  /// A node has started anew: nothing of what it told before is true any more.
+  /// Marks all endpoints of a node that has restarted as having left.
   public mutating func forget(_ owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now

@@ -1,26 +1,26 @@
 import SimBase
 import SimKernel
 
-/// Who hears of whom, and how late: gossip among the nodes of a swarm as a model of its timers.
+/// A timing model of swarm gossip (memberlist): which nodes receive each other's updates, and with what delay.
 ///
-/// Among nodes that reach each other news takes a fifth of a second at most. A node that falls silent is forgotten with all
-/// its records after some seconds: first it must be found silent by a probe, one member a second, then it is suspected for
-/// as long as `suspicion` says, which is short where others confirm it. So the many forget a cut node in five to eight
-/// seconds, and it goes on naming them for half a minute. Nothing of this asks what the managers think of a node.
+/// Between connected nodes an update takes at most 200 ms. An unreachable node is dropped, with all its records, after
+/// some seconds: a probe must fail first (one member is probed per second), and then the node is suspected for the time
+/// that `suspicion` returns, which is shorter if other nodes confirm. So the majority drops a partitioned node in five
+/// to eight seconds, while that node keeps their records for half a minute. The managers' node status plays no part.
 ///
-/// **Differs from Docker:** no messages are sent. Nodes that are cut off do not accuse others after the repair, so that no
-/// healthy node is forgotten then.
+/// **Differs from Docker:** no messages are sent. After a partition heals, the isolated nodes do not accuse others, so
+/// no healthy node is dropped then.
 ///
-/// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby `daemon/libnetwork/networkdb/cluster.go`;
-/// times measured on a real 28.5.2 swarm.
+/// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby
+/// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
 public struct Gossip: Sendable {
-  /// How one node hears of another.
+  /// The state of disrupted gossip from one node to an observer.
   enum Hearing: Sendable, Equatable {
-    /// Not at all since then; it forgets the other at `forgets`.
+    /// Nothing has been received since `since`. The observer drops the peer at `forgets`.
     case silent(since: Instant, forgets: Instant)
-    /// It had forgotten the other, and gets everything anew then.
+    /// The observer had dropped the peer, and receives its full state again at this instant.
     case returning(Instant)
-    /// In bulk alone, once in half a minute: datagrams are lost.
+    /// UDP is lost, so updates arrive only through the TCP bulk sync every 30 seconds.
     case inBulk(since: Instant)
   }
 
@@ -30,45 +30,45 @@ public struct Gossip: Sendable {
     static func < (a: Pair, b: Pair) -> Bool { (a.observer, a.owner) < (b.observer, b.owner) }
   }
 
-  /// Pairs that do not simply hear of each other: none, mostly.
+  /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
   private var hearings = Table<Pair, Hearing>()
-  /// Nodes that get no tables in bulk, and since when: their gossip port takes datagrams alone.
+  /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, and since when.
   private(set) var withoutBulk = Table<HostID, Instant>()
   /// The packet loss of nodes that have some, in percent.
   private var losses: Table<HostID, Int> = [:]
   private var dice: Dice
-  /// Counts changes of who hears whom.
+  /// A counter that increases whenever gossip connectivity changes.
   public private(set) var revision: UInt64 = 0
 
-  /// The longest that news takes among nodes that reach each other.
+  /// The maximum propagation delay between connected nodes.
   public static let longestDelay = Duration.milliseconds(200)
-  /// From this loss on, in percent, a node fails the probes and cannot refute the suspicion. Real nodes do at 90; that they
-  /// begin to here is an estimate.
+  /// The packet loss, in percent, at which a node fails probes and cannot refute suspicion. Real nodes do so at 90; the
+  /// threshold of 80 is an estimate.
   public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
-  /// Gossip in which everybody hears everybody.
+  /// Creates a model in which all nodes are connected.
   public init(dice: Dice) { self.dice = dice }
 
   /// How well one node can reach another's gossip port.
   public enum Reach: Sendable, Equatable {
-    /// Datagrams and connections.
+    /// Both UDP and TCP get through.
     case whole
-    /// Connections alone.
+    /// Only TCP gets through.
     case withoutDatagrams
-    /// Neither.
+    /// Neither UDP nor TCP gets through.
     case none
   }
 
-  /// Cables, ports or nodes have changed.
+  /// Recomputes the gossip state after links, firewall ports or nodes have changed.
   ///
   /// - Parameters:
-  ///   - hosts: the nodes.
-  ///   - reach: how well gossip passes between two nodes, either way; others may pass it on.
+  ///   - hosts: all nodes.
+  ///   - reach: the direct two-way connectivity of two nodes. Other nodes can relay updates between them.
   public mutating func changed(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> Reach) {
     let whole = Gossip.groups(hosts) { reach($0, $1) == .whole }
     let any = Gossip.groups(hosts) { reach($0, $1) != .none }
-    // Whoever first calls a member dead tells the others, who act at once.
+    // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
     var verdicts = Table<Pair, Instant>()
     for observer in hosts {
       let peers = hosts.filter { any[$0.index] == any[observer.index] && $0 != observer }
@@ -95,7 +95,7 @@ public struct Gossip: Sendable {
     }
   }
 
-  /// Says whether a node can fetch a network's table when it joins it; whether that is news.
+  /// Sets whether a node can bulk-sync a network's table when it joins. Returns whether the setting changed.
   public mutating func set(_ host: HostID, getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
@@ -103,14 +103,14 @@ public struct Gossip: Sendable {
     return true
   }
 
-  /// News to and from a node that loses packets has to be sent several times.
+  /// Sets a node's packet loss, which delays updates to and from it because they must be retransmitted.
   public mutating func set(_ host: HostID, lossPercent: Int) {
     if losses[host] ?? 0 == lossPercent { return }
     losses[host] = lossPercent == 0 ? nil : lossPercent
     revision += 1
   }
 
-  /// A node says goodbye: whoever hears it need not wait to find it silent.
+  /// Records that a node left gracefully, so that connected peers drop it without waiting for failure detection.
   public mutating func left(_ host: HostID, _ others: [HostID], at now: Instant) {
     for other in others where other != host && !hearings.contains(Pair(observer: other, owner: host)) {
       hearings[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
@@ -118,23 +118,23 @@ public struct Gossip: Sendable {
     revision += 1
   }
 
-  /// A node has started anew: it hears of all who are there, and they of it.
+  /// Resets the gossip state of a node that has restarted, so that it receives updates from all peers again.
   public mutating func started(_ host: HostID) {
     for pair in hearings.keys where pair.observer == host { hearings[pair] = nil }
     revision += 1
   }
 
-  /// Whether a node still counts another among those who are there.
+  /// Returns whether `observer` still considers `owner` a live member.
   public func knows(_ observer: HostID, _ owner: HostID, at now: Instant) -> Bool {
     horizon(of: observer, on: owner, salt: 0, at: now) != nil
   }
 
-  /// Whether one node simply hears of another.
+  /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
   public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
     hearings[Pair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
   }
 
-  /// Whether every node knows by now what it will ever know of a table, as long as nothing changes.
+  /// Returns whether every node's view of the table has stopped changing, assuming no further events.
   public func hasTold(_ table: EndpointTable, by now: Instant) -> Bool {
     losses.isEmpty && now - table.lastChange > Gossip.longestDelay
       && hearings.allSatisfy { _, hearing in
@@ -145,8 +145,8 @@ public struct Gossip: Sendable {
       }
   }
 
-  /// The instant as of which one node knows another's records; nil where it knows none. `salt` tells one piece of news from
-  /// another.
+  /// Returns the instant up to which `observer` knows `owner`'s records; nil if it knows none. `salt` gives each update
+  /// its own delay.
   func horizon(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
     if !hearings.isEmpty, let hearing = hearings[Pair(observer: observer, owner: owner)] {
@@ -162,14 +162,14 @@ public struct Gossip: Sendable {
     return now - delay(observer, salt) - Gossip.longestDelay * Int64(loss) / Int64(100 - loss)
   }
 
-  /// How long a piece of news takes to a node: until the next tick of its sender's.
+  /// Returns the delay of one update to a node, which models waiting for the sender's next gossip tick.
   private func delay(_ observer: HostID, _ salt: UInt64) -> Duration {
     var word = (salt &+ UInt64(observer.number) &* 0x9E37_79B9_7F4A_7C15) ^ (salt >> 29)
     word = (word ^ (word >> 30)) &* 0xBF58_476D_1CE4_E5B9
     return .milliseconds(Int64(word >> 32) % 190 + 10)
   }
 
-  // MARK: Falling silent
+  // MARK: Failure detection
 
   private mutating func silence(
     _ pair: Pair, known: Int, peers: Int, place: Int, at now: Instant, verdict: inout Instant
@@ -179,7 +179,7 @@ public struct Gossip: Sendable {
       if case .returning = hearing { return .silent(since: now, forgets: now) }
     }
     if verdict < .distantFuture { return .silent(since: now, forgets: verdict) }
-    // Whoever is alone with his suspicion finds the others silent one after the other, and ever more slowly.
+    // An isolated node detects the others' failures one at a time, and increasingly slowly.
     let probe: Duration =
       peers == 0
       ? .milliseconds([1_900, 4_800, 11_300][min(place, 3) - 1] + Int64(max(0, place - 3)) * 8_000)
@@ -188,20 +188,21 @@ public struct Gossip: Sendable {
     return .silent(since: now, forgets: verdict)
   }
 
-  /// For how long a silent member is suspected before it counts as dead.
+  /// Returns how long an unresponsive member is suspected before it is declared dead.
   ///
   /// - Parameters:
-  ///   - known: how many members there are, the silent ones too.
-  ///   - confirmations: how many others can find it silent themselves.
+  ///   - known: the number of members, including unresponsive ones.
+  ///   - confirmations: the number of other members that can confirm the suspicion.
   static func suspicion(known: Int, confirmations: Int) -> Duration {
     let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(known)))
     if known < 4 { return shortest }
-    // Two confirmations are expected; the time between longest and shortest goes with the logarithm of how many came.
+    // Two confirmations are expected. The timeout shrinks towards the minimum with the logarithm of the number
+    // received.
     let left: Int64 = [1_000, 369, 0][min(confirmations, 2)]
     return shortest + .nanoseconds(shortest.nanoseconds / 1_000 * 5 * left)
   }
 
-  /// The decimal logarithm of a number, in thousandths, by squaring: the same on every machine.
+  /// Returns 1000 times the base-10 logarithm, computed in integers so that it is identical on every platform.
   static func thousandthsOfLog10(_ number: Int) -> Int64 {
     var (rest, whole) = (UInt64(max(1, number)) * 1_000_000, Int64(0))
     while rest >= 10_000_000 { (rest, whole) = (rest / 10, whole + 1) }
@@ -214,7 +215,7 @@ public struct Gossip: Sendable {
     return whole * 1_000 + (fraction * 1_000 + 1 << 19) >> 20
   }
 
-  // MARK: Coming back
+  // MARK: Recovery
 
   private func inBulk(_ pair: Pair, at now: Instant) -> Hearing {
     if let hearing = hearings[pair], case .inBulk = hearing { return hearing }
@@ -227,12 +228,12 @@ public struct Gossip: Sendable {
     case .silent(_, let forgets) where now < forgets: return nil
     case .returning(let instant) where instant <= now: return nil
     case .returning: return hearings[pair]
-    // Each second everybody tries one of those whom it has lost.
+    // Every second, each node tries to reconnect to one of the members that it has dropped.
     case .silent: return .returning(now + .milliseconds(100) + dice.duration(in: .zero ..< .milliseconds(900)))
     }
   }
 
-  /// Numbers nodes so that those have one number among whom news is passed on.
+  /// Returns the number of each node's connected component, indexed by host.
   private static func groups(_ hosts: [HostID], _ reach: (HostID, HostID) -> Bool) -> [Int] {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {

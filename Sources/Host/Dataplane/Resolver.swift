@@ -2,27 +2,26 @@ import Engine
 import SimBase
 import SimSockets
 
-/// A network as the resolver of one container sees it.
+/// A network as a container's DNS resolver sees it.
 public struct NamedNetwork: Sendable {
-  /// The network's name, which may follow a name after a dot.
+  /// The network's name, which can be used as a domain suffix, as in `web.frontend`.
   public var name: String
-  /// Who is on it.
+  /// The endpoints that the node knows on the network.
   public var view: NetworkView
 
-  /// A network.
   public init(name: String, view: NetworkView) {
     self.name = name
     self.view = view
   }
 }
 
-/// The resolver at 127.0.0.11: answers from its node's picture of the container's networks; what nobody there has is asked
-/// of others.
+/// Docker's embedded DNS server at 127.0.0.11. It answers from the node's view of the container's networks, and leaves
+/// unknown names to upstream servers.
 ///
-/// Source: moby/moby `daemon/libnetwork/resolver.go`, `daemon/libnetwork/sandbox.go` (`ResolveName`); measured on a real
-/// 28.5.2 engine.
+/// Source: moby/moby `daemon/libnetwork/resolver.go`, `daemon/libnetwork/sandbox.go` (`ResolveName`); measured on a
+/// real 28.5.2 engine.
 public enum Resolver {
-  /// The answer to a question; nil where others are to be asked.
+  /// Answers a DNS query. Returns nil if the query must be forwarded upstream.
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
   public static func answer(
@@ -33,7 +32,7 @@ public enum Resolver {
       guard var addresses = addresses(of: question.name, on: networks) else { return nil }
       dice.shuffle(&addresses)
       return .addresses(addresses)
-    // A known name has no IPv6 address, and nobody else is asked for one.
+    // A known name has no AAAA record, and the query is not forwarded.
     case .aaaa: return addresses(of: question.name, on: networks) == nil ? nil : .nothing
     case .other(let type):
       return type.uppercased() == "MX" && addresses(of: question.name, on: networks) != nil ? .nothing : nil
@@ -46,7 +45,7 @@ public enum Resolver {
     }
   }
 
-  /// The whole name is looked for on every network first, then its beginning on the network that its end names.
+  /// Looks up the full name on every network, and then as `NAME.NETWORK` on the network that the suffix names.
   private static func addresses(of name: String, on networks: [NamedNetwork]) -> [IPv4Address]? {
     let name = name.hasSuffix(".") ? String(name.dropLast()) : name
     for network in networks {
