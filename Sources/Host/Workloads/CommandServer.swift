@@ -2,18 +2,18 @@ import Shell
 import SimBase
 import SimServers
 
-/// A server that is known by the words that start it, whatever image it is in: `python -m http.server 8000`.
+/// A server that is recognized by its command line in any image, such as `python -m http.server 8000`.
 public struct CommandServer: Sendable {
-  /// The words by which it is known.
+  /// The command by which the server is recognized.
   public var name: String
-  /// What it serves, and where.
+  /// The simulated server and its port.
   public var service: PersonaService
-  /// Whether the command ends at once and leaves it behind.
+  /// Whether the command exits immediately and leaves the server running in the background.
   public var isDaemon = false
-  /// What it says when it begins, to a person alone: to others its output is still in a buffer.
+  /// The startup message. It is printed only on a terminal, because the real program buffers its output otherwise.
   public var greeting: String?
 
-  /// The server that a command starts in a directory; nil if it starts none.
+  /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.
   public static func known(_ words: [String], in directory: String) -> CommandServer? {
     let words = MadeImage.plain(words)
     guard let first = words.first else { return nil }
@@ -41,7 +41,7 @@ public struct CommandServer: Sendable {
     }
   }
 
-  /// Python's own server of files. It has no handler for signals, so only SIGKILL stops it.
+  /// Recognizes `python -m http.server`. It has no signal handlers, so as PID 1 only SIGKILL stops it.
   private static func python(_ name: String, _ words: [String], _ path: (String?) -> String) -> CommandServer? {
     guard let flag = words.firstIndex(of: "-m"), flag + 1 < words.count,
       ["http.server", "SimpleHTTPServer"].contains(words[flag + 1])
@@ -60,16 +60,16 @@ public struct CommandServer: Sendable {
     CommandServer(name: name, service: PersonaService(port, .site(WebSite(style, folder: WebFolder(path)))))
   }
 
-  // MARK: Words
+  // MARK: Argument parsing
 
   private static func port(_ words: [String], _ names: [String], _ usual: UInt16) -> UInt16 {
     value(of: names, in: words).flatMap(number) ?? usual
   }
 
-  /// The port of `8000`, `:8000` or `0.0.0.0:8000`.
+  /// Parses the port from `8000`, `:8000` or `0.0.0.0:8000`.
   private static func number(_ text: String) -> UInt16? { UInt16(text.split(separator: ":").last ?? "") }
 
-  /// What an option is given: `-p 80`, `-p80` or `--port=80`.
+  /// Returns an option's value, given as `-p 80`, `-p80` or `--port=80`.
   private static func value(of names: [String], in words: [String]) -> String? {
     for (index, word) in words.enumerated() {
       guard let name = names.first(where: word.hasPrefix) else { continue }
@@ -82,7 +82,7 @@ public struct CommandServer: Sendable {
 }
 
 extension CommandServer {
-  /// What a package manager has installed in an image: it does what the program of an image of its own does.
+  /// Returns the program and services of a server that was installed as a package, taken from its official image.
   static func packaged(_ name: String, in image: MadeImage, on base: Persona) -> (Program, [PersonaService])? {
     guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,
       let persona = PersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
@@ -90,9 +90,9 @@ extension CommandServer {
     else { return nil }
     let services = persona.services.map { service in
       guard case .site(var site) = service.server, site.folder != nil else { return service }
-      // Each distribution has its pages in another place.
-      let places = ["/usr/share/nginx/html", "/var/lib/nginx/html", "/var/www/localhost/htdocs"]
-      site.folder?.path = places.first(where: image.files.exists) ?? "/var/www/html"
+      // Each distribution uses a different document root.
+      let roots = ["/usr/share/nginx/html", "/var/lib/nginx/html", "/var/www/localhost/htdocs"]
+      site.folder?.path = roots.first(where: image.files.exists) ?? "/var/www/html"
       return PersonaService(service.port?.number, .site(site))
     }
     return (main.program.value, services)

@@ -1,14 +1,15 @@
 import SimBase
 
-/// What the Python source of a tutorial's hit counter says: its page, and where it counts.
+/// The page and Redis settings extracted from the Python source of a tutorial's hit counter.
 struct CounterSource {
   /// The page, as a `Template` with `{visits}`.
   let page: String
   let key: String
-  /// The redis, as a `Template`.
+  /// The Redis host, as a `Template`.
   let host: String
 
-  /// Nil for a program that does more than count at `/`, and for a page that is not one text with places in it.
+  /// Parses Python source. Returns nil if the program does more than count at `/`, or its page is not one format
+  /// string.
   init?(_ source: String) {
     let text = source.split(whereSeparator: \.isNewline).filter { !$0.trimmed().hasPrefix("#") }.joined(separator: "\n")
     let routes = text.ranges(of: ".route(")
@@ -22,7 +23,7 @@ struct CounterSource {
     host = call.includes("os.") && names.count > 1 ? "{env:\(names[0])|\(names[1])}" : names.first ?? "redis"
   }
 
-  /// The strings in some source, neighbours joined, each with the rest of its line.
+  /// Returns the string literals in `source`, with adjacent ones concatenated, each with the rest of its line.
   private static func literals(in source: Substring) -> [(text: String, rest: Substring)] {
     var (found, rest) = ([(text: String, rest: Substring)](), source)
     while let start = rest.firstIndex(where: { $0 == "'" || $0 == "\"" }) {
@@ -38,15 +39,16 @@ struct CounterSource {
     return found
   }
 
-  /// Names the places of a format string; nil unless the count is one of them.
+  /// Converts a format string to a template with named placeholders. Returns nil unless exactly one is the visit count.
   private static func page(_ literal: (text: String, rest: Substring)) -> String? {
     var arguments = literal.rest.split(separator: ",")[...]
     var (page, rest) = ("", literal.text.replacing("%s", with: "{}").replacing("%d", with: "{}")[...])
     while let open = rest.firstIndex(of: "{"), let close = rest[open...].firstIndex(of: "}") {
       let written = rest[open..<close].dropFirst()
       let value = written.allSatisfy(\.isNumber) ? arguments.popFirst() ?? "" : written
-      let place = value.includes("host") ? "hostname" : value == "name" ? "env:NAME|World" : "visits"
-      page += rest[..<open] + "{\(place)}"
+      let nameOrVisits: String = value == "name" ? "env:NAME|World" : "visits"
+      let placeholder = value.includes("host") ? "hostname" : nameOrVisits
+      page += rest[..<open] + "{\(placeholder)}"
       rest = rest[close...].dropFirst()
     }
     return page.ranges(of: "{visits}").count == 1 ? page + rest : nil

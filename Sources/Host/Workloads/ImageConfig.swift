@@ -6,18 +6,15 @@ public struct ContainerPort: Hashable, Comparable, Sendable {
   /// The transport protocol.
   public typealias Transport = SimSockets.Transport
 
-  /// Its number.
   public var number: UInt16
-  /// Its protocol.
   public var transport: Transport
 
-  /// A port.
   public init(_ number: UInt16, _ transport: Transport = .tcp) {
     self.number = number
     self.transport = transport
   }
 
-  /// The port written as `80/tcp` or `80`; nil for anything else.
+  /// Parses `80/tcp` or `80`. Returns nil for malformed text.
   public init?(_ text: String) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     guard parts.count <= 2, let number = UInt16(parts[0]) else { return nil }
@@ -29,43 +26,40 @@ public struct ContainerPort: Hashable, Comparable, Sendable {
     self.init(number, transport)
   }
 
-  /// By number, then by protocol.
+  /// Orders by number, then by protocol.
   public static func < (a: ContainerPort, b: ContainerPort) -> Bool {
     (a.number, a.transport) < (b.number, b.transport)
   }
 }
 
 extension ContainerPort: CustomStringConvertible {
-  /// `80/tcp`.
+  /// The port as Docker prints it, such as `80/tcp`.
   public var description: String { "\(number)/\(transport.name)" }
 }
 
 extension ContainerPort: Archivable {
-  /// Port 0.
   public init() { self.init(0) }
-  /// Number and protocol.
   public mutating func archive(_ a: inout Archive) {
     a.field(&number)
     a.field(&transport)
   }
 }
 
-/// How a container's health is asked for. Zero means the default.
+/// A container's health check configuration. A zero value means the default.
 public struct HealthCheck: Hashable, Sendable {
-  /// `CMD` and its words, `CMD-SHELL` and a command line, `NONE`, or nothing to inherit the image's.
+  /// `CMD` and its arguments, `CMD-SHELL` and a command line, `NONE`, or empty to inherit the image's check.
   public var test: [String]
-  /// Between the end of a probe and the begin of the next; default 30 s.
+  /// The time from the end of one probe to the start of the next; default 30 s.
   public var interval: Duration
   /// How long a probe may take; default 30 s.
   public var timeout: Duration
-  /// For so long after the start failures do not count.
+  /// The grace period after the container starts, during which failures do not count.
   public var startPeriod: Duration
   /// The interval within the start period; default 5 s.
   public var startInterval: Duration
-  /// How many failures in a row make it unhealthy; default 3.
+  /// The number of consecutive failures that make the container unhealthy; default 3.
   public var retries: Int
 
-  /// A health check.
   public init(
     test: [String] = [], interval: Duration = .zero, timeout: Duration = .zero, startPeriod: Duration = .zero,
     startInterval: Duration = .zero, retries: Int = 0
@@ -78,7 +72,7 @@ public struct HealthCheck: Hashable, Sendable {
     self.retries = retries
   }
 
-  /// The words that a probe runs; nil where there is no check.
+  /// The command line that a probe runs; nil if the check is disabled or unset.
   public var command: [String]? {
     switch test.first {
     case "CMD": test.count > 1 ? Array(test.dropFirst()) : nil
@@ -87,7 +81,7 @@ public struct HealthCheck: Hashable, Sendable {
     }
   }
 
-  /// This check, with what it leaves open taken from the image's.
+  /// Returns this health check with its unset fields taken from the image's.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
   public func filled(from image: HealthCheck?) -> HealthCheck {
@@ -104,9 +98,7 @@ public struct HealthCheck: Hashable, Sendable {
 }
 
 extension HealthCheck: Archivable {
-  /// A check that says nothing.
   public init() { self.init(test: []) }
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&test)
     a.field(&interval)
@@ -117,21 +109,21 @@ extension HealthCheck: Archivable {
   }
 }
 
-/// What an image says about containers made from it. Nil lists are JSON's null.
+/// An image's defaults for the containers created from it. A nil list represents JSON null.
 public struct ImageConfig: Hashable, Sendable {
-  /// Who runs it; empty for root.
+  /// The user that containers run as; empty for root.
   public var user = ""
-  /// The ports that it listens on.
+  /// The ports declared with `EXPOSE`.
   public var exposedPorts: [ContainerPort] = []
-  /// `NAME=value`.
+  /// Environment variables, as `NAME=value`.
   public var env: [String] = []
-  /// Put before the command.
+  /// The entrypoint, which is prepended to the command.
   public var entrypoint: [String]?
-  /// The command if none is given.
+  /// The default command.
   public var command: [String]?
   /// Paths that become anonymous volumes.
   public var volumes: [String] = []
-  /// Where it runs; empty for the root.
+  /// The working directory; empty for `/`.
   public var workingDirectory = ""
   /// The image's labels in the order of their keys.
   public var labels: [Label] = []
@@ -139,30 +131,25 @@ public struct ImageConfig: Hashable, Sendable {
   public var stopSignal: String?
   /// The health check, if any.
   public var healthCheck: HealthCheck?
-  /// Instructions for builds on top of it.
+  /// The `ONBUILD` instructions.
   public var triggers: [String] = []
-  /// What runs shell commands of its build; nil for `/bin/sh -c`.
+  /// The shell for shell-form build instructions (`SHELL`); nil for `/bin/sh -c`.
   public var shell: [String]?
 
   /// A label of an image.
   public struct Label: Hashable, Sendable {
-    /// Its key.
     public var key: String
-    /// Its value.
     public var value: String
-    /// A label.
     public init(_ key: String, _ value: String) {
       self.key = key
       self.value = value
     }
   }
 
-  /// Nothing said.
   public init() {}
 }
 
 extension ImageConfig: Archivable {
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&user)
     a.field(&exposedPorts)

@@ -1,19 +1,19 @@
 import SimBase
 
-/// What a known program says when it is asked something instead of being started: its version, or whether its configuration
-/// is right. It then ends.
+/// An invocation of a known program that prints something and exits instead of serving, such as `--version` or a
+/// configuration test.
 ///
-/// **Differs from Docker:** a configuration is always right, and the version is the one that the image's tag names, with zeros
-/// for what that leaves out.
+/// **Differs from Docker:** a configuration test always passes, and the version comes from the image's tag, with
+/// missing components set to zero.
 struct Inquiry {
-  /// The words that ask.
+  /// The flags or subcommands that trigger this output.
   var words: [String]
-  /// The answer; `{version}` stands for the program's version.
+  /// The output text, in which `{version}` is replaced by the program's version.
   var answer: String
-  /// Whether it goes to standard error.
+  /// Whether the output goes to standard error.
   var isComplaint = false
 
-  /// What a program does that is asked something with these words; nil if they ask nothing.
+  /// Returns the program that prints the output for this command line; nil if it is not an informational command.
   static func answer(_ words: [String], in persona: Persona) -> Program? {
     guard words.count > 1, let name = words.first.map(MadeImage.baseName), let page = manual[name] else { return nil }
     guard let asked = page.inquiries.first(where: { $0.words.contains(words[1]) }) else { return nil }
@@ -26,9 +26,9 @@ struct Inquiry {
       prologue: check + [asked.isComplaint ? .complain(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
 
-  /// What is known of one program.
+  /// The version and informational commands of one program.
   private struct Page {
-    /// The image that is named after it.
+    /// The program's official image.
     var image: String
     /// The newest version.
     var version: String

@@ -3,23 +3,23 @@ import Shell
 import SimBase
 import SimServers
 
-/// The programs of well-known tutorials, as people copy them into images of their own.
+/// Recognizes the programs of well-known tutorials in images that users build themselves.
 enum KnownProgram {
-  /// What an image is like, and how that was seen.
+  /// The persona that an image matches, and the reason for the match.
   struct Likeness {
     var persona: Persona
     var behaviour: MadeImage.Behaviour
   }
 
-  /// Sentences that only one tutorial's program has, and the persona of that tutorial's image.
+  /// Strings that identify one tutorial's program, with the persona of that tutorial's image.
   private static let texts: [(words: [String], persona: String)] = [
     (["redis", "Hello World! I have been seen"], "stackdemo"), (["redis", "cannot connect to Redis"], "get-started"),
     (["voter_id", "rpush"], "vote"), (["FROM votes GROUP BY vote"], "result"),
     (["Processing vote for"], "worker"), (["Starting accountservice"], "accountservice"),
   ]
 
-  /// By a persona of the user's own, else by the program that its command runs, else by its name; nil if none reminds of
-  /// anything.
+  /// Matches an image to a persona: first a user-defined persona by name, then by the program that the command runs,
+  /// then a built-in persona by name. Returns nil if nothing matches.
   static func likeness(_ words: [String], of image: MadeImage, in library: PersonaLibrary) -> Likeness? {
     for name in image.names {
       if let own = library.own.first(where: { MadeImage.baseName($0.name) == name.lastComponent }) {
@@ -38,7 +38,7 @@ enum KnownProgram {
       {
         return Likeness(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))
       }
-      // A script says what it is; a binary has only its name.
+      // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
       for known in isScript ? [] : stems(of: name) {
         if let persona = library.likeness(named: known), !persona.services.isEmpty {
@@ -56,13 +56,13 @@ enum KnownProgram {
     return nil
   }
 
-  /// `accountservice-linux-amd64` is `accountservice`, `Worker.dll` is `worker`.
+  /// Returns candidate persona names for a file, such as `accountservice` for `accountservice-linux-amd64`.
   private static func stems(of name: String) -> [String] {
     let stem = (name.split(separator: ".").first.map(String.init) ?? name).lowercased()
     return [stem] + ["-linux", "-jar"].compactMap { stem.firstRange(of: $0).map { String(stem[..<$0.lowerBound]) } }
   }
 
-  /// `app:app`, as gunicorn has it, is in `app.py`; flask and npm look for files of their own.
+  /// Returns the source file that an argument implies: `app.py` for gunicorn's `app:app`, or flask's or npm's default.
   private static func module(_ word: String) -> String? {
     switch word {
     case "flask": "app.py"
@@ -73,7 +73,7 @@ enum KnownProgram {
 
   // MARK: Ports and hosts
 
-  /// The same on the port that the program, its command or its image names, with a counter's own words and redis.
+  /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
   private static func adapt(_ persona: Persona, to text: String, _ words: [String], _ image: MadeImage) -> Persona {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
@@ -108,12 +108,12 @@ enum KnownProgram {
     return persona
   }
 
-  /// What a keyword of a call is given: `port=80` after `.run(`.
+  /// Returns a keyword argument of a Python call, such as `80` for `port=` after `.run(`.
   private static func value(_ keyword: String, after call: String, in text: String) -> String? {
     guard let call = text.firstRange(of: call) else { return nil }
     let words = text[call.upperBound...].prefix { $0 != ")" }
-    guard let place = words.firstRange(of: keyword) else { return nil }
-    let value = words[place.upperBound...].drop { $0 == "'" || $0 == "\"" || $0 == " " }
+    guard let range = words.firstRange(of: keyword) else { return nil }
+    let value = words[range.upperBound...].drop { $0 == "'" || $0 == "\"" || $0 == " " }
     return String(value.prefix { $0.isLetter || $0.isNumber || "-_.".contains($0) })
   }
 }

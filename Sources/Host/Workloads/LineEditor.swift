@@ -6,29 +6,29 @@ struct LineEditor: Sendable {
   /// The line's characters, each as its bytes.
   private var line: [[UInt8]] = []
   private var cursor: Int = 0
-  /// An escape sequence that has begun.
+  /// The bytes of an incomplete escape sequence.
   private var escape: [UInt8] = []
   private var history: [[[UInt8]]] = []
-  /// How far back in the history the line is, and the line that was being typed before.
+  /// How many entries back in the history the current line is. `draft` holds the line that was being typed before.
   private var recalled: Int = 0
   private var draft: [[UInt8]] = []
 
   private static let historyLimit: Int = 500
-  /// The control keys that escape sequences stand for.
+  /// The control key equivalent to each escape sequence.
   private static let sequences: [String: UInt8] = [
     "A": 16, "B": 14, "C": 6, "D": 2, "H": 1, "1~": 1, "7~": 1, "F": 5, "4~": 5, "8~": 5, "3~": 4,
   ]
 
   var isEmpty: Bool { line.isEmpty }
 
-  /// Takes the line out. One that was entered at a prompt goes into the history.
+  /// Returns the current line and clears it. With `remembering`, also adds it to the history.
   mutating func takeLine(remembering: Bool = false) -> [UInt8] {
     if remembering, !line.isEmpty, history.last != line { history = history.suffix(Self.historyLimit - 1) + [line] }
     defer { (line, cursor, escape, recalled) = ([], 0, [], 0) }
     return line.flatMap { $0 }
   }
 
-  /// Takes a key at a prompt, and returns what to show.
+  /// Handles a key at a shell prompt and returns the bytes to echo.
   mutating func edit(_ byte: UInt8) -> [UInt8] {
     if byte == 27 || !escape.isEmpty { return continueEscape(byte) }
     switch byte {
@@ -48,7 +48,8 @@ struct LineEditor: Sendable {
     }
   }
 
-  /// Takes a key as the kernel's terminal does, which knows only Backspace and ^U. Returns what to show.
+  /// Handles a key as the kernel's line discipline does, with only Backspace and ^U for editing. Returns the bytes to
+  /// echo.
   mutating func type(_ byte: UInt8) -> [UInt8] {
     switch byte {
     case 8, 127: return replace(max(0, cursor - 1)..<cursor, by: [])
@@ -60,17 +61,17 @@ struct LineEditor: Sendable {
       line[cursor - 1].append(byte)
       return cursor == line.count ? [byte] : redraw(at: cursor - 1)
     case 0xC0... where cursor < line.count:
-      // Shown once the character is whole.
+      // A multi-byte character is echoed once it is complete.
       _ = replace(cursor..<cursor, by: [[byte]])
       return []
     default: return replace(cursor..<cursor, by: [[byte]])
     }
   }
 
-  private func redraw(at place: Int) -> [UInt8] {
-    let character = line[place]
+  private func redraw(at index: Int) -> [UInt8] {
+    let character = line[index]
     if character.count < (~character[0]).leadingZeroBitCount { return [] }
-    return line[place...].joined() + back(line.count - cursor)
+    return line[index...].joined() + back(line.count - cursor)
   }
 
   private mutating func continueEscape(_ byte: UInt8) -> [UInt8] {
@@ -89,19 +90,19 @@ struct LineEditor: Sendable {
     return replace(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
   }
 
-  private mutating func move(to place: Int) -> [UInt8] {
-    guard (0...line.count).contains(place) else { return [] }
-    defer { cursor = place }
-    return place < cursor ? back(cursor - place) : Array(line[cursor..<place].joined())
+  private mutating func move(to index: Int) -> [UInt8] {
+    guard (0...line.count).contains(index) else { return [] }
+    defer { cursor = index }
+    return index < cursor ? back(cursor - index) : Array(line[cursor..<index].joined())
   }
 
-  /// Replaces characters, leaves the cursor behind the new ones, and returns what redraws the rest of the line.
+  /// Replaces characters, moves the cursor after the new ones, and returns the bytes that redraw the rest of the line.
   private mutating func replace(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
-    let way = move(to: range.lowerBound)
+    let movement = move(to: range.lowerBound)
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
-    return way + line[range.lowerBound...].joined() + blanks + back(blanks.count + line.count - cursor)
+    return movement + line[range.lowerBound...].joined() + blanks + back(blanks.count + line.count - cursor)
   }
 
   private func back(_ count: Int) -> [UInt8] { Array(repeating: 8, count: count) }

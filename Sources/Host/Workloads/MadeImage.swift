@@ -4,32 +4,28 @@ import SimBase
 import SimServers
 import SimSockets
 
-/// An image that was made here: what there is to tell by how its containers behave.
+/// The metadata and files of a locally built image, from which the behaviour of its containers is inferred.
 public struct MadeImage: Sendable {
-  /// What it says about its containers.
   public var config: ImageConfig
-  /// Its names.
   public var names: [ImageReference]
-  /// Its files.
   public var files: FileTree
 
-  /// An image with all that is known of it.
   public init(config: ImageConfig, names: [ImageReference], files: FileTree) {
     (self.config, self.names, self.files) = (config, names, files)
   }
 
-  /// Why its containers behave as they do.
+  /// How the simulated behaviour of the image's containers was chosen.
   public enum Behaviour: Hashable, Sendable {
-    /// What its command does is known; the name is the program's.
+    /// The image's command is a known program with this name.
     case command(String)
-    /// It behaves like an image that is known, since this program in it is.
+    /// The image contains a program that was recognized as that of a known image.
     case program(String, like: String)
-    /// It behaves like an image that is known, since its own name reminds of that one.
+    /// The image's name resembles that of a known image.
     case name(like: String)
-    /// Nothing in it is known: it says that it started, and serves.
+    /// Nothing was recognized, so containers print "started" and run a generic server.
     case generic
 
-    /// The sentence about it.
+    /// An explanation for the user.
     public var sentence: String {
       switch self {
       case .command(let name): "Behaves as its command says: \(name)"
@@ -40,7 +36,7 @@ public struct MadeImage: Sendable {
     }
   }
 
-  /// The words of a command without what only starts others: `tini --`, `exec`, a shell for one plain line.
+  /// Strips wrappers from a command line: `tini --`, `exec`, and `sh -c` around a simple command.
   static func plain(_ words: [String]) -> [String] {
     var words = words[...]
     while let first = words.first {
@@ -61,12 +57,12 @@ public struct MadeImage: Sendable {
 
   static func baseName(_ path: some StringProtocol) -> String { String(path.split(separator: "/").last ?? "") }
 
-  /// Where a word of its command leads.
+  /// Resolves a command argument to an absolute path, relative to the image's working directory.
   func path(_ word: String) -> String {
     FileTree.absolute(word, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
   }
 
-  /// The file that a word of its command names.
+  /// Returns the file that a command argument names, searching the working directory and then `PATH`.
   func file(_ word: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
     let path = files.exists(path(word)) ? path(word) : files.program(named: word, on: search) ?? path(word)
@@ -75,16 +71,17 @@ public struct MadeImage: Sendable {
 }
 
 extension Persona {
-  /// Takes on the behaviour of an image that was made on this one, and says what it was known by; nil if it has no command.
+  /// Adapts this base image's persona to an image built on it. Returns how the behaviour was chosen, or nil if the
+  /// image has no command.
   ///
-  /// Its command counts first, then the program in it, then its name. Where its command is a script, what the script starts
-  /// may still be known by the other two.
+  /// The command is tried first, then the program's content, then the image's name. If the command is a script, the
+  /// last two can still identify what the script starts.
   public mutating func become(_ image: MadeImage, with library: PersonaLibrary) -> MadeImage.Behaviour? {
     let words = entered((image.config.entrypoint ?? []) + (image.config.command ?? []))
     let plain = MadeImage.plain(words)
     guard let first = plain.first else { return nil }
     let name = MadeImage.baseName(first)
-    // Apache's `httpd` is another one than busybox's.
+    // Apache's `httpd` is not busybox's `httpd`.
     let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && program(for: plain) != nil)
     if isThere, let server = CommandServer.known(plain, in: image.path(".")), !server.isDaemon {
       run(Program(onStop: .none), for: words)
@@ -110,7 +107,7 @@ extension Persona {
     return .generic
   }
 
-  /// Whether the image's own programs, its tools or a shell do what a command asks for.
+  /// Returns whether the persona's programs, its tools or the shell can simulate a command.
   private func knows(_ words: [String], _ plain: [String], _ image: MadeImage) -> Bool {
     let name = MadeImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
@@ -119,28 +116,28 @@ extension Persona {
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }
     }
     switch try? launch(words) {
-    // A shell finds out only later that there is no such program.
+    // A shell would discover a missing program only at run time, so check for it here.
     case .command: return has(tool: name) || program(for: plain) != nil || words.count == 3 && plain == words
     case .program: return !runsAnything
     case nil: return false
     }
   }
 
-  /// Lets a command, as the image has it, run a program.
+  /// Registers `program` as the simulation of exactly this command line.
   private mutating func run(_ program: Program, for words: [String]) {
     guard let first = words.first else { return }
     binaries.insert(Binary(MadeImage.baseName(first), arguments: Array(words.dropFirst()), program: program), at: 0)
   }
 
-  /// Answers on these ports, where nothing does yet.
+  /// Adds these services, skipping any whose port is already served.
   private mutating func serve(_ more: [PersonaService]) {
     for service in more where service.port == nil || !services.contains(where: { $0.port == service.port }) {
       services.append(service)
     }
   }
 
-  /// Takes over what a persona does: its own program, and the answers on its ports. Interpreters run that program, too, since
-  /// what is written in their languages is not understood.
+  /// Adopts another persona's main program and services. Interpreters run that program too, because scripts in their
+  /// languages are not simulated.
   private mutating func lend(from likeness: Persona) {
     if let program = likeness.binaries.first?.program { stranger = program }
     serve(likeness.services)

@@ -1,13 +1,13 @@
 import SimBase
 
-/// The programs with which a node is administered, and what is said of those that it lacks.
+/// The administration commands available on a node, and the advice printed for commands that it lacks.
 public enum NodeTools {
-  /// The world carries these out, as they concern more than the node's container.
+  /// The commands that `World` runs, because they affect more than the node's container.
   static let names: [String] = [
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]
 
-  /// The command for the world that these words mean on a node; nil where they mean none.
+  /// Returns the normalized command line to forward to `World`; nil if it is not a node administration command.
   public static func command(_ words: [String]) -> [String]? {
     guard let path = words.first else { return nil }
     let (name, rest) = (MadeImage.baseName(path), words.dropFirst())
@@ -17,7 +17,7 @@ public enum NodeTools {
     return names.contains(name) || ["netstat", "ss"].contains(name) || switchesLink ? [name] + rest : nil
   }
 
-  /// What to use in place of a program that a node does not have.
+  /// Returns a hint about what to use instead of a program that nodes do not have.
   public static func advice(for name: String) -> String {
     let known = equivalents.first { $0.names.split(separator: " ").contains(name[...]) }?.advice
     return "swarmlab: "

@@ -1,30 +1,30 @@
 import SimBase
 
-/// Which tags Docker's official images have, as far as a rule can tell: versions that have been published, alone or
-/// with the words that name their variants. So `nginx:1.27-alpine` is there, `nginx:99` and `nginx:broken` are not.
+/// Estimates which tags Docker's official images have: published versions, optionally with variant names. For example,
+/// `nginx:1.27-alpine` exists, but `nginx:99` and `nginx:broken` do not.
 ///
-/// **Differs from Docker:** no list of tags is kept, so a version between two that exist is taken to exist.
+/// **Differs from Docker:** there is no list of tags, so any version up to the newest is assumed to exist.
 ///
 /// Source: Docker Hub, 2025.
 enum OfficialTags {
-  /// Whether an official image of this name has this tag. A name that is not in the table has all tags.
+  /// Returns whether an official image plausibly has this tag. An image that is not in the table has every tag.
   static func mayHave(_ tag: String, of name: String) -> Bool {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
     if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }
     let hasMark = marked.contains(name) && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
-    return zip(parts, 0...).allSatisfy { part, place in
-      place == 0 && (part.first?.isNumber ?? false) ? isVersion(part, upTo: newest) : isVariant(part)
+    return zip(parts, 0...).allSatisfy { part, index in
+      index == 0 && (part.first?.isNumber ?? false) ? isVersion(part, upTo: newest) : isVariant(part)
     }
   }
 
-  /// A version whose first numbers are no newer than these, or the date of a build.
+  /// Returns whether the text is a build date, or a version no newer than `newest`.
   private static func isVersion(_ text: Substring, upTo newest: [Int]) -> Bool {
     let words = text.split(separator: ".", omittingEmptySubsequences: false)
     if words.count == 1, text.count == 8, text.hasPrefix("20") { return Int(text) != nil }
     for (word, limit) in zip(words, newest) {
-      // A number may end in a mark of its own: `3.14rc1`.
+      // A component can have a suffix, as in `3.14rc1`.
       guard let number = Int(word.prefix(while: \.isNumber)), number <= limit else { return false }
       if number < limit { break }
     }
@@ -36,7 +36,7 @@ enum OfficialTags {
     return variants.contains(String(word)) || (word.isEmpty && !text.isEmpty)
   }
 
-  /// The newest version of each, with some room for what is yet to come: later numbers are not looked at.
+  /// The newest version of each image, with headroom for future releases. Further components are not checked.
   private static let newest: Table<String, [Int]> = [
     "alpine": [3, 25], "bash": [5, 4], "busybox": [1, 39], "centos": [8], "debian": [14], "docker": [30],
     "hello-world": [], "httpd": [2, 4], "mariadb": [13], "memcached": [1, 6], "mongo": [9], "mysql": [10],
@@ -44,7 +44,7 @@ enum OfficialTags {
     "registry": [3], "traefik": [4], "ubuntu": [27],
   ]
 
-  /// Those whose versions have a `v` before them.
+  /// The images whose version tags start with `v`.
   private static let marked = ["traefik"]
 
   private static let cheeses = [

@@ -1,14 +1,14 @@
 import Shell
 import SimBase
 
-/// `apk` and `apt-get` in a running container: from then on it has the tools of the packages that it asked for.
+/// Simulates `apk` and `apt-get` in a running container. Installing a package makes its tools available.
 ///
-/// **Differs from Docker:** every package exists and comes at once, without what it depends on, and none is ever removed.
+/// **Differs from Docker:** every package exists and installs instantly without dependencies, and none can be removed.
 public enum PackageManager {
-  /// Where a container's packages are listed, a line each.
+  /// The file that lists a container's installed packages, one per line.
   public static let listPath = "/var/lib/packages"
 
-  /// The packages that have been installed in a container.
+  /// Returns the packages that have been installed in a container.
   public static func installed(in files: FileTree) -> [String] {
     (files.text(listPath) ?? "").split(separator: "\n").map(String.init)
   }
@@ -17,31 +17,31 @@ public enum PackageManager {
     installed(in: files).contains { tools(of: $0).contains(MadeImage.baseName(tool)) }
   }
 
-  /// The packages that a command asks for.
+  /// Returns the packages that an install command names.
   static func packages(in words: [String]) -> [String] {
     words.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
       .map { String($0.prefix { $0 != "=" }) }
   }
 
-  /// Does what a command says, and gives what it prints.
+  /// Runs a package manager command and returns its output.
   public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
     let (before, isAlpines) = (installed(in: files), words.first.map(MadeImage.baseName) == "apk")
     let new = packages(in: words).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
-    for (place, name) in new.enumerated() {
+    for (index, name) in new.enumerated() {
       for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, parents: true, at: now) }
       try files.append(listPath, Array((name + "\n").utf8), at: now)
-      // An empty file stands for each tool, so that shells which run already find it.
+      // Create an empty file for each tool, so that shells that are already running find it.
       for tool in tools(of: name) where Persona.Toolbox.hosted.contains(tool) {
         try files.write("/usr/bin/" + tool, [], mode: 0o755, at: now)
       }
-      text += isAlpines ? "(\(place + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
+      text += isAlpines ? "(\(index + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
     }
     if isAlpines { text += "OK: \(before.count + new.count) packages added\n" }
     return words.contains { ["-q", "-qq", "--quiet"].contains($0) } ? "" : text
   }
 
-  /// The tools that come with a package.
+  /// Returns the tools that a package provides.
   static func tools(of package: String) -> [String] { [package] + (toolsOfPackages[package] ?? []) }
 
   private static let toolsOfPackages = Table<String, [String]>([
@@ -56,7 +56,7 @@ public enum PackageManager {
 }
 
 extension Persona {
-  /// The same with the tools of these packages.
+  /// Returns this persona with the tools of these packages added.
   public func installing(_ packages: [String]) -> Persona {
     var persona = self
     persona.extraTools += packages.flatMap(PackageManager.tools)

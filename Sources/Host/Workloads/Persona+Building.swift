@@ -1,9 +1,9 @@
 import SimBase
 
-// How images behave that were made out of others: while they are built, and afterwards.
+// How derived images behave, during and after their build.
 
 extension Persona {
-  /// Gains the tools that a command of its build has installed.
+  /// Adds the tools of the packages that a build command installs.
   public mutating func install(by command: String) {
     for line in command.split(whereSeparator: { ";&|\n".contains($0) }) {
       let words = line.split(separator: " ").map(String.init)
@@ -14,7 +14,7 @@ extension Persona {
     }
   }
 
-  /// The same while it is built: programs that would serve end at once, and so do package managers and compilers.
+  /// This persona as used in build steps: servers, package managers and compilers all exit immediately with success.
   public var forBuilding: Persona {
     var persona = self
     let nothing = Program(ending: .exit(0))

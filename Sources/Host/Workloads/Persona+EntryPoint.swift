@@ -1,19 +1,18 @@
 import SimBase
 
 extension Persona {
-  /// What an image's entry point does with a command that is only meant for the image's own program: it puts that program
-  /// before it. So `redis --appendonly yes` starts a server.
+  /// Describes an entrypoint script that prepends the image's main program when the command has only arguments for it.
+  /// For example, `docker run redis --appendonly yes` starts `redis-server`.
   ///
   /// Source: the entry points of Docker's official images.
   public struct EntryPoint: Equatable, Sendable {
-    /// The program that it puts there.
+    /// The program that the script prepends.
     public var program: String
-    /// The words beside options that it puts it before: subcommands such as `serve`, and endings of files such as `.conf`.
+    /// Non-option arguments that also trigger this: subcommands such as `serve`, and file suffixes such as `.conf`.
     public var words: [String]
-    /// Whether every word will do that is no command in the image: a URL for curl.
+    /// Whether any first argument that is not a command in the image triggers this, such as a URL for curl.
     public var takesAnyWord: Bool
 
-    /// An entry point for a program.
     public init(_ program: String, words: [String] = [], takesAnyWord: Bool = false) {
       self.program = program
       self.words = words
@@ -21,10 +20,10 @@ extension Persona {
     }
   }
 
-  /// The words that run in the end: without the scripts that only start others, and with what these put before them.
+  /// Returns the command line that finally runs, after removing wrapper scripts and applying the entrypoint's rule.
   func entered(_ words: [String]) -> [String] {
     var rest = words[...]
-    // A wrapper ends in `exec "$@"`; called without words, or with options alone, it runs what it is for.
+    // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.
     while rest.count > 1, let first = rest.first, wrappers.contains(first) {
       let next = rest[rest.startIndex + 1]
       if entryPoint == nil, next.hasPrefix("-"), next != "--" { break }
@@ -44,7 +43,7 @@ extension Persona {
     return entry.takesAnyWord && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
   }
 
-  /// The entry points of built-in images, by their names.
+  /// The entry points of the built-in images, by image name.
   static let entryPoints: Table<String, EntryPoint> = [
     "redis": EntryPoint("redis-server", words: [".conf"]), "postgres": EntryPoint("postgres"),
     "mysql": EntryPoint("mysqld"), "mariadb": EntryPoint("mariadbd"), "mongo": EntryPoint("mongod"),

@@ -2,21 +2,21 @@ import Shell
 import SimBase
 
 extension Persona {
-  /// The files that a fresh container of this image has: a few, which people look at.
+  /// Returns the initial file system of this image's containers, which has only the commonly inspected files.
   public func freshFiles() -> FileTree {
     var tree = FileTree()
     let directories = [
       "/bin", "/dev", "/etc", "/home", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp", "/usr/bin", "/usr/local/bin",
       "/usr/sbin", "/usr/share", "/var/lib", "/var/log", "/var/tmp",
     ]
-    // Paths within a new tree are in nobody's way, so none of these can fail.
+    // These calls cannot fail in a new tree.
     for directory in directories { try? tree.makeDirectory(directory, parents: true, at: .zero) }
     for (path, text) in systemFiles + files.map({ ($0.path, $0.text) }) {
       let parent = path.split(separator: "/").dropLast().joined(separator: "/")
       try? tree.makeDirectory("/" + parent, parents: true, at: .zero)
       try? tree.write(path, Array(text.utf8), at: .zero)
     }
-    // One file stands for all tools of this kind; it also tells what an exported file system was.
+    // One file represents all busybox applets. It also identifies the persona of an exported file system.
     if toolbox == .busybox { try? tree.write("/bin/busybox", [], mode: 0o755, at: .zero) }
     if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
     if isFurnished { furnish(&tree) }
@@ -43,8 +43,8 @@ extension Persona {
     return toolbox == .none ? Array(files.prefix(2)) : files
   }
 
-  /// The image's `/etc/passwd` and `/etc/group`: what its base brings, the server's own account, and whom its config
-  /// names.
+  /// The image's `/etc/passwd` and `/etc/group`: the base image's accounts, the server's account and the configured
+  /// user.
   private var accounts: (users: String, groups: String) {
     var users = "root:x:0:0:root:/root:/bin/sh\n"
     var groups = "root:x:0:\n"

@@ -8,7 +8,7 @@ extension Persona {
     "postgres": (999, "/var/lib/postgresql"), "rabbitmq": (999, "/var/lib/rabbitmq"), "redis": (999, "/data"),
   ]
 
-  /// Gives fresh files their owners and modes, the groups of their base, and a server's configuration.
+  /// Adds realistic owners, modes, groups and server configuration files to an image's initial file system.
   func furnish(_ tree: inout FileTree) {
     for path in ["/dev/shm", "/mnt", "/opt", "/srv", "/var/cache", "/var/run"] {
       try? tree.makeDirectory(path, parents: true, at: .zero)

@@ -3,7 +3,7 @@ import SimServers
 import SimSockets
 
 extension Persona {
-  /// What a container answers, each on the port that its words, variables and files say, or else on the usual one.
+  /// Returns a container's services, each on the port that its arguments, environment or files set, or on its default.
   public func services(in place: NetPlace) -> [PersonaService] {
     services.map { service in
       guard let port = service.port else { return service }
@@ -17,7 +17,7 @@ extension Persona {
 }
 
 extension Persona {
-  /// The server of an image that is a reverse proxy.
+  /// The image's web server, if the image is a reverse proxy.
   private var proxySite: WebSite? {
     guard case .site(let site)? = services.first?.server, site.proxyKind != nil else { return nil }
     return site
@@ -31,7 +31,8 @@ extension Persona {
     return .traefik(major: major)
   }
 
-  /// What a proxy with this configuration answers: one server on all its ports, which also starts without being asked.
+  /// Returns the services of a proxy with this configuration: the same server on each port, and as a worker so that it
+  /// starts without a request.
   public func services(for config: ProxyConfig, isReloaded: Bool) -> [PersonaService] {
     guard var site = proxySite else { return [] }
     (site.proxy, site.isReloaded, site.log) = (config, isReloaded, config.logsRequests ? site.log : nil)

@@ -1,12 +1,12 @@
 import SimBase
 
 extension Persona {
-  /// How long its main program takes from its start until it listens.
+  /// The time from the main program's start until it listens.
   public var startup: Duration {
     get { binaries.first?.program.value.prologue.compactMap(\.pause).reduce(.zero, +) ?? .zero }
     set {
       guard var program = binaries.first?.program.value, program.ending == .serve else { return }
-      // A program counts as listening from its last step on.
+      // A program counts as listening once its last prologue step has begun.
       program.prologue = [.pause(newValue)] + program.prologue.filter { $0.pause == nil } + [.pause(.zero)]
       binaries[0].program = Shared(program)
       if runsAnything { stranger = binaries[0].program }

@@ -1,9 +1,9 @@
 import SimBase
 
 extension Persona {
-  /// The same as an image with this tag has it: its version, and the tools of its variant.
+  /// Returns this persona adjusted for an image tag, with the tag's version and the tools of its variant.
   ///
-  /// **Differs from Docker:** a variant has the tools of the others as well.
+  /// **Differs from Docker:** a variant also has the tools of the default variant.
   func tagged(_ tag: String?) -> Persona {
     guard let tag else { return self }
     var persona = self
@@ -21,6 +21,6 @@ extension Persona {
     return persona
   }
 
-  /// Images that are made on `buildpack-deps`, which has what compilers want.
+  /// The images based on `buildpack-deps`, which includes build tools.
   private static let fullImages = ["node", "python"]
 }

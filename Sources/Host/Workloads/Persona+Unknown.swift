@@ -1,22 +1,23 @@
 import Shell
 import SimBase
 
-// Programs of which an image has more than the lab knows.
+// Fallback behaviour for programs that an image has but the lab does not model.
 
 extension Persona {
-  /// Whether a shell's host can do something with a command: the image has a tool of this name, or surely has it, and its words
-  /// start a server that is known.
+  /// Returns whether the engine can run a command for the shell: the image has the tool, or the image is unknown and
+  /// the command starts a recognized server.
   public func canStart(_ words: [String]) -> Bool {
     has(tool: words.first.map(MadeImage.baseName) ?? "") || startsServer(words)
   }
 
-  /// Whether a command that an unknown image surely has starts a server that is known: `caddy file-server`.
+  /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
   func startsServer(_ words: [String]) -> Bool { runsAnything && CommandServer.known(words, in: "/") != nil }
 
-  /// Whether it is an interpreter that the image has.
+  /// Returns whether `name` is an interpreter that the image has.
   public func isInterpreter(_ name: String) -> Bool { Persona.interpreters.contains(name) && has(tool: name) }
 
-  /// The file that a command gives to one of the image's interpreters to run: `app.py`; nil where it gives none.
+  /// Returns the script, such as `app.py`, that a command passes to one of the image's interpreters; nil if there is
+  /// none.
   public func script(in words: [String]) -> String? {
     let words = entered(words)
     guard words.count > 1, !words[1].hasPrefix("-"), program(for: words) == nil else { return nil }
@@ -24,14 +25,14 @@ extension Persona {
     return isInterpreter(name) ? (name == "npm" ? "package.json" : words[1]) : nil
   }
 
-  /// What a container's own script does, whose language is not understood here: it is taken to serve.
+  /// Returns the simulation of a container's main script: a generic server, or an error if the file does not exist.
   public func program(ofScript path: String, isThere: Bool) -> Shared<Program> {
     if isThere { return stranger }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
     return Shared(Program(prologue: [.complain(text)], ending: .exit(2), onStop: .none))
   }
 
-  /// What a script does that a shell gives to an interpreter: the last thing that a container does is taken to serve.
+  /// Returns the simulation of a script that a shell passes to an interpreter. The main command serves; others exit.
   func program(ofScriptIn command: ExternalCommand, _ files: FileTree, isMain: Bool) -> Shared<Program>? {
     guard let script = script(in: command.arguments) else { return nil }
     let path = FileTree.absolute(script, from: command.directory)
@@ -39,12 +40,12 @@ extension Persona {
     return program(ofScript: path, isThere: files.exists(path))
   }
 
-  /// Whether a program is one of the image's own that go on until they are stopped.
+  /// Returns whether `program` is one of the image's programs that run until they are stopped.
   public func serves(by program: Shared<Program>) -> Bool {
     program.value.ending == .serve && (program == stranger || binaries.contains { $0.program == program })
   }
 
-  /// The same image, in which all such programs do something else.
+  /// Returns this persona with each of its server programs replaced by `other`.
   public func insteadOfServing(_ other: Shared<Program>) -> Persona {
     var persona = self
     persona.stranger = other
@@ -52,7 +53,7 @@ extension Persona {
     return persona
   }
 
-  /// What a program does that has come into an image as a file, and is called by its path.
+  /// Returns the simulation of a binary file that was added to the image and is invoked by its path.
   func program(inFile command: ExternalCommand, _ files: FileTree) -> Shared<Program>? {
     guard let word = command.arguments.first, word.includes("/"),
       case .file(let bytes)? = files.entry(FileTree.absolute(word, from: command.directory))?.content,
@@ -61,8 +62,8 @@ extension Persona {
     return command.isLast ? stranger : Shared(Program(ending: .exit(0), onStop: .none))
   }
 
-  /// What a program does that an image surely has, and of which nothing is known; nil where an image is known as a whole.
-  /// A container's own is taken to serve, every other to do its work and end.
+  /// Returns the simulation of an arbitrary command in an unknown image; nil if the image is fully modelled. A
+  /// container's main command is assumed to serve, and any other command to succeed and exit.
   func unknownProgram(_ words: [String], isMain: Bool) -> Shared<Program>? {
     guard runsAnything, let main = binaries.first, let first = words.first else { return nil }
     let questions = ["--help", "--version", "-h", "help", "version"]

@@ -2,35 +2,33 @@ import SimBase
 import SimServers
 import SimSockets
 
-/// What an image is and how containers made from it behave: a value, so that users may write their own.
+/// Describes an image and the simulated behaviour of its containers. It is plain data, so users can define their own.
 public struct Persona: Equatable, Sendable {
-  /// A layer of an image's file system. Images that name a layer alike share it.
+  /// A layer of an image's file system. Images share layers that have the same name.
   public struct Layer: Hashable, Sendable {
-    /// What tells it from others; its digest is made of it.
+    /// The layer's unique name, from which its digest is derived.
     public var name: String
-    /// Its size unpacked, in bytes.
+    /// The unpacked size, in bytes.
     public var size: UInt64
 
-    /// A layer of so many bytes.
     public init(_ name: String, size: UInt64) {
       self.name = name
       self.size = size
     }
 
-    /// How many bytes come over the wire: packed, it is about two fifths.
+    /// The compressed size in bytes, estimated as two fifths of the unpacked size.
     public var downloadSize: UInt64 { size * 2 / 5 }
   }
 
-  /// A program that the image has, and the names by which a command line may call it.
+  /// An executable in the image, with the names by which it can be invoked.
   public struct Binary: Equatable, Sendable {
-    /// Its names without directories.
+    /// The executable's names, without directories.
     public var names: [String]
-    /// The only arguments for which this is so; nil for any.
+    /// The exact arguments that this entry matches; nil to match any arguments.
     public var arguments: [String]?
-    /// What it does; all its runs share this.
+    /// The simulated behaviour, shared by all runs.
     public var program: Shared<Program>
 
-    /// A binary.
     public init(_ names: String..., arguments: [String]? = nil, program: Program) {
       self.names = names
       self.arguments = arguments
@@ -38,21 +36,18 @@ public struct Persona: Equatable, Sendable {
     }
   }
 
-  /// A file that an image brings along.
+  /// A text file in an image.
   public struct File: Hashable, Sendable {
-    /// Where it is.
     public var path: String
-    /// What it says.
     public var text: String
 
-    /// A file.
     public init(_ path: String, _ text: String) {
       self.path = path
       self.text = text
     }
   }
 
-  /// Which everyday tools an image has.
+  /// The set of standard command-line tools that an image has.
   public enum Toolbox: UInt8, Hashable, Sendable {
     /// None at all: a single binary in an empty file system.
     case none
@@ -62,98 +57,95 @@ public struct Persona: Equatable, Sendable {
     case debian
   }
 
-  /// The repository that it stands for, as users write it: `nginx`, `hashicorp/http-echo`.
+  /// The repository that the persona simulates, as users write it, such as `nginx` or `hashicorp/http-echo`.
   public var name: String
-  /// The tags that it is for; empty for all.
+  /// The tags that the persona applies to; empty for all tags.
   public var tags: [String] = []
-  /// Its layers, lowest first.
+  /// The image's layers, base layer first.
   public var layers: [Layer]
-  /// How long before the world's zero it was built.
+  /// How long before simulated time zero the image was built.
   public var age: Duration = .hours(24 * 21)
-  /// Whether it was imported from an archive, so that nobody knows by which commands it was made.
+  /// Whether the image was imported from an archive, and so has no build history.
   public var isImported = false
-  /// What the image says about its containers.
+  /// The image's defaults for containers.
   public var config = ImageConfig()
-  /// Scripts that run the words after them: `/docker-entrypoint.sh`.
+  /// Entrypoint scripts that execute their arguments, such as `/docker-entrypoint.sh`.
   public var wrappers: [String] = []
-  /// What they put before a command that is meant for the image's own program; nil if nothing.
+  /// The rule by which the wrappers prepend the image's main program; nil if they never do.
   public var entryPoint: EntryPoint?
-  /// The version that its tag names; nil if none.
+  /// The version in the image's tag, if any.
   public var release: String?
-  /// Whether its tag says that it is made on Alpine, whatever its layers are.
+  /// Whether the tag marks the image as Alpine-based, regardless of its layers.
   var isAlpine = false
-  /// Whether its files have owners, and what else people look for (`furnish`).
+  /// Whether the file system has realistic owners, modes and configuration files (see `addFileDetails`).
   var isFurnished = true
-  /// The programs that it has; the first is what its default command runs.
+  /// The image's executables. The default command runs the first.
   public var binaries: [Binary] = []
-  /// Its everyday tools.
   public var toolbox = Toolbox.debian
-  /// Tools beyond the toolbox: `curl`.
+  /// Tools in addition to the toolbox, such as `curl`.
   public var extraTools: [String] = []
-  /// Whether any command at all runs, as the first program does: for images of which we know nothing.
+  /// Whether every command is accepted and behaves like the first binary. Set for unknown images.
   public var runsAnything = false
-  /// Whether it runs a step of a build.
+  /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
-  /// Whether a program of which nothing is known answers plainly on every port that its container declares.
+  /// Whether a generic HTTP server responds on every port that the container declares.
   public var answersPlainly = false
-  /// Files beyond the usual ones.
+  /// Files in addition to the standard ones.
   public var files: [File] = []
-  /// What it answers on its ports, and what works by itself.
+  /// The image's servers and background workers.
   public var services: [PersonaService] = []
-  /// What programs do that have come into an image as files, and of which nothing is known.
+  /// The behaviour of an unrecognized executable that was added to the image as a file.
   public var stranger = Shared(Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
-  /// A persona of this name.
   public init(_ name: String, layers: [Layer]) {
     self.name = name
     self.layers = layers
   }
 
-  /// Whether the owners and modes of its files are like the real image's.
+  /// Whether the file owners and modes match the real image's.
   public var knowsOwners: Bool { isFurnished && !runsAnything }
-  /// Whether it is made on Alpine.
+  /// Whether the image is based on Alpine.
   var isOnAlpine: Bool { isAlpine || layers.first == .alpine }
 
-  /// Its size unpacked, in bytes.
+  /// The image's unpacked size, in bytes.
   public var size: UInt64 { layers.reduce(0) { $0 + $1.size } }
 }
 
-/// One of the programs by which a container talks over the network: it answers on a port, or works without one.
+/// A network program of a container: a server on a port, or a background worker without one.
 public struct PersonaService: Hashable, Sendable {
-  /// Its usual port; nil for a worker.
+  /// The default port; nil for a worker.
   public var port: ContainerPort?
-  /// What it is.
   public var server: ServerDescription
 
-  /// A service on a port, or a worker.
+  /// Creates a server on a port, or a worker if `port` is nil.
   public init(_ port: UInt16?, _ server: ServerDescription) {
     self.port = port.map { ContainerPort($0) }
     self.server = server
   }
 }
 
-/// What the first word of a command line turned out to be.
+/// The result of resolving a command line in an image.
 public enum Launch: Equatable, Sendable {
   /// One of the persona's programs.
   case program(Shared<Program>)
-  /// A command for the shell's applets, or the shell itself.
+  /// A command line that the simulated shell runs, as an applet or as the shell itself.
   case command([String])
 }
 
-/// Why a command cannot run in an image, in runc's words.
+/// The reason why a command cannot start in an image, with runc's error message.
 public enum LaunchRefusal: Error, Hashable, Sendable {
-  /// A bare name that is nowhere on the PATH.
+  /// A bare command name was not found in `PATH`.
   case notOnPath(String)
-  /// A path where nothing is.
+  /// The command's path does not exist.
   case noSuchFile(String)
-  /// Something that may not be executed.
+  /// The file is not executable.
   case notExecutable(String)
-  /// A directory.
+  /// The command's path is a directory.
   case directory(String)
-  /// It would begin in a directory that is not there.
+  /// The working directory does not exist.
   case noWorkingDirectory(String)
 
-  /// The sentence about it.
+  /// runc's exact error message.
   public var sentence: String {
     switch self {
     case .notOnPath(let name): "exec: \"\(name)\": executable file not found in $PATH"
@@ -165,7 +157,7 @@ public enum LaunchRefusal: Error, Hashable, Sendable {
     }
   }
 
-  /// The exit code that goes with it.
+  /// The exit code that Docker reports for this error.
   public var exitCode: Int32 {
     switch self {
     case .notExecutable, .directory: 126
@@ -175,8 +167,8 @@ public enum LaunchRefusal: Error, Hashable, Sendable {
 }
 
 extension Persona {
-  /// What a command line does in this image. `isMain` says whether it is a container's first process: of a program that is not
-  /// known, that one is taken to serve, and every other to do its work and end.
+  /// Resolves a command line in this image. An unknown program is assumed to serve if `isMain` says that it is the
+  /// container's main process, and otherwise to succeed and exit.
   public func launch(_ words: [String], isMain: Bool = true) throws(LaunchRefusal) -> Launch {
     let words = entered(words)
     guard let first = words.first else { throw .notOnPath("") }
@@ -194,7 +186,7 @@ extension Persona {
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
 
-  /// The persona's own program that these words call; nil if they call none.
+  /// Returns the persona's program that a command line invokes, if any.
   func program(for words: [String]) -> Shared<Program>? {
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(words.dropFirst())

@@ -1,6 +1,6 @@
 import SimBase
 
-// Images that people run commands in. Sizes: Docker Hub, 2025.
+// Base images, in which users run their own commands. Sizes: Docker Hub, 2025.
 
 extension PersonaLibrary {
   static let bases: [Persona] = [

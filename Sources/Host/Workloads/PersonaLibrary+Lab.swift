@@ -20,7 +20,7 @@ extension PersonaLibrary {
       Program(prologue: [.pause(.seconds(1)), .print("done")], ending: .exit(0), onStop: .none)),
   ]
 
-  /// What the script does is known, so no shell need read it: a storm starts thousands of these.
+  /// Creates an image whose script is simulated directly, without a shell, because a storm starts thousands of them.
   private static func labScript(_ name: String, tag: String, script: String, _ program: Program) -> Persona {
     var persona = labImage(name, tag: tag, command: ["sh", "-c", script])
     persona.binaries = [Persona.Binary("sh", arguments: ["-c", script], program: program)]

@@ -1,11 +1,11 @@
 import SimBase
 
-// Docker's own image: on a laptop's Docker its containers are machines with a Docker of their own.
+// The `docker` image. On the laptop's engine, its containers are lab nodes with their own engines.
 
 extension PersonaLibrary {
   static let machines: [Persona] = [docker(tags: []), docker(tags: ["cli"])]
 
-  /// The programs of a node that are neither a shell's builtins nor its applets.
+  /// The programs on a node that are neither shell builtins nor applets.
   public static let nodePrograms: [String] = Persona.Toolbox.hosted.filter(docker(tags: []).has(tool:))
 
   /// Source: docker-library/docker `28/dind/Dockerfile`, `28/cli/Dockerfile`, `dockerd-entrypoint.sh`.
@@ -26,7 +26,7 @@ extension PersonaLibrary {
       return persona
     }
     persona.layers.append(Persona.Layer("docker engine 28.5.2", size: 210_000_000))
-    // The real image lacks these; a node's prompt has them.
+    // The real image lacks these tools, but a node's shell provides them.
     persona.extraTools +=
       ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss", "sudo"] + NodeTools.names
     persona.config.entrypoint = ["dockerd-entrypoint.sh"]
@@ -50,7 +50,7 @@ extension PersonaLibrary {
     ],
     onStop: .exits(0, after: .milliseconds(250)))
 
-  /// What the same image does where it may not do what an engine does: it says so, and ends.
+  /// The behaviour of `docker:dind` in an unprivileged container: it prints permission errors and exits.
   ///
   /// Source: moby/moby `hack/dind`.
   public static let engineWithoutRights = Shared(
@@ -63,8 +63,7 @@ extension PersonaLibrary {
 }
 
 extension Persona {
-  /// What an engine in a container of this image is started with, if that is what the command line does; nil where it does
-  /// something else.
+  /// Returns the `dockerd` flags if the command line starts a Docker daemon in this image; otherwise nil.
   public func engineFlags(of commandLine: [String]) -> [String]? {
     guard name == "docker", !binaries.isEmpty else { return nil }
     var words = commandLine[...]

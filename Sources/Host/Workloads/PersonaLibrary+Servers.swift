@@ -1,7 +1,7 @@
 import SimBase
 import SimServers
 
-// Servers that run until they are told to stop. Sizes and settings: Docker Hub, 2025.
+// Server images, which run until they are stopped. Sizes and settings: Docker Hub, 2025.
 
 extension PersonaLibrary {
   static let servers: [Persona] = [
@@ -102,7 +102,7 @@ extension PersonaLibrary {
     return persona
   }
 
-  /// What else starts the program that an image's command names.
+  /// Alternative command names for an image's main program.
   private static let otherNames: Table<String, [String]> = [
     "config.yml": ["registry"], "httpd-foreground": ["httpd"], "mariadbd": ["mysqld"],
   ]
@@ -118,7 +118,7 @@ extension PersonaLibrary {
     persona.config.command = command
     persona.config.exposedPorts = ([port] + more).sorted().map { ContainerPort($0) }
     persona.config.volumes = volumes
-    // The last word of a wrapper, or the entry point itself, is what runs.
+    // Unless `binary` is given, the main program is the last element of the entrypoint, or else the command.
     let main = binary ?? String((entry?.last ?? command?.first ?? name).split(separator: "/").last ?? "")
     persona.wrappers = Array((entry ?? []).prefix { !$0.hasSuffix("/" + main) && $0 != main })
     persona.binaries = [Persona.Binary(main, program: Program(prologue: ready, onStop: stop))]

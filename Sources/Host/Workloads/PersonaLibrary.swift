@@ -2,49 +2,49 @@ import EngineTypes
 import SimBase
 import SimServers
 
-/// The images that can be pulled, and what they do.
+/// The catalog of images that can be pulled, with their personas.
 ///
-/// A user's personas come first, then the built-in ones. A repository of another registry or namespace whose last part
-/// is that of a known one is taken for it, since tutorials copy images to registries of their own. In the namespace
-/// `lab/` only what is built in exists, official images have the tags that Docker Hub may have, and a registry under `.invalid` is never reached; any other well-formed name is answered by a generic server, unless the library
-/// is strict.
+/// User-defined personas take precedence over built-in ones. A repository in another registry or namespace matches a
+/// known persona by its last path component, because tutorials copy images to their own registries. Only built-in
+/// images exist under `lab/`, official images have only plausible tags, and a registry under `.invalid` is unreachable.
+/// Any other well-formed name resolves to a generic server, unless the library is strict.
 public struct PersonaLibrary: Sendable {
-  /// Why a registry has no such image.
+  /// The reason why an image reference cannot be resolved.
   public enum Refusal: Error, Hashable, Sendable {
     /// The repository does not exist, or needs a login.
     case denied(repository: String)
     /// The repository has no such tag.
     case unknownTag(ImageReference)
-    /// There is no machine of the registry's name.
+    /// The registry's host name does not resolve.
     case noSuchHost(String)
   }
 
-  /// Personas of the user's own.
+  /// The user-defined personas.
   public var own: [Persona]
-  /// Whether names that nobody defined are refused, as Docker Hub would.
+  /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
-  /// Whether images have all their files, or the fewer that they had in labs made before format 4.
+  /// Whether images have detailed file systems, rather than the minimal ones of labs before format 4.
   public var isFurnished = true
 
-  /// How long the servers of these personas take to start, instead of their own times.
+  /// Overrides of the server startup time, by persona name.
   public var startups: Table<String, Duration> = [:]
 
-  /// The built-in personas, and perhaps others.
+  /// Creates a library of the built-in personas plus the user-defined ones in `own`.
   public init(own: [Persona] = [], isStrict: Bool = false) {
     self.own = own
     self.isStrict = isStrict
   }
 
-  /// The names of the built-in ones, in order.
+  /// The sorted names of the built-in personas.
   public static var builtInNames: [String] { Table(builtIn.map { ($0.name, true) }).keys }
 
-  /// What a registry has under this reference.
+  /// Returns the persona of the image that a registry has under this reference.
   public func persona(for reference: ImageReference) throws(Refusal) -> Persona {
     try general(reference).tagged(reference.tag)
   }
 
   private func general(_ reference: ImageReference) throws(Refusal) -> Persona {
-    // RFC 6761 §6.4: a name that ends so never leads anywhere. Nor does a bare word that only capitals made a host.
+    // `.invalid` never resolves (RFC 6761 §6.4). Neither does a name parsed as a host only because it has capitals.
     let host = reference.domain.prefix { $0 != ":" }
     if host.hasSuffix(".invalid") || host.contains(where: \.isUppercase) { throw .noSuchHost(reference.domain) }
     let name = reference.familiarName
@@ -68,22 +68,23 @@ public struct PersonaLibrary: Sendable {
     return PersonaLibrary.generic(name)
   }
 
-  /// Whether a repository of this very name is known, and not only taken to exist.
+  /// Returns whether a persona is defined for exactly this repository, without any fallback.
   public func has(_ reference: ImageReference) -> Bool { !personas(named: reference.familiarName).isEmpty }
 
-  /// What an image begins with that begins with nothing.
+  /// The persona of the empty `scratch` image.
   public static let scratch = {
     var persona = Persona("scratch", layers: [])
     persona.toolbox = .none
     return persona
   }()
 
-  /// The persona that goes by the last part of a name, whoever has built the image; nil where nobody knows it.
+  /// Returns the persona that matches a reference's repository or its last path component, if any.
   public func likeness(of reference: ImageReference) -> Persona? {
     personas(named: reference.familiarName).first ?? likeness(named: reference.lastComponent)
   }
 
-  /// The same for a bare name, which may be a tutorial's own: `friendlyhello`, `vote`, or compose's `voting-app-vote`.
+  /// Returns the persona that matches a bare name, including tutorial names such as `friendlyhello` or
+  /// `voting-app-vote`.
   func likeness(named name: String) -> Persona? {
     let alike = (own + PersonaLibrary.builtIn).filter { $0.name.split(separator: "/").last.map(String.init) == name }
     if let known = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return known }
@@ -95,7 +96,7 @@ public struct PersonaLibrary: Sendable {
     return words == ["stackdemo", "web"] ? likeness(named: "stackdemo") : nil
   }
 
-  /// The persona of this name and tag list, as an image remembers it; the generic one if it is gone.
+  /// Returns the persona with the name and tag stored in an image, or the generic persona if it no longer exists.
   public func persona(named name: String, tag: String?) -> Persona {
     if name == PersonaLibrary.scratch.name { return PersonaLibrary.scratch }
     let known = personas(named: name)
@@ -112,7 +113,7 @@ public struct PersonaLibrary: Sendable {
     return mine.isEmpty ? PersonaLibrary.builtIn.filter { $0.name == name } : mine
   }
 
-  /// An image of which nothing is known: it says that it started, and serves until it is told to stop.
+  /// Returns the persona of an unknown image, which prints "started" and serves until it is stopped.
   public static func generic(_ name: String) -> Persona {
     // Sizes differ from name to name, but not from run to run.
     let weight = FNV.hash(name) % 90
@@ -138,7 +139,7 @@ public struct PersonaLibrary: Sendable {
 }
 
 extension Persona {
-  /// Where most images look for programs.
+  /// The default `PATH` entry in the environment of most images.
   public static let usualPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }
 

@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// One of a process's two ways out.
+/// A process's output stream: stdout or stderr.
 public enum OutputStream: UInt8, Sendable, Hashable {
   /// Standard output.
   case output = 1
@@ -9,81 +9,80 @@ public enum OutputStream: UInt8, Sendable, Hashable {
   case error = 2
 }
 
-/// What a process is told.
+/// An input delivered to a simulated process.
 public enum ProcessInput: Sendable {
-  /// Its start, or its `nextDeadline`, has come.
+  /// The process is starting, or its `nextDeadline` has passed.
   case wake
-  /// A signal.
   case signal(Signal)
-  /// Bytes on its standard input.
+  /// Bytes arrived on stdin.
   case bytes([UInt8])
-  /// Its standard input has ended.
+  /// Stdin reached end of file.
   case endOfInput
-  /// A command that runs for it has written something.
+  /// An external command that the process started wrote output.
   case wrote(ExternalID, OutputStream, [UInt8])
-  /// A command that runs for it would read from its standard input.
+  /// An external command wants to read its stdin.
   case wantsInput(ExternalID)
-  /// A command that ran for it has ended.
+  /// An external command exited.
   case ended(ExternalID, Int32)
-  /// There is no command of that name.
+  /// An external command does not exist.
   case notFound(ExternalID)
-  /// Its container's memory is full, and it holds the most of it: the largest of its processes is killed.
+  /// The container is out of memory and this process uses the most, so its largest subprocess is killed.
   case outOfMemory
 }
 
-/// What a process wants done.
+/// An action that a simulated process asks the engine to perform.
 public enum ProcessOrder: Sendable, Equatable {
-  /// Bytes to write.
+  /// Writes bytes to stdout or stderr.
   case write(OutputStream, [UInt8])
-  /// A part of it, or all of it, is killed for want of memory.
+  /// Reports that the process or one of its subprocesses was OOM-killed.
   case ranOutOfMemory
-  /// The configuration of the container's reverse proxy is to be checked, and perhaps reloaded. A wrong one ends the process.
+  /// Checks and optionally reloads the container's reverse proxy configuration. An invalid one ends the process.
   case checkProxy(reloads: Bool)
-  /// It has ended with this code.
+  /// Exits with this code.
   case exit(Int32)
-  /// A command to run that needs more than the process and its files: `ping`, `ps`.
+  /// Runs an external command that needs more than the process and its files, such as `ping` or `ps`.
   case run(ExternalID, ExternalCommand)
-  /// Bytes for a command that asked for input.
+  /// Sends stdin data to an external command that requested it.
   case feed(ExternalID, [UInt8])
-  /// A command that asked for input has had all of it.
+  /// Closes an external command's stdin.
   case endFeed(ExternalID)
-  /// A signal for a command.
+  /// Sends a signal to an external command.
   case signal(ExternalID, Signal)
 }
 
-/// What a process finds around it when it starts.
+/// The environment, identity and limits with which a process starts.
 public struct ProcessSetting: Sendable {
-  /// Its environment: `NAME=value`, later ones first; a name alone takes the variable away.
+  /// Environment variables as `NAME=value`. Later entries take precedence, and a bare name unsets the variable.
   public var environment: [String] = []
-  /// Where it starts.
+  /// The initial working directory.
   public var directory = "/"
-  /// Its number, as it sees it itself.
+  /// The PID inside the container.
   public var processID = 1
-  /// Whether it is its container's first one: the kernel shields that from signals that it does not handle.
+  /// Whether the process is PID 1, which the kernel protects from signals that it does not handle.
   public var isInit = true
-  /// Whether it is what its container is for, whoever is first in there.
+  /// Whether this is the container's main command, even if an init process is PID 1.
   public var isMain = true
-  /// Whether a person types at it.
+  /// Whether the process is interactive, with stdin open on a terminal.
   public var isTerminal = false
-  /// Whether its standard descriptors are a terminal's.
+  /// Whether the standard file descriptors are attached to a terminal.
   public var hasTerminal = false
-  /// The signal that asks it to stop beside SIGTERM, SIGINT and SIGQUIT.
+  /// The container's stop signal, which requests a shutdown in addition to SIGTERM, SIGINT and SIGQUIT.
   public var stopSignal = Signal.terminate
-  /// Whether a server that a script has become gets its signals. In histories of format 1 it did not.
+  /// Whether a server that a script started with `exec` receives the script's signals. False in lab format 1.
   public var signalsSuccessor = true
-  /// Whether its container is a node of the lab.
+  /// Whether the process runs in a node container.
   public var isMachine: Bool = false
-  /// How far its machine's clock is ahead.
+  /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
-  /// Whose it is.
+  /// The user that the process runs as.
   public var user = UserIdentity()
-  /// How much memory it may fill; nil for as much as there is.
+  /// The memory limit in bytes; nil for no limit.
   public var memory: Int64?
-  /// How many processes it may have; nil for as many as there can be.
+  /// The maximum number of subprocesses; nil for no limit.
   public var processes: Int64?
-  /// Its limits, where they are not the usual ones.
+  /// The ulimits that differ from the defaults.
   public var limits = Table<String, ProcessLimit>()
-  /// The image that it is in.
+  /// The persona of the container's image.
   public var persona: Shared<Persona>
 
   fileprivate var variables: Table<String, String> {
@@ -95,17 +94,17 @@ public struct ProcessSetting: Sendable {
     return table
   }
 
-  /// A first process in an image.
+  /// Creates the default options for a container's main process.
   public init(in persona: Shared<Persona>) { self.persona = persona }
 }
 
-/// A simulated process: a persona's program, or commands in the shell and the programs that these start.
+/// A simulated process: a persona's program, or a shell together with the programs that it starts.
 ///
-/// It is stepped like any machine: whoever holds it starts it, wakes it at `nextDeadline`, hands it input and signals,
-/// and obeys its orders. After `.exit` it does nothing more. While it is frozen nothing is due; `freeze(for:)` then
-/// tells how long that was, and its own clock runs on from where it stood.
+/// The process is a state machine. Its owner starts it, wakes it at `nextDeadline`, delivers input and signals, and
+/// performs its actions. It does nothing after `.exit`. The owner does not wake a frozen process; on resuming, it calls
+/// `freeze(for:)` with the elapsed time, so that the process's clock continues where it stopped.
 public struct Process: Sendable {
-  /// A shell, which is large: kept apart, so that the many processes without one stay small.
+  /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
   private struct Commands: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
@@ -114,17 +113,17 @@ public struct Process: Sendable {
   }
 
   private var program: ProgramRun?
-  /// One or none.
+  /// The shell's state, as an array of at most one element.
   private var commands: [Commands] = []
   private let isInit: Bool
   private let isMain: Bool
   private let stopSignal: Signal
   private let signalsSuccessor: Bool
-  /// The number of its user.
+  /// The user ID.
   public let user: UInt32
   private var frozenFor = Duration.zero
 
-  /// A process that is about to begin; the first `step` is its first moment.
+  /// Creates a process that starts running at its first `step`.
   public init(_ launch: Launch, _ setting: ProcessSetting, at now: Instant) {
     (isInit, isMain) = (setting.isInit, setting.isMain)
     (stopSignal, signalsSuccessor) = (setting.stopSignal, setting.signalsSuccessor)
@@ -155,10 +154,10 @@ public struct Process: Sendable {
     }
   }
 
-  /// When a shell has yet to begin; its own deadlines come after.
+  /// When the shell starts; nil once it has started.
   private var startAt: Instant?
 
-  /// When it goes on by itself; nil while it only waits.
+  /// When the process must next be woken; nil if it is only waiting for input.
   public var nextDeadline: Instant? {
     var due = earliest(program?.nextDeadline, startAt)
     if let commands = commands.first {
@@ -168,34 +167,34 @@ public struct Process: Sendable {
     return due.map { $0 + frozenFor }
   }
 
-  /// Whether it is a shell that waits for a command to be typed.
+  /// Whether the process is a shell waiting at its prompt.
   public var isAtPrompt: Bool { commands.first?.shell.isAtPrompt ?? false }
 
-  /// Whether it reads or writes files.
+  /// Whether the process accesses the file system.
   public var usesFiles: Bool { !commands.isEmpty }
 
-  /// Its processes with their command lines, itself first; empty for a program, whose command line its owner knows.
+  /// The shell and its subprocesses, with their command lines; empty for a persona's program.
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
-  /// How many bytes of memory it filled when it last grew by much. A persona's program fills none.
+  /// The memory usage in bytes, as measured at its last large increase. A persona's program uses none.
   public var heldMemory: Int { commands.first?.shell.heldMemory ?? 0 }
-  /// The same, counted now.
+  /// The current memory usage in bytes, measured on each access.
   public var countedMemory: Int { commands.first?.shell.countedMemory ?? 0 }
 
-  /// Whether the persona's main program, in it or started by it, has come up and answers on its ports.
+  /// Whether the persona's main program, run directly or by the shell, has started and is listening.
   public var isServing: Bool {
     program?.isServing ?? commands.contains { $0.programs.contains { $0.value.isServing } }
   }
 
-  /// Whether it is a server that does not listen yet.
+  /// Whether the process is a server that is not listening yet.
   public var isStarting: Bool {
     program?.isStarting ?? commands.contains { $0.programs.contains { $0.value.isStarting } }
   }
 
-  /// It was frozen for so long.
+  /// Accounts for time during which the process was frozen, by delaying all its deadlines.
   public mutating func freeze(for span: Duration) { frozenFor += span }
 
-  /// Takes an input, does what follows from it, and says what it wants done.
+  /// Handles an input and posts the resulting actions to `out`.
   public mutating func step(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, dice: inout Dice,
     into out: inout Outbox<ProcessOrder>
@@ -237,7 +236,7 @@ public struct Process: Sendable {
     startAt = nil
     var orders = Outbox<ShellOrder>()
     while !commands.isEmpty {
-      // Programs speak only when the shell has nothing left to do, and then the lowest number first.
+      // Programs advance only when the shell has no input left, lowest ID first.
       if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
       commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, dice: &dice, into: &orders)
@@ -254,7 +253,7 @@ public struct Process: Sendable {
           inputs += self.signal(signal, to: id, isInit: false, at: now) ?? []
           if commands.first?.programs[id] == nil { out.post(.signal(id, signal)) }
         case .exit(let status):
-          // What the shell left behind dies with it: it is alone in its container, or nobody waits for it.
+          // Background programs exit with the shell: either the container stops, or nothing waits for them.
           commands = []
           out.post(.exit(Int32(truncatingIfNeeded: status)))
           return
@@ -295,8 +294,8 @@ public struct Process: Sendable {
       var out = Outbox<ProcessOrder>()
       commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.orders { outer.post(.checkProxy(reloads: reloads)) }
-      let told = inputs(from: out, of: id)
-      if !told.isEmpty { return told }
+      let shellInputs = inputs(from: out, of: id)
+      if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }

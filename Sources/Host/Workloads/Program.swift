@@ -1,47 +1,47 @@
 import SimBase
 
-/// One thing that a simulated program does.
+/// One step of a simulated program.
 public enum Step: Hashable, Sendable {
-  /// Prints a line. `{n}` stands for the number of the round, from 1; `{hostname}` for the container's host name.
+  /// Prints a line. `{n}` is replaced by the round number, from 1, and `{hostname}` by the container's host name.
   case print(String)
   /// Prints a line on standard error.
   case complain(String)
-  /// Does nothing for a while.
+  /// Sleeps for a duration.
   case pause(Duration)
-  /// Has the configuration of its container's reverse proxy checked, and perhaps reloaded.
+  /// Checks and optionally reloads the configuration of the container's reverse proxy.
   case checkProxy(reloads: Bool)
 }
 
-/// What a simulated program does from its start to its end: first its prologue, then its rounds for ever if it has any,
-/// else its ending.
+/// The script of a simulated program. It runs the `prologue`, and then either repeats the `rounds` forever or, if there
+/// are none, applies the `ending`.
 public struct Program: Hashable, Sendable {
-  /// What happens when the steps are done.
+  /// What a program does after its last step.
   public enum Ending: Hashable, Sendable {
-    /// It serves until it is told to stop.
+    /// The program serves until it is stopped.
     case serve
-    /// It ends with this code.
+    /// The program exits with this code.
     case exit(Int32)
   }
 
-  /// What a program does when it is asked to stop.
+  /// How a program responds to a stop signal.
   public enum StopReaction: Hashable, Sendable {
-    /// It tidies up for a while, then ends with the code.
+    /// The program exits with this code after a shutdown delay.
     case exits(Int32, after: Duration)
-    /// It has no handler. As a container's first process it then lives on, for the kernel shields that one; elsewhere
-    /// it ends.
+    /// The program has no signal handler. As PID 1 it keeps running, because the kernel ignores the signal; otherwise
+    /// it is terminated.
     case none
   }
 
-  /// The steps at its start.
+  /// The steps that run once at startup.
   public var prologue: [Step]
-  /// The steps that it repeats; none if it does not.
+  /// The steps that repeat forever; empty for none.
   public var rounds: [Step]
-  /// How it ends, where it has no rounds.
+  /// What happens after the prologue if there are no rounds.
   public var ending: Ending
-  /// How it takes a signal that asks it to stop.
+  /// The response to a stop signal.
   public var onStop: StopReaction
 
-  /// A program; one without steps serves at once.
+  /// Creates a program. One without steps starts serving immediately.
   public init(
     prologue: [Step] = [], rounds: [Step] = [], ending: Ending = .serve,
     onStop: StopReaction = .exits(0, after: .milliseconds(5))
@@ -54,11 +54,11 @@ public struct Program: Hashable, Sendable {
 }
 
 extension Program {
-  /// What a plain command does that needs no shell: `sleep 10`, `tail -f /dev/null`, `true`, `false`, also behind `sh -c`. Nil for all
-  /// others.
+  /// Creates the program for a trivial command that needs no shell, optionally wrapped in `sh -c`: `sleep 10`,
+  /// `tail -f /dev/null`, `true` or `false`. Returns nil for any other command.
   ///
-  /// Containers that sleep and probes that only say yes or no are the bulk of every storm; a shell for each would cost
-  /// a hundred times the memory.
+  /// Sleeping containers and trivial health probes make up most of a storm, and a shell for each would use a hundred
+  /// times the memory.
   public init?(plainCommand words: [String]) {
     var words = words
     words[0] = String(words[0].split(separator: "/").last ?? "")
@@ -88,34 +88,33 @@ extension Program {
   }
 }
 
-/// A program as it runs: where it is in its steps.
+/// The execution state of a running `Program`.
 ///
-/// Its states: in its steps, with or without a pause to wait out; serving, with nothing due; stopping, with its end
-/// due; over. Rounds without a pause would never let time pass, so each round then takes a millisecond.
+/// A run is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or finished.
+/// A round without a pause takes one millisecond, because simulated time could not advance otherwise.
 public struct ProgramRun: Sendable {
   private let program: Shared<Program>
-  /// The place among prologue and rounds, counted through.
+  /// The index of the next step in the prologue followed by the rounds.
   private var place: UInt32 = 0
   private var round: UInt32 = 1
   private var stopCode: Int32 = 0
   private var isStopping = false
   private var isOver = false
-  /// When it goes on by itself; nil while it serves or is over.
+  /// When the program must next be advanced; nil while it is serving or after it has exited.
   public private(set) var nextDeadline: Instant?
 
-  /// Whether its start is behind it and it answers on its ports.
+  /// Whether the program has finished starting and is listening.
   var isServing: Bool { !isOver && !isStopping && Int(place) >= program.value.prologue.count }
 
-  /// Whether it has yet to finish its start.
+  /// Whether the program is a server that is still starting.
   var isStarting: Bool { !isOver && Int(place) < program.value.prologue.count && program.value.ending == .serve }
 
-  /// A run that begins now.
   public init(_ program: Shared<Program>, at now: Instant) {
     self.program = program
     nextDeadline = now
   }
 
-  /// Does what is due: steps up to the next pause, or the end.
+  /// Runs the due steps, up to the next pause or the exit.
   mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessOrder>) {
     guard let due = nextDeadline, due <= now else { return }
     if isStopping {
@@ -148,7 +147,7 @@ public struct ProgramRun: Sendable {
     }
   }
 
-  /// Takes a signal. A container's first process is deaf to signals that it does not handle, but for SIGKILL.
+  /// Handles a signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
   mutating func take(
     _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessOrder>
   ) {

@@ -2,24 +2,23 @@ import SimBase
 
 /// A Unix signal.
 public struct Signal: Hashable, Sendable {
-  /// Its number, as Linux has it on x86.
+  /// The signal number on x86 Linux.
   public let number: UInt8
 
-  /// The signal with this number.
   public init(number: UInt8) { self.number = number }
 
-  /// Hang-up.
+  /// SIGHUP.
   public static let hangUp = Signal(number: 1)
-  /// Interrupt, as from ^C.
+  /// SIGINT, as sent by ^C.
   public static let interrupt = Signal(number: 2)
-  /// Quit.
+  /// SIGQUIT.
   public static let quit = Signal(number: 3)
-  /// The one that cannot be caught.
+  /// SIGKILL, which cannot be caught.
   public static let kill = Signal(number: 9)
-  /// Please end.
+  /// SIGTERM.
   public static let terminate = Signal(number: 15)
 
-  /// The signal of a name or number: `SIGTERM`, `term`, `15`; nil if there is no such signal.
+  /// Parses a signal name or number, such as `SIGTERM`, `term` or `15`. Returns nil for an unknown signal.
   ///
   /// Source: moby/sys `signal/signal.go` (`ParseSignal`).
   public init?(_ text: String) {
@@ -30,8 +29,8 @@ public struct Signal: Hashable, Sendable {
     }
     var name = text.uppercased()
     if name.hasPrefix("SIG") { name.removeFirst(3) }
-    if let place = Signal.names.firstIndex(of: name) {
-      number = UInt8(place + 1)
+    if let index = Signal.names.firstIndex(of: name) {
+      number = UInt8(index + 1)
       return
     }
     let aliases: [(String, UInt8)] = [("IOT", 6), ("CLD", 17), ("POLL", 29), ("RTMIN", 34), ("RTMAX", 64)]
@@ -49,7 +48,7 @@ public struct Signal: Hashable, Sendable {
   /// The exit code that a shell or Docker reports for a process that this signal ended.
   public var exitCode: Int32 { 128 + Int32(number) }
 
-  /// Whether it ends a process that has no handler for it.
+  /// Whether the signal's default action terminates the process.
   public var endsByDefault: Bool { ![17, 18, 23, 28].contains(number) && !isStop }
   private var isStop: Bool { (19...22).contains(number) }
 
@@ -61,9 +60,9 @@ public struct Signal: Hashable, Sendable {
 }
 
 extension Signal: CustomStringConvertible {
-  /// The name: `SIGTERM`.
+  /// The signal's name, such as `SIGTERM`.
   public var description: String {
-    let place = Int(number) - 1
-    return Signal.names.indices.contains(place) ? "SIG" + Signal.names[place] : "SIG\(number)"
+    let index = Int(number) - 1
+    return Signal.names.indices.contains(index) ? "SIG" + Signal.names[index] : "SIG\(number)"
   }
 }

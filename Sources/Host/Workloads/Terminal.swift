@@ -1,15 +1,15 @@
 import SimBase
 
-/// A terminal between a person and a process: what Linux's line discipline does in its usual mode.
+/// A simulated terminal with Linux's line discipline in canonical mode.
 ///
-/// It gathers a line until Enter, shows what is typed, and lets it be mended; ^C becomes a signal, ^D on an empty line
-/// the end of input. On the way out each line feed gets a carriage return.
+/// It buffers a line until Enter, echoes input and supports line editing. ^C sends a signal, and ^D on an empty line
+/// signals end of file. On output, each line feed is preceded by a carriage return.
 public struct Terminal: Sendable {
-  /// What typing leads to.
+  /// A result of keyboard input.
   public enum Effect: Sendable, Equatable {
-    /// Bytes to show.
+    /// Bytes to echo to the user.
     case echo([UInt8])
-    /// A line, or the part of one that ^D sent off, for the process.
+    /// Input for the process: a complete line, or a partial line flushed by ^D.
     case input([UInt8])
     /// The end of input.
     case endOfInput
@@ -19,10 +19,9 @@ public struct Terminal: Sendable {
 
   private var editor: LineEditor = LineEditor()
 
-  /// A terminal with an empty line.
   public init() {}
 
-  /// Takes what a person typed. At a shell's prompt, arrows and control keys edit the line.
+  /// Handles keyboard input and returns its effects. At a shell prompt, arrow and control keys edit the line.
   public mutating func type(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
     var effects: [Effect] = []
     var shown: [UInt8] = []
@@ -51,7 +50,7 @@ public struct Terminal: Sendable {
     return effects
   }
 
-  /// What a process wrote, as the terminal shows it.
+  /// Converts a process's output for display by translating each LF to CRLF.
   public static func shown(_ bytes: [UInt8]) -> [UInt8] {
     if !bytes.contains(10) { return bytes }
     var shown: [UInt8] = []

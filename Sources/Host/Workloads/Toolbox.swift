@@ -1,6 +1,6 @@
 import SimBase
 
-// Which everyday commands an image has. The shell brings most of them along; what it lacks is asked of its host.
+// The standard commands that images have. The simulated shell implements most, and the engine runs the rest.
 
 extension Persona.Toolbox {
   static let everywhere: Set<String> = [
@@ -19,7 +19,7 @@ extension Persona.Toolbox {
   ]
   static let debianOnly: Set<String> = ["apt", "apt-get", "bash", "dash", "getent", "groupadd", "useradd"]
 
-  /// What official images bring along for those who look after their servers.
+  /// The administration tools that official server images include, by image name.
   static let own: Table<String, [String]> = [
     "httpd": ["ab", "apachectl", "htpasswd"],
     "mariadb": ["healthcheck.sh", "mariadb", "mariadb-admin", "mysql", "mysqladmin"], "mongo": ["mongo", "mongosh"],
@@ -27,7 +27,7 @@ extension Persona.Toolbox {
     "rabbitmq": ["rabbitmq-diagnostics", "rabbitmqctl"],
   ]
 
-  /// Tools that are neither the shell's nor among its applets: whoever holds the process runs them.
+  /// The tools that are neither shell builtins nor applets, and that the engine therefore runs.
   static let hosted: [String] =
     [
       "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",
@@ -39,13 +39,13 @@ extension Persona.Toolbox {
       "wget",
     ] + NodeTools.names
 
-  /// Tools that handle signals to put the terminal right, and then die of them, even as a container's first process.
+  /// Tools that catch signals to restore the terminal and then exit, even as PID 1.
   /// Source: busybox `procps/top.c` (`sig_catcher`).
   static let mortal: [String] = ["top"]
 }
 
 extension Persona {
-  /// Whether the image has a tool of this name.
+  /// Returns whether the image has a tool with this name.
   public func has(tool name: String) -> Bool {
     if extraTools.contains(name) { return true }
     if name == "apk" { return isOnAlpine }
@@ -56,7 +56,7 @@ extension Persona {
     }
   }
 
-  /// The tools and programs of the image that a shell in it must leave to its host.
+  /// The image's tools and programs that the shell must run as external commands.
   var hostedTools: [String] {
     Toolbox.hosted.filter { has(tool: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
