@@ -1,7 +1,7 @@
-// Writing bytes without making strings first: every answer does it.
+// Helpers that append to a byte buffer without creating strings, because every response uses them.
 
 extension [UInt8] {
-  /// Adds a number in decimal digits.
+  /// Appends a number as ASCII decimal digits.
   public mutating func append(decimal number: Int) {
     if number < 0 { append(UInt8(ascii: "-")) }
     var rest = number.magnitude
@@ -13,7 +13,7 @@ extension [UInt8] {
     self[start...].reverse()
   }
 
-  /// Adds a text that stands in the program.
+  /// Appends the UTF-8 bytes of a string literal.
   public mutating func append(static text: StaticString) {
     append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }

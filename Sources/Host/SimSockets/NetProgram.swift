@@ -1,56 +1,52 @@
 import EngineTypes
 import SimBase
 
-/// A program that talks over the network: a command such as `ping` or `curl`, or what a container serves on its ports.
+/// A simulated network program: a command such as `ping` or `curl`, or a container's server.
 ///
-/// It is stepped like any machine: whoever runs it tells it what has happened, wakes it at `nextDeadline`, and obeys its
-/// orders. The first event is `.started`; after `.exit` nothing more is told. It knows the network by what it is told alone.
+/// The program is a state machine. Its driver delivers events, wakes it at `nextDeadline` and performs its actions. The
+/// first event is `.started`, and none follows the `.exit` action. Events are its only source of network information.
 public protocol NetProgram: Sendable {
-  /// When it goes on by itself; nil while it only waits.
+  /// When the program must next be woken; nil if it has no timer.
   var nextDeadline: Instant? { get }
-  /// The port on which it waits for others; nil for most commands, and for servers whose owner knows their ports.
+  /// The port that the program listens on; nil for most commands, and for servers whose ports the engine tracks.
   var openPort: ListeningPort? { get }
-  /// Takes what has happened, and says what it wants done.
+  /// Handles an event and posts the resulting actions to `out`.
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
 }
 
 extension NetProgram {
-  /// It waits for nobody.
+  /// By default, a program listens on no port.
   public var openPort: ListeningPort? { nil }
 }
 
-/// A port on which a program waits for others.
+/// A port and protocol on which a program listens.
 public struct ListeningPort: Hashable, Sendable {
-  /// Its number.
   public var number: UInt16
-  /// Its protocol.
   public var transport: Transport
 
-  /// A port.
   public init(_ number: UInt16, _ transport: Transport = .tcp) {
     self.number = number
     self.transport = transport
   }
 }
 
-/// What a program finds around it.
+/// A program's environment: its host name, addresses, arguments, variables and files.
 public struct NetPlace {
   /// The machine's or container's host name.
   public var hostname: String
-  /// Its addresses in the order of its interfaces, loopback left out.
+  /// The IP addresses in interface order, excluding loopback.
   public var addresses: [IPv4Address]
-  /// Who answers its questions for names: `127.0.0.11` on most networks.
+  /// The DNS server's address, which is `127.0.0.11` on most networks.
   public var nameserver: IPv4Address
-  /// The words that the program, or the container's first process, was started with.
+  /// The command line of the program, or of the container's main process.
   public var arguments: [String]
-  /// `NAME=value`, later ones first.
+  /// Environment variables as `NAME=value`. Later entries take precedence.
   public var environment: [String]
-  /// What a file says; nil where there is none.
+  /// Returns a file's contents, or nil if it does not exist.
   public var read: (String) -> [UInt8]?
-  /// The names in a folder; nil where there is none.
+  /// Returns a directory's entries, or nil if it does not exist.
   public var list: (String) -> [String]?
 
-  /// A place.
   public init(
     hostname: String, addresses: [IPv4Address], nameserver: IPv4Address = IPv4Address(127, 0, 0, 11),
     arguments: [String] = [], environment: [String] = [], read: @escaping (String) -> [UInt8]? = { _ in nil },
@@ -65,49 +61,49 @@ public struct NetPlace {
     self.list = list
   }
 
-  /// The value of a variable; nil where it is not set.
+  /// Returns the value of an environment variable, or nil if it is not set.
   public func variable(_ name: String) -> String? {
     environment.last { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
   }
 }
 
-/// Names a connection within one program. The program numbers those that it opens, its machine those that it accepts.
+/// Identifies a socket within one program. The program numbers outgoing connections, and its driver incoming ones.
 public enum SocketNumber: Hashable, Comparable, Sendable {
-  /// One that the program opened.
+  /// A connection that the program opened.
   case own(Int)
-  /// One that somebody opened to it.
+  /// A connection that the program accepted.
   case accepted(Int)
 }
 
-/// What a program wants of its machine.
+/// An action that a network program asks its driver to perform.
 public enum NetOrder: Sendable, Equatable {
-  /// To know what a name stands for; `.resolved` follows.
+  /// Resolves a DNS name. The reply is `.resolved`.
   case resolve(NameQuestion)
-  /// To open a connection; `.connected` or `.failed` follows.
+  /// Opens a connection. The reply is `.connected` or `.failed`.
   case dial(SocketNumber, to: SocketAddress, over: Transport = .tcp)
-  /// To send bytes.
+  /// Sends bytes on a socket.
   case send(SocketNumber, [UInt8])
-  /// To say that nothing more will be sent; what the other side still sends is heard.
+  /// Shuts down the sending side of a socket. Data from the peer is still delivered.
   case finish(SocketNumber)
-  /// To close a connection; nothing more is heard of it.
+  /// Closes a socket. No further events are delivered for it.
   case close(SocketNumber)
-  /// To close a connection at once, so that the other side hears a reset.
+  /// Aborts a connection, so that the peer receives a reset.
   case reset(SocketNumber)
-  /// To ping an address, with a number of the program's own and for so many hops at most; `.echoed` follows, or nothing.
+  /// Sends an ICMP echo request with a sequence number and a TTL of `hops`. The reply, if any, is `.echoed`.
   case echo(Int, to: IPv4Address, hops: Int = 64, size: Int = 56)
-  /// To ask the machine's own Docker something; `.answered` follows. Where the answer `streams`, it is the head, and the rest
-  /// comes as on a connection, on which the program may also send.
+  /// Sends a request to the machine's Docker API. The reply is `.answered`. With `streams`, the reply has only the
+  /// response head, and the socket then carries data in both directions.
   case ask(SocketNumber, EngineRequest, streams: Bool)
-  /// To be given its standard input.
+  /// Requests delivery of the program's stdin.
   case readInput
-  /// To write on its standard output or error.
+  /// Writes to stdout or stderr.
   case write(Output, [UInt8])
-  /// To write a file, as a whole.
+  /// Writes a whole file.
   case save(path: String, [UInt8])
-  /// To end with this code.
+  /// Exits with this code.
   case exit(Int32)
 
-  /// One of its two ways out.
+  /// A program's output stream.
   public enum Output: Sendable, Hashable {
     /// Standard output.
     case output
@@ -116,48 +112,46 @@ public enum NetOrder: Sendable, Equatable {
   }
 }
 
-/// What a program is told.
+/// An event delivered to a network program.
 public enum NetEvent: Sendable, Equatable {
-  /// It begins.
+  /// The program has started.
   case started
-  /// Its `nextDeadline` has come.
+  /// The program's `nextDeadline` has passed.
   case due
-  /// Bytes on its standard input.
+  /// Bytes arrived on stdin.
   case input([UInt8])
-  /// Its standard input has ended.
+  /// Stdin reached end of file.
   case inputEnded
-  /// It is sent a signal that it may handle: 2 for ^C, 15 to stop.
+  /// The program received a catchable signal, such as 2 (SIGINT) or 15 (SIGTERM).
   case signal(Int)
-  /// The answer to a question for a name.
+  /// A DNS query was answered.
   case resolved(NameQuestion, NameAnswer)
-  /// A connection that it opened is up.
+  /// An outgoing connection was established.
   case connected(SocketNumber)
-  /// A connection that it opened came to nothing.
+  /// An outgoing connection attempt failed.
   case failed(SocketNumber, ConnectFailure)
-  /// Somebody has connected to one of its ports.
+  /// A client connected to one of the program's ports.
   case accepted(SocketNumber, port: UInt16, from: SocketAddress)
-  /// Bytes have come.
+  /// Bytes arrived on a socket.
   case received(SocketNumber, [UInt8])
-  /// The other side will send nothing more.
+  /// The peer shut down its sending side.
   case finished(SocketNumber)
-  /// The connection was reset: the other side is gone.
+  /// The peer reset the connection.
   case reset(SocketNumber)
-  /// What the machine's Docker says; nil where none answers.
+  /// The machine's Docker API responded; nil if no daemon is reachable.
   case answered(SocketNumber, EngineResponse?)
-  /// A ping was answered: by the address itself, or, `isExpired`, by the hop where its life ended.
+  /// A ping was answered by its destination or, if `isExpired`, by the hop at which its TTL ran out.
   case echoed(Int, from: IPv4Address, after: Duration, isExpired: Bool)
 }
 
 /// The protocol of a connection.
 public enum Transport: UInt8, Hashable, Comparable, Sendable {
-  /// TCP.
   case tcp
-  /// UDP: it is "connected" at once, and each send is a datagram.
+  /// UDP. A socket is "connected" immediately, and each send is one datagram.
   case udp
-  /// SCTP.
   case sctp
 
-  /// The protocol of this name, in any case.
+  /// Parses a protocol name, ignoring case.
   public init?(name: String) {
     switch name.lowercased() {
     case "tcp": self = .tcp
@@ -167,7 +161,7 @@ public enum Transport: UInt8, Hashable, Comparable, Sendable {
     }
   }
 
-  /// `tcp`, `udp`, `sctp`.
+  /// The lowercase protocol name: `tcp`, `udp` or `sctp`.
   public var name: String {
     switch self {
     case .tcp: "tcp"
@@ -176,60 +170,57 @@ public enum Transport: UInt8, Hashable, Comparable, Sendable {
     }
   }
 
-  /// TCP first.
+  /// Orders TCP before UDP before SCTP.
   public static func < (a: Transport, b: Transport) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// Why a connection came to nothing.
+/// The reason why a connection attempt failed.
 public enum ConnectFailure: Sendable, Hashable {
-  /// The address answers, but nobody listens on the port.
+  /// The host is reachable, but nothing listens on the port.
   case refused
-  /// Nobody has the address.
+  /// No host has the address.
   case noRoute
-  /// Nothing was heard for as long as the kernel tries.
+  /// No reply arrived before the kernel's connect timeout.
   case timedOut
 }
 
-/// A question for a name.
+/// A DNS query.
 public struct NameQuestion: Sendable, Hashable {
-  /// What is asked for.
+  /// The type of lookup.
   public enum Kind: Sendable, Hashable {
-    /// Any address, as most programs ask: the hosts file counts, then the resolver.
+    /// An address lookup as by `getaddrinfo`: the hosts file first, then DNS.
     case host
-    /// The resolver's A records.
+    /// A query for A records.
     case a
-    /// Its AAAA records.
+    /// A query for AAAA records.
     case aaaa
-    /// The name of an address: `name` is the address.
+    /// A reverse (PTR) lookup, in which `name` is the address.
     case pointer
     /// Records of another type: `MX`, `TXT`.
     case other(String)
   }
 
-  /// The name.
   public var name: String
-  /// What is asked for.
   public var kind: Kind
 
-  /// A question.
   public init(_ name: String, _ kind: Kind = .host) {
     self.name = name
     self.kind = kind
   }
 }
 
-/// What is known of a name.
+/// The result of a DNS query.
 public enum NameAnswer: Sendable, Hashable {
-  /// These addresses, in the order of the answer.
+  /// The addresses, in response order.
   case addresses([IPv4Address])
-  /// These names, for a pointer.
+  /// The names from a reverse lookup.
   case names([String])
-  /// The name is there, but has no record of the kind.
+  /// The name exists but has no record of the requested type.
   case nothing
   /// There is no such name: NXDOMAIN.
   case unknown
-  /// Nobody who was asked could answer: SERVFAIL.
+  /// The upstream servers could not answer: SERVFAIL.
   case failure
-  /// Nobody answered in time.
+  /// The query timed out.
   case silence
 }

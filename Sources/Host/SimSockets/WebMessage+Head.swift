@@ -1,29 +1,29 @@
-// How the bytes of a head become its first line and its headers.
+// Parsing an HTTP message's start line and headers.
 
 extension WebMessage {
-  /// Reads a whole head, with the empty line at its end.
+  /// Parses a complete message head, including the empty line that ends it.
   init(head bytes: UnsafeBufferPointer<UInt8>, isAnswer: Bool) throws(WebTrouble) {
     self.init(start: "")
     headers.reserveCapacity(8)
-    var place = 0
-    while place < bytes.count {
-      var end = place
+    var offset = 0
+    while offset < bytes.count {
+      var end = offset
       while bytes[end] != 10 { end += 1 }
       let next = end + 1
-      if end > place, bytes[end - 1] == 13 { end -= 1 }
-      let line = UnsafeBufferPointer(rebasing: bytes[place..<end])
-      if place == 0 {
+      if end > offset, bytes[end - 1] == 13 { end -= 1 }
+      let line = UnsafeBufferPointer(rebasing: bytes[offset..<end])
+      if offset == 0 {
         guard WebMessage.isStart(line, isAnswer: isAnswer) else { throw .notHTTP }
         start = String(decoding: line, as: UTF8.self)
-      } else if end > place {
+      } else if end > offset {
         guard let header = WebMessage.header(line) else { throw .malformed }
         headers.append(header)
       }
-      place = next
+      offset = next
     }
   }
 
-  /// Whether a line is `HTTP/1.1 200 OK`, or `GET / HTTP/1.1`.
+  /// Returns whether a line is a valid status line (if `isAnswer`) or request line.
   private static func isStart(_ line: UnsafeBufferPointer<UInt8>, isAnswer: Bool) -> Bool {
     if isAnswer { return line.starts(with: "HTTP/".utf8) && line.count >= 12 && line[8] == 32 }
     guard let method = line.firstIndex(of: 32), let target = line.lastIndex(of: 32), method > 0, target > method + 1,

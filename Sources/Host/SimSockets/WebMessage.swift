@@ -1,42 +1,39 @@
-/// An HTTP/1.x message as a value: a request or an answer.
+/// An HTTP/1.x request or response.
 ///
-/// What it says of itself is not checked against its body: who makes one sets `Content-Length`.
+/// The headers are not checked against the body: the creator must set `Content-Length`.
 public struct WebMessage: Hashable, Sendable {
-  /// One line of the head.
+  /// An HTTP header field.
   public struct Header: Hashable, Sendable {
-    /// `Content-Type`, with the capitals that were sent.
+    /// The field name, such as `Content-Type`, in its original letter case.
     public var name: String
-    /// What stands after the colon, without the blanks around it.
+    /// The field value, without surrounding whitespace.
     public var value: String
 
-    /// A header.
     public init(_ name: String, _ value: String) {
       self.name = name
       self.value = value
     }
   }
 
-  /// The first line: `GET / HTTP/1.1`, `HTTP/1.1 200 OK`.
+  /// The start line, such as `GET / HTTP/1.1` or `HTTP/1.1 200 OK`.
   public var start: String
-  /// The headers in their order.
   public var headers: [Header]
-  /// The body, put together where it came in chunks.
+  /// The body, with any chunked encoding removed.
   public var body: [UInt8]
 
-  /// A message.
   public init(start: String, headers: [Header] = [], body: [UInt8] = []) {
     self.start = start
     self.headers = headers
     self.body = body
   }
 
-  /// The value of the first header of this name, in any letter case; nil where there is none.
+  /// Returns the value of the first header with this name, ignoring case; nil if there is none.
   public func header(_ name: String) -> String? {
     for header in headers where header.name.isHeader(name) { return header.value }
     return nil
   }
 
-  /// Whether a header that lists words, such as `Connection`, has this one.
+  /// Returns whether a comma-separated header, such as `Connection`, contains a token.
   public func lists(_ word: String, in name: String) -> Bool {
     for header in headers where header.name.isHeader(name) {
       for part in header.value.utf8.split(separator: UInt8(ascii: ",")) {
@@ -47,16 +44,16 @@ public struct WebMessage: Hashable, Sendable {
     return false
   }
 
-  /// A request's method: `GET`.
+  /// A request's method, such as `GET`.
   public var method: String { String(Substring(start.utf8.prefix { $0 != 32 })) }
 
-  /// What a request asks for, with its query: `/api/who?n=1`.
+  /// A request's target, including its query, such as `/api/who?n=1`.
   public var target: String {
     let words = start.utf8.split(separator: 32, maxSplits: 2)
     return words.count > 1 ? String(Substring(words[1])) : ""
   }
 
-  /// An answer's status; nil for a request.
+  /// A response's status code; nil for a request.
   public var status: Int? {
     if !start.utf8.starts(with: "HTTP/".utf8) { return nil }
     return Int(String(decoding: start.utf8.drop { $0 != 32 }.drop { $0 == 32 }.prefix { $0 != 32 }, as: UTF8.self))
@@ -70,7 +67,7 @@ public struct WebMessage: Hashable, Sendable {
     return isOld ? lists("keep-alive", in: "Connection") : !lists("close", in: "Connection")
   }
 
-  /// The message as it is sent. A body that is said to be `chunked` goes out as one chunk.
+  /// The message's wire encoding. With chunked transfer encoding, the body is sent as a single chunk.
   public var bytes: [UInt8] {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(
@@ -99,18 +96,18 @@ public struct WebMessage: Hashable, Sendable {
   }
 }
 
-/// Why bytes are no HTTP message that anybody takes.
+/// An error in parsing an HTTP message.
 public enum WebTrouble: Error, Hashable, Sendable {
-  /// The first line is not HTTP's.
+  /// The start line is not valid HTTP.
   case notHTTP
-  /// A header, a length or a chunk is not as it must be.
+  /// A header, content length or chunk is malformed.
   case malformed
   /// The first line and the headers are longer than allowed.
   case headTooLarge
   /// The body is longer than allowed.
   case bodyTooLarge
 
-  /// What a server answers: 400, 431 or 413.
+  /// The status code that a server responds with: 400, 431 or 413.
   public var status: Int {
     switch self {
     case .notHTTP, .malformed: 400
@@ -121,12 +118,12 @@ public enum WebTrouble: Error, Hashable, Sendable {
 }
 
 extension String {
-  /// Whether two names of headers are the same one.
+  /// Returns whether two header names are equal, ignoring case.
   fileprivate func isHeader(_ name: String) -> Bool { utf8.isAlike(name.utf8) }
 }
 
 extension Collection<UInt8> {
-  /// Whether two texts are the same but for the case of ASCII letters; no new text is made for it.
+  /// Compares two byte strings, ignoring ASCII case, without allocating.
   fileprivate func isAlike(_ other: some Collection<UInt8>) -> Bool {
     count == other.count
       && zip(self, other).allSatisfy { a, b in

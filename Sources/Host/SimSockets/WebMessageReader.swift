@@ -1,21 +1,21 @@
-/// Makes HTTP/1.x messages of the bytes of one direction of a connection, in whatever pieces they come: whole ones with `take`,
-/// or, with `parts`, one of them as it comes.
+/// An incremental HTTP/1.x parser for one direction of a connection. `parse` returns complete messages, and
+/// `parseParts` streams the pieces of one message as they arrive.
 ///
-/// It is between messages, within a head, or within a body, whose end is told by `Content-Length`, by its last chunk or by
-/// the end of the connection. After a request that asks for another protocol (`Upgrade`), and after the answer 101, it
-/// reads no further in that call: what follows may be no HTTP, and `takeRest()` hands it out. After trouble it reads nothing more.
+/// A body ends according to `Content-Length`, its last chunk or the end of the connection. After an `Upgrade` request
+/// or a 101 response, the current call stops parsing, because the remaining bytes may not be HTTP; `takeRest()` returns
+/// them. After an error, the reader parses nothing more.
 ///
 /// Source: RFC 9112, 6 and 7.
 public struct WebMessageReader: Sendable {
-  /// One thing that was read of a message.
+  /// A parsed piece of a message.
   public enum Part: Equatable, Sendable {
-    /// The first line and the headers, without a body. Interim answers, 100 and the like, come as heads of their own.
+    /// The start line and headers, without a body. Each interim (1xx) response is a separate head.
     case head(WebMessage)
     /// Bytes of the body.
     case body(ArraySlice<UInt8>)
-    /// The message is whole.
+    /// The message is complete.
     case end
-    /// What came is not HTTP, or no longer. Nothing follows.
+    /// The input is not valid HTTP. No more parts follow.
     case trouble(WebTrouble)
   }
 
@@ -30,31 +30,30 @@ public struct WebMessageReader: Sendable {
     case over
   }
 
-  /// Whether answers come, and not requests.
+  /// Whether the reader parses responses rather than requests.
   public let isAnswer: Bool
-  /// Whether the next answer is to a HEAD request, and so has no body whatever it says.
+  /// Whether the next response is to a HEAD request, and so has no body regardless of its headers.
   public var answersHead: Bool
-  /// How long a head may be, in bytes: 64 KiB for requests, 300 KiB for answers, as curl has it.
+  /// The maximum head size in bytes: 64 KiB for requests, and 300 KiB for responses, as in curl.
   public var headLimit: Int
-  /// How long a body may be, in bytes: 64 MiB for requests; answers are as long as they like.
+  /// The maximum body size in bytes: 64 MiB for requests, and unlimited for responses.
   public var bodyLimit: Int
-  /// How many bytes of heads were read.
+  /// The total size of the message heads parsed so far, in bytes.
   public private(set) var headSize = 0
 
-  /// What has come and is not read yet begins at `place`.
+  /// The received bytes. The unparsed ones begin at `readOffset`.
   private var buffer: [UInt8] = []
   private var place = 0
-  /// Up to where a head without an end was looked through, so that one that comes byte by byte costs no more.
+  /// How far an incomplete head has been scanned for its end, so that a head arriving byte by byte is not rescanned.
   private var searched = 0
   private var stage = Stage.head
-  /// The status of the answer that is being read, or was read last; 0 for a request.
+  /// The status code of the current or most recent response; 0 for requests.
   private var status = 0
   private var bodySize = 0
   private var message = WebMessage(start: "")
   private var trouble: WebTrouble?
   private var expectsContinue = false
 
-  /// A reader for one direction.
   public init(isAnswer: Bool, answersHead: Bool = false) {
     self.isAnswer = isAnswer
     self.answersHead = answersHead
@@ -62,10 +61,10 @@ public struct WebMessageReader: Sendable {
     bodyLimit = isAnswer ? .max : 64 << 20
   }
 
-  /// Takes bytes and gives the messages that they complete, in order. `100 Continue` is a message of its own.
+  /// Parses more bytes and returns the messages that they complete, in order. `100 Continue` is a separate message.
   ///
-  /// Where good messages came before trouble, they are given, and the next call throws: call again with no bytes until
-  /// nothing comes.
+  /// Valid messages that precede an error are returned first, and the next call throws. Call again with no bytes until
+  /// the result is empty.
   public mutating func take(_ bytes: [UInt8]) throws(WebTrouble) -> [WebMessage] {
     if let trouble { throw trouble }
     add(bytes)
@@ -74,7 +73,7 @@ public struct WebMessageReader: Sendable {
       reading: while let part = try next() {
         switch part {
         case .head(let head): message = head
-        // A body that came in one piece is not copied.
+        // A body that arrived in one piece is not copied.
         case .body(let piece): if message.body.isEmpty { message.body = Array(piece) } else { message.body += piece }
         case .end:
           let leaves = isAnswer ? status == 101 : message.header("Upgrade") != nil
@@ -92,8 +91,8 @@ public struct WebMessageReader: Sendable {
     return messages
   }
 
-  /// Takes bytes and gives what they are of the next message, up to its end. Nothing is kept but a line or a head that is not
-  /// whole yet: for who shows a body that is cut off or never ends, or only counts it.
+  /// Parses more bytes and returns the parts of the next message, up to its end. The body is not buffered, which suits
+  /// callers that print a truncated or endless body, or only count its bytes.
   public mutating func parts(_ bytes: [UInt8]) -> [Part] {
     if trouble != nil { return [] }
     add(bytes)
@@ -112,46 +111,47 @@ public struct WebMessageReader: Sendable {
     return parts
   }
 
-  /// The other side sends no more. Gives the answer whose body lasts until then; nil if there is none, or if it was cut off.
+  /// Handles the end of the connection. Returns the response whose body this ends; nil if there is none or it was cut
+  /// off.
   public mutating func end() -> WebMessage? {
     defer { stage = .over }
     return stage == .untilEnd ? message : nil
   }
 
-  /// What has come so far of a message whose head is complete and whose body is not.
+  /// The current message, if its head is complete but its body is not.
   public var unfinished: WebMessage? { stage == .head || stage == .over ? nil : message }
 
-  /// Whether nothing has come of a next message.
+  /// Whether no bytes of the next message have arrived.
   public var isBetweenMessages: Bool { stage == .head && place == buffer.count }
 
-  /// Whether nothing has come at all.
+  /// Whether no bytes have arrived at all.
   public var isUntouched: Bool { isBetweenMessages && headSize == 0 }
 
-  /// Whether the end of the connection ends an answer as it should: it is whole, or lasts until then.
+  /// Whether the connection can end now without truncating a response.
   public var mayEnd: Bool { stage == .untilEnd || stage == .over || (isBetweenMessages && status > 0 && !isInterim) }
 
-  /// How many bytes of a body of known length are missing; nil where none is.
+  /// The number of outstanding bytes in a body of known length; nil in any other state.
   public var missing: Int? { if case .body(let missing) = stage { missing } else { nil } }
 
-  /// The bytes that are not read yet: after trouble, those that it is about.
+  /// The unparsed bytes. After an error, these are the bytes that caused it.
   public var rest: ArraySlice<UInt8> { buffer[place...] }
 
-  /// Takes out the bytes that are not read yet, for whoever goes on in another protocol.
+  /// Removes and returns the unparsed bytes, for continuing in another protocol.
   public mutating func takeRest() -> [UInt8] {
     defer { (buffer, place, searched) = ([], 0, 0) }
     return Array(rest)
   }
 
-  /// Whether a request waits for `100 Continue` before it sends its body. Said once.
+  /// Returns whether a request is waiting for `100 Continue` before sending its body, and clears that flag.
   public mutating func takeExpectation() -> Bool {
     defer { expectsContinue = false }
     return expectsContinue
   }
 
-  /// Whether an answer only says that the real one is to come.
+  /// Whether the current response is an interim (1xx) response other than 101.
   private var isInterim: Bool { status / 100 == 1 && status != 101 }
 
-  // MARK: Reading
+  // MARK: Parsing
 
   private mutating func add(_ bytes: [UInt8]) {
     if place == buffer.count {
@@ -169,12 +169,12 @@ public struct WebMessageReader: Sendable {
     if place == buffer.count { (buffer, place) = ([], 0) }
   }
 
-  /// What comes next; nil if more must come first.
+  /// Parses the next part. Returns nil if more input is needed.
   private mutating func next() throws(WebTrouble) -> Part? {
     while true {
       switch stage {
       case .head:
-        // A TLS handshake has no end of a head to wait for.
+        // Reject a TLS handshake immediately, since it would never complete a head.
         if buffer[place...].starts(with: [0x16, 3]) { throw .malformed }
         guard let head = try takeHead() else { return nil }
         (status, bodySize) = (isAnswer ? head.status ?? 0 : 0, 0)
@@ -218,7 +218,7 @@ public struct WebMessageReader: Sendable {
     return .end
   }
 
-  /// So many bytes of the body at most; nil if none are there.
+  /// Consumes up to `missing` body bytes. Returns nil if none are buffered.
   private mutating func takePiece(_ missing: Int) -> ArraySlice<UInt8>? {
     let count = min(missing, buffer.count - place)
     if count == 0 { return nil }
@@ -227,7 +227,7 @@ public struct WebMessageReader: Sendable {
     return buffer[place..<place + count]
   }
 
-  /// A line without its end; nil if it is not all there. Only chunks' sizes and trailers are read by line.
+  /// Consumes a chunk size or trailer line, without its terminator. Returns nil if the line is incomplete.
   private mutating func takeLine() throws(WebTrouble) -> ArraySlice<UInt8>? {
     guard let end = buffer[place...].firstIndex(of: 10) else {
       if buffer.count - place > headLimit { throw .headTooLarge }
@@ -237,17 +237,17 @@ public struct WebMessageReader: Sendable {
     return buffer[place..<(end > place && buffer[end - 1] == 13 ? end - 1 : end)]
   }
 
-  /// How the body of a message ends.
+  /// Returns the state for reading a message's body, according to its framing.
   private mutating func bodyStage(of head: WebMessage) throws(WebTrouble) -> Stage {
     if isAnswer, let status = head.status {
       let isBare = answersHead || (100..<200).contains(status) || status == 204 || status == 304
-      // An interim answer is not yet the one to the HEAD request.
+      // An interim response is not the final response to the HEAD request.
       if status >= 200 { answersHead = false }
       if isBare { return .body(missing: 0) }
     }
     let lengths = head.headers.filter { $0.name.utf8.count == 14 && $0.name.lowercased() == "content-length" }
     if head.header("Transfer-Encoding") != nil {
-      // Two servers could read such a request in two ways: RFC 9112, 6.3.
+      // Reject ambiguous framing, which enables request smuggling: RFC 9112, 6.3.
       if !isAnswer && (!lengths.isEmpty || !head.lists("chunked", in: "Transfer-Encoding")) { throw .malformed }
       return head.lists("chunked", in: "Transfer-Encoding") ? .chunkSize : .untilEnd
     }
@@ -261,13 +261,13 @@ public struct WebMessageReader: Sendable {
 }
 
 extension WebMessageReader {
-  /// The next head, without a body; nil if it is not all there.
+  /// Consumes the next message head. Returns nil if it is incomplete.
   private mutating func takeHead() throws(WebTrouble) -> WebMessage? {
-    // Empty lines before a request are passed over: RFC 9112, 2.2.
+    // Skip empty lines before a request: RFC 9112, 2.2.
     while place < buffer.count, buffer[place] == 13 || buffer[place] == 10 { place += 1 }
     guard let end = headEnd() else {
       if buffer.count - place > headLimit { throw .headTooLarge }
-      // Nobody waits for the end of a line that cannot be HTTP's.
+      // Fail early if the response cannot begin with `HTTP/`.
       if isAnswer, !zip(buffer[place...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
       return nil
     }
@@ -281,7 +281,7 @@ extension WebMessageReader {
     return head
   }
 
-  /// Where the empty line after the headers ends.
+  /// Returns the offset after the empty line that ends the head; nil if that line has not arrived.
   private mutating func headEnd() -> Int? {
     let start = place
     let found: Int? = buffer.withUnsafeBufferPointer { bytes in

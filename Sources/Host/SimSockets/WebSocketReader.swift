@@ -1,13 +1,13 @@
 import Crypto
 import SimBase
 
-/// Cuts the bytes of a WebSocket client into frames.
+/// An incremental parser for the frames that a WebSocket client sends.
 ///
 /// Source: RFC 6455, 5.2.
 public struct WebSocketReader: Sendable {
   /// One frame, unmasked.
   public struct Frame {
-    /// Whether it ends its message, and what it is: the first byte on the wire.
+    /// The frame's first byte, which holds the FIN bit and the opcode.
     public var mark: UInt8
     public var payload: [UInt8]
     public var kind: UInt8 { mark & 15 }
@@ -17,16 +17,16 @@ public struct WebSocketReader: Sendable {
 
   public init(_ bytes: [UInt8] = []) { buffer = bytes }
 
-  /// Takes bytes and gives the frames that they complete; nil, after which nothing is read, where a frame is not masked or is
-  /// larger than 16 MiB.
+  /// Parses more bytes and returns the frames that they complete. Returns nil if a frame is unmasked or larger than
+  /// 16 MiB, after which the reader must not be used.
   public mutating func take(_ bytes: [UInt8]) -> [Frame]? {
     buffer += bytes
     var frames: [Frame] = []
-    var place = 0
-    while buffer.count - place >= 6 {
-      guard buffer[place + 1] >= 128 else { return nil }
-      var length = Int(buffer[place + 1] & 127)
-      var start = place + 2
+    var offset = 0
+    while buffer.count - offset >= 6 {
+      guard buffer[offset + 1] >= 128 else { return nil }
+      var length = Int(buffer[offset + 1] & 127)
+      var start = offset + 2
       if length > 125 {
         let width = length == 126 ? 2 : 8
         if buffer.count < start + width + 4 { break }
@@ -39,19 +39,19 @@ public struct WebSocketReader: Sendable {
       let mask = Array(buffer[start..<start + 4])
       var payload = Array(buffer[(start + 4)..<(start + 4 + length)])
       for index in payload.indices { payload[index] ^= mask[index & 3] }
-      frames.append(Frame(mark: buffer[place], payload: payload))
-      place = start + 4 + length
+      frames.append(Frame(mark: buffer[offset], payload: payload))
+      offset = start + 4 + length
     }
-    buffer.removeFirst(place)
+    buffer.removeFirst(offset)
     return frames
   }
 
-  /// The `Sec-WebSocket-Accept` that answers a client's key.
+  /// Returns the `Sec-WebSocket-Accept` value for a client's key.
   public static func accepting(_ key: String) -> String {
     Base64.text(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
   }
 
-  /// A frame as a server sends it: without a mask.
+  /// Encodes an unmasked frame, as a server sends it.
   public static func bytes(_ mark: UInt8, _ payload: [UInt8]) -> [UInt8] {
     var bytes = [mark]
     switch payload.count {

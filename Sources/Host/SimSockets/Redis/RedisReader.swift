@@ -1,61 +1,62 @@
-/// Bytes that are not redis's protocol: what it says before it hangs up.
+/// A Redis protocol error. A server sends its message and then closes the connection.
 public struct RedisTrouble: Error, Hashable {
-  /// What a server says of it.
+  /// The error message that a Redis server sends.
   public var sentence: String
-  /// The byte that cannot begin a value, if that is the trouble.
+  /// The invalid type byte, if that caused the error.
   public var mark: UInt8?
 
   init(_ sentence: String, mark: UInt8? = nil) { (self.sentence, self.mark) = (sentence, mark) }
 }
 
-/// Makes values of the bytes of a connection, in whatever pieces they come.
+/// An incremental parser for the Redis protocol (RESP 2).
 ///
-/// A server's reader also takes inline commands, words on a line, as `nc` and telnet send them; they are given as arrays too.
+/// A server's reader also accepts inline commands, as typed into `nc` or telnet, and returns them as arrays.
 public struct RedisReader: Sendable {
   private let takesInline: Bool
   private var buffer: [UInt8] = []
 
-  /// A reader of what a server hears, `takesInline`, or a client.
+  /// Creates a reader. A server sets `takesInline` to accept inline commands.
   public init(takesInline: Bool = false) { self.takesInline = takesInline }
 
   private static let longest = 64 << 20
 
-  /// Takes bytes and gives the values that they complete. Values before trouble are given first, as from `WebMessageReader`.
+  /// Parses more bytes and returns the values that they complete. Values that precede a protocol error are returned
+  /// first, and the next call throws.
   public mutating func take(_ bytes: [UInt8]) throws(RedisTrouble) -> [RedisReply] {
     if buffer.isEmpty { buffer = bytes } else { buffer += bytes }
     var replies: [RedisReply] = []
-    var place = 0
+    var offset = 0
     do {
-      while place < buffer.count {
-        var next = place
+      while offset < buffer.count {
+        var next = offset
         guard let reply = try value(&next, depth: 0) else { break }
-        place = next
+        offset = next
         replies.append(reply)
       }
     } catch {
       if replies.isEmpty { throw error }
     }
-    if place == buffer.count { buffer = [] } else if place > 0 { buffer.removeFirst(place) }
+    if offset == buffer.count { buffer = [] } else if offset > 0 { buffer.removeFirst(offset) }
     if buffer.count > 2 * RedisReader.longest { throw RedisTrouble("ERR Protocol error: too big mbulk count string") }
     return replies
   }
 
-  /// The value at `place`; nil if it is not all there.
-  private func value(_ place: inout Int, depth: Int) throws(RedisTrouble) -> RedisReply? {
-    guard let end = buffer[place...].firstIndex(of: 10) else {
-      if buffer.count - place > 64 << 10 { throw RedisTrouble("ERR Protocol error: too big inline request") }
+  /// Parses the value at `offset` and advances past it. Returns nil if the value is incomplete.
+  private func value(_ offset: inout Int, depth: Int) throws(RedisTrouble) -> RedisReply? {
+    guard let end = buffer[offset...].firstIndex(of: 10) else {
+      if buffer.count - offset > 64 << 10 { throw RedisTrouble("ERR Protocol error: too big inline request") }
       return nil
     }
-    let line = buffer[place..<(end > place && buffer[end - 1] == 13 ? end - 1 : end)]
+    let line = buffer[offset..<(end > offset && buffer[end - 1] == 13 ? end - 1 : end)]
     let mark = line.first ?? 0
     if takesInline, depth == 0, mark != UInt8(ascii: "*") {
-      place = end + 1
+      offset = end + 1
       guard let words = RedisWords.split(line) else {
         throw RedisTrouble("ERR Protocol error: unbalanced quotes in request")
       }
       return .list(words)
     }
-    place = end + 1
+    offset = end + 1
     let rest = line.dropFirst()
     switch mark {
     case UInt8(ascii: "+"): return .status(String(decoding: rest, as: UTF8.self))
@@ -66,9 +67,9 @@ public struct RedisReader: Sendable {
         throw RedisTrouble("ERR Protocol error: invalid bulk length")
       }
       if count < 0 { return .null }
-      if buffer.count < place + count + 2 { return nil }
-      defer { place += count + 2 }
-      return .bulk(Array(buffer[place..<place + count]))
+      if buffer.count < offset + count + 2 { return nil }
+      defer { offset += count + 2 }
+      return .bulk(Array(buffer[offset..<offset + count]))
     case UInt8(ascii: "*"):
       guard let count = RedisReader.number(rest), count <= 1 << 20, depth < 8 else {
         throw RedisTrouble("ERR Protocol error: invalid multibulk length")
@@ -76,12 +77,12 @@ public struct RedisReader: Sendable {
       if count < 0 { return takesInline ? .array([]) : .nullArray }
       var values: [RedisReply] = []
       for _ in 0..<count {
-        if place >= buffer.count { return nil }
-        if takesInline, buffer[place] != UInt8(ascii: "$") {
-          let got = String(decoding: [buffer[place]], as: UTF8.self)
+        if offset >= buffer.count { return nil }
+        if takesInline, buffer[offset] != UInt8(ascii: "$") {
+          let got = String(decoding: [buffer[offset]], as: UTF8.self)
           throw RedisTrouble("ERR Protocol error: expected '$', got '\(got)'")
         }
-        guard let value = try value(&place, depth: depth + 1) else { return nil }
+        guard let value = try value(&offset, depth: depth + 1) else { return nil }
         values.append(value)
       }
       return .array(values)
@@ -89,13 +90,13 @@ public struct RedisReader: Sendable {
     }
   }
 
-  /// A number in decimal digits, perhaps negative.
+  /// Parses a decimal integer with an optional minus sign. Returns nil if it is malformed or overflows.
   public static func number(_ bytes: some Sequence<UInt8>) -> Int? {
     var result = 0
     var isNegative = false
     var digits = 0
-    for (place, byte) in bytes.enumerated() {
-      if place == 0, byte == UInt8(ascii: "-") {
+    for (index, byte) in bytes.enumerated() {
+      if index == 0, byte == UInt8(ascii: "-") {
         isNegative = true
         continue
       }
@@ -105,6 +106,7 @@ public struct RedisReader: Sendable {
       if tooMany || tooLarge { return nil }
       (result, digits) = (sum, digits + 1)
     }
-    return digits == 0 ? nil : isNegative ? -result : result
+    if digits == 0 { return nil }
+    return isNegative ? -result : result
   }
 }

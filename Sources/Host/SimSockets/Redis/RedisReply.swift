@@ -1,39 +1,38 @@
-/// A value of redis's protocol, RESP 2: what clients send (an array of bulk strings) and what they hear.
+/// A value in the Redis protocol (RESP 2): a client's command, which is an array of bulk strings, or a server's reply.
 ///
 /// Source: https://redis.io/docs/latest/develop/reference/protocol-spec/
 public enum RedisReply: Hashable, Sendable {
-  /// `+OK`.
+  /// A simple string, such as `+OK`.
   case status(String)
-  /// `-ERR syntax error`.
+  /// An error, such as `-ERR syntax error`.
   case error(String)
-  /// `:4`.
+  /// An integer, such as `:4`.
   case integer(Int)
-  /// Bytes of a known length.
+  /// A bulk string.
   case bulk([UInt8])
-  /// A bulk string that is not there.
+  /// The null bulk string.
   case null
-  /// An array that is not there: what `BLPOP` says when nobody pushed.
+  /// The null array, which `BLPOP` returns on timeout.
   case nullArray
-  /// Values in a row.
   case array([RedisReply])
 
-  /// `+OK`, which most commands hear.
+  /// The `+OK` reply.
   public static let ok = RedisReply.status("OK")
 
-  /// A bulk string, or null.
+  /// Returns a bulk string, or null if `bytes` is nil.
   public static func optional(_ bytes: [UInt8]?) -> RedisReply { bytes.map { .bulk($0) } ?? .null }
 
-  /// Bulk strings in a row.
+  /// Returns an array of bulk strings.
   public static func list(_ values: some Sequence<[UInt8]>) -> RedisReply { .array(values.map { .bulk($0) }) }
 
-  /// The value as it is sent.
+  /// The value's wire encoding.
   public var bytes: [UInt8] {
     var bytes: [UInt8] = []
     write(to: &bytes)
     return bytes
   }
 
-  /// Adds the value as it is sent.
+  /// Appends the value's wire encoding to `bytes`.
   public func write(to bytes: inout [UInt8]) {
     func line(_ mark: StaticString, _ number: Int) {
       bytes.append(static: mark)
@@ -56,7 +55,7 @@ public enum RedisReply: Hashable, Sendable {
     }
   }
 
-  /// The value as a template shows it; nil for an error. Of a list, each on a line.
+  /// The value as text for a page template, with one line per array element; nil for an error.
   public var text: [UInt8]? {
     switch self {
     case .status(let text): Array(text.utf8)

@@ -1,6 +1,6 @@
-/// Splits a line into words as redis and redis-cli do.
+/// Splits an inline command into arguments, as Redis and redis-cli do.
 public enum RedisWords {
-  /// The words; nil if a quote is left open. In double quotes `\n`, `\r`, `\t`, `\xNN` and `\"` have their meaning.
+  /// Returns the arguments, or nil if quotes are unbalanced. Double quotes allow `\n`, `\r`, `\t`, `\xNN` and `\"`.
   ///
   /// Source: redis `src/sds.c` (`sdssplitargs`).
   public static func split(_ line: ArraySlice<UInt8>) -> [[UInt8]]? {
@@ -22,7 +22,7 @@ public enum RedisWords {
     }
   }
 
-  /// Reads up to the closing quote; false if there is none.
+  /// Reads a quoted string up to its closing quote. Returns false if there is none.
   private static func quoted(_ quote: UInt8, _ rest: inout ArraySlice<UInt8>, into word: inout [UInt8]) -> Bool {
     while let byte = rest.popFirst() {
       if byte == quote { return true }
