@@ -1,15 +1,15 @@
 import SimBase
 
-/// What a member is told about its own pace and limits; the defaults are swarmkit's, and a swarm's cannot be changed.
+/// The timing and size limits of a Raft member. The defaults are swarmkit's, and a swarm cannot change them.
 ///
 /// CheckQuorum is always on and PreVote always off, as swarmkit has them, so neither is an option.
 ///
 /// Source: moby/swarmkit `manager/state/raft/raft.go` (`DefaultNodeConfig`), etcd-io/raft `raft.go` (`Config`).
 public struct RaftConfig: Sendable {
-  /// How far apart a member's ticks are.
+  /// The interval between a member's ticks.
   public var tick = Duration.seconds(1)
   /// Ticks without a leader after which a follower may campaign: it draws `electionTicks ..< 2 * electionTicks` anew at
-  /// every change of role or term. A leader asks itself as often whether a majority still answers.
+  /// every change of role or term. A leader checks at the same interval that a majority still responds.
   public var electionTicks = 10
   /// Ticks between a leader's heartbeats.
   public var heartbeatTicks = 1
@@ -19,13 +19,13 @@ public struct RaftConfig: Sendable {
   public var maxInflightMessages = 256
   /// How many applied entries stay in the log behind a snapshot, for followers that are a little slow.
   public var keptEntries: UInt64 = 500
-  /// A mistake to make on purpose, so that a test can show that storms find it.
+  /// A deliberate bug, so that a test can show that storms find it.
   package var plantedBug: RaftPlantedBug?
 
-  /// Swarmkit's pace and limits.
+  /// Creates a configuration with swarmkit's defaults.
   public init() {}
 
-  /// Traps on values that no member can run with.
+  /// Traps if the configuration is invalid.
   func check() {
     precondition(tick > .zero, "a tick takes time")
     precondition(heartbeatTicks > 0, "a leader must send heartbeats")
@@ -34,7 +34,7 @@ public struct RaftConfig: Sendable {
   }
 }
 
-/// The mistakes that can be planted.
+/// The deliberate Raft bugs that a test can enable.
 package enum RaftPlantedBug: Sendable, CaseIterable {
   /// The vote is left out of the durable state, so that a member that restarts may vote twice in one term.
   case voteIsNotPersisted

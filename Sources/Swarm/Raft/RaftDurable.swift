@@ -1,20 +1,19 @@
 import SimBase
 
-/// What a member must remember of its votes, whatever happens to it.
+/// The term, vote and commit index that a Raft member persists across crashes.
 ///
 /// Source: Raft Figure 2 (persistent state), etcd-io/raft `raftpb/raft.proto` (`HardState`).
 public struct RaftHardState: Hashable, Sendable {
-  /// The latest term that it has heard of.
+  /// The latest term that the member has seen.
   public var term: UInt64
-  /// Whom it voted for in that term.
+  /// The candidate that the member voted for in `term`.
   public var vote: RaftID?
-  /// How far it knows the log to be committed. A hint: losing it costs time, not safety.
+  /// The highest log index known to be committed. This is a hint: losing it costs time, not safety.
   public var commit: UInt64
 
-  /// Nothing heard, no vote, nothing committed.
+  /// Creates the initial state: term 0, no vote and nothing committed.
   public init() { self.init(term: 0, vote: nil, commit: 0) }
 
-  /// These three.
   public init(term: UInt64, vote: RaftID?, commit: UInt64) {
     self.term = term
     self.vote = vote
@@ -22,27 +21,27 @@ public struct RaftHardState: Hashable, Sendable {
   }
 }
 
-/// One step of what is written to disk, in the order of writing.
+/// A record in the write-ahead log.
 public enum RaftRecord<Payload: Sendable>: Sendable {
-  /// Whose log this is: the first record.
+  /// The ID of the member that owns the log. This is always the first record.
   case owner(RaftID)
   /// The term, vote and commit index from here on.
   case hardState(RaftHardState)
-  /// An entry. It replaces what was at its place and all that followed.
+  /// A log entry, which replaces the entry at its index and discards all later entries.
   case entry(RaftEntry<Payload>)
-  /// A snapshot. Entries up to it are no longer needed; later ones stay if the log agrees with it, else they go.
+  /// A snapshot. Earlier entries are dropped; later entries are kept only if the log matches the snapshot.
   case snapshot(RaftSnapshot<Payload>)
-  /// Everything after this index is void.
+  /// Discards all log entries after this index.
   case truncation(after: UInt64)
 }
 
-/// What outlives a crash: everything that a member's disk says.
+/// The persisted state of a Raft member, which survives a crash.
 ///
-/// It is the sum of the records written so far; `RaftWAL` turns records into bytes and back.
+/// It is the result of replaying the records written so far; `RaftWAL` encodes and decodes those records.
 ///
 /// Source: moby/swarmkit `manager/state/raft/storage.go` (`loadAndStart`).
 public struct RaftDurable<Payload: Sendable>: Sendable {
-  /// Whose it is.
+  /// The member that this state belongs to.
   public let owner: RaftID
   /// The term, vote and commit index.
   public private(set) var hardState = RaftHardState()
@@ -51,16 +50,16 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
   /// The entries after the snapshot. Invariant: no gaps.
   public private(set) var entries: [RaftEntry<Payload>] = []
 
-  /// An empty disk of this member's.
+  /// Creates empty persisted state for a member.
   public init(owner: RaftID) { self.owner = owner }
 
   /// The last entry's index, or the snapshot's.
   public var lastIndex: UInt64 { entries.last?.index ?? snapshot?.index ?? 0 }
 
-  /// The commit index that can be relied on: what a crash tore off the log is not counted.
+  /// The commit index, limited to the entries that survived a crash.
   public var commit: UInt64 { max(min(hardState.commit, lastIndex), snapshot?.index ?? 0) }
 
-  /// Adds a record; false, and nothing changed, if it cannot follow what is there.
+  /// Applies a record. Returns false and changes nothing if the record cannot follow the previous records.
   public mutating func add(_ record: RaftRecord<Payload>) -> Bool {
     switch record {
     case .owner(let id): return id == owner
@@ -72,7 +71,7 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
       entries.append(entry)
     case .snapshot(let new):
       if new.index <= snapshot?.index ?? 0 { return true }
-      // A log that has the snapshot's last entry agrees with it; any other is the past of a different history.
+      // A log that contains the snapshot's last entry matches the snapshot; any other log has diverged.
       let match = entries.firstIndex { $0.index == new.index && $0.term == new.term }
       if let match { entries.removeSubrange(...match) } else { entries = [] }
       snapshot = new
@@ -95,7 +94,7 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
     }
   }
 
-  /// The fewest records that say the same: what a fresh file begins with after a snapshot.
+  /// The minimal records that reproduce this state. A new WAL file starts with them after a snapshot.
   public var records: [RaftRecord<Payload>] {
     var records: [RaftRecord<Payload>] = [.owner(owner)]
     if let snapshot { records.append(.snapshot(snapshot)) }
@@ -104,11 +103,11 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
     return records
   }
 
-  /// Makes the owner the only member, whoever else there was: the way out when a majority is lost for good.
+  /// Makes the owner the only member, to recover from the permanent loss of a majority.
   ///
-  /// What was not committed is dropped. Then the owner is added if it is not a member, and each other one is removed,
-  /// by entries that count as committed although nobody was asked. Returns the records to write. The changes take
-  /// effect when the restarted member applies them; `payload` is what it knows about itself.
+  /// Uncommitted entries are dropped. Then entries that add the owner (if needed) and remove every other member are
+  /// appended and marked committed without a vote. Returns the records to write. The changes take effect when the
+  /// restarted member applies them; `payload` describes the owner.
   ///
   /// **Differs from Docker:** swarmkit adds the owner last, and etcd panics on a change that leaves no voter.
   ///
@@ -140,7 +139,6 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
 }
 
 extension RaftHardState: Archivable {
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&term)
     a.field(&vote)
@@ -149,10 +147,10 @@ extension RaftHardState: Archivable {
 }
 
 extension RaftRecord: Archivable where Payload: Archivable {
-  /// A blank record, for an archive to fill.
+  /// Creates a placeholder record to decode into.
   public init() { self = .truncation(after: 0) }
 
-  /// Lists a number that tells the kind, and the kind's field.
+  /// Encodes or decodes a tag for the record's kind, followed by its value.
   public mutating func archive(_ a: inout Archive) {
     if a.isReading { self = RaftRecord.read(from: &a) } else { write(to: &a) }
   }

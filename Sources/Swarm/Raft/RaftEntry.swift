@@ -1,22 +1,20 @@
 import SimBase
 
-/// One slot of the log: what was proposed, by the leader of which term, at which place.
+/// An entry in the Raft log: a proposal with its term and index.
 ///
 /// Two logs that have an entry of the same index and term have the same entries up to there (Raft §5.3). The payload is
 /// shared: the logs, messages and snapshots of all members point to one object.
 public struct RaftEntry<Payload: Sendable>: Sendable {
   /// The term of the leader that made the entry. It never changes.
   public let term: UInt64
-  /// The place in the log, from 1.
+  /// The position in the log, starting at 1.
   public let index: UInt64
-  /// What the entry is for.
   public let kind: RaftEntryKind
-  /// The bytes that the payload takes on the wire: what limits of size count.
+  /// The payload's encoded size in bytes, which counts towards the message size limit.
   public let size: Int
-  /// What the state machine is to apply; for a membership change, what the driver knows about the member.
+  /// The command for the state machine; for a membership change, the driver's information about the member.
   public let payload: Shared<Payload>?
 
-  /// An entry with these fields.
   public init(term: UInt64, index: UInt64, kind: RaftEntryKind, size: Int = 0, payload: Shared<Payload>? = nil) {
     self.term = term
     self.index = index
@@ -25,7 +23,7 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
     self.payload = payload
   }
 
-  /// The bytes of the whole entry in etcd's protobuf form, which is what messages are cut by.
+  /// The size in bytes of the entry in etcd's protobuf encoding, used to split entries across messages.
   ///
   /// Source: etcd-io/raft `raftpb/raft.proto` (`Entry`), `util.go` (`limitSize`).
   var encodedSize: Int {
@@ -34,48 +32,45 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
   }
 }
 
-/// What an entry is for.
+/// The kind of a Raft log entry.
 public enum RaftEntryKind: Hashable, Sendable {
-  /// A proposal of the driver's.
+  /// A command proposed by the driver.
   case normal
-  /// Nothing: a new leader's first entry, or what is left of a membership change that came too early.
+  /// A no-op: a new leader's first entry, or the replacement for a membership change proposed too early.
   case empty
   /// A change of the members, which takes effect when it is applied.
   case change(RaftChange)
 }
 
-/// A change of one member.
+/// A membership change that adds, removes or updates one Raft member.
 public struct RaftChange: Hashable, Sendable {
-  /// What happens to the member.
+  /// The kind of membership change.
   public enum Action: Int, Sendable {
-    /// It becomes a voter.
+    /// The member becomes a voter.
     case add = 1
-    /// It is no longer one, and its ID is spent.
+    /// The member stops being a voter, and its ID is never reused.
     case remove = 2
-    /// What is known about it, such as its address, is replaced.
+    /// The member's metadata, such as its address, is replaced.
     case update = 3
   }
 
-  /// What happens.
   public let action: Action
-  /// To whom.
+  /// The member that the change applies to.
   public let member: RaftID
 
-  /// A change of this member.
   public init(_ action: Action, _ member: RaftID) {
     self.action = action
     self.member = member
   }
 }
 
-/// How many bytes a number takes in base-128 form.
+/// Returns the size in bytes of a number encoded as a varint.
 func varintSize(_ number: UInt64) -> Int { max(1, (64 - number.leadingZeroBitCount + 6) / 7) }
 
 extension RaftEntry: Archivable where Payload: Archivable {
-  /// A blank entry, for an archive to fill.
+  /// Creates a placeholder entry to decode into.
   public init() { self.init(term: 0, index: 0, kind: .empty) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var (term, index, kind, size, payload) = (term, index, kind, size, payload)
     a.field(&term)
@@ -89,7 +84,7 @@ extension RaftEntry: Archivable where Payload: Archivable {
 }
 
 extension Archive {
-  /// An entry's kind: 0 normal, 1 empty, 2 a change with its action and member.
+  /// Encodes or decodes an entry's kind: 0 normal, 1 empty, 2 a membership change with its action and member.
   fileprivate mutating func field(_ kind: inout RaftEntryKind) {
     var tag: UInt64
     var action = RaftChange.Action.add

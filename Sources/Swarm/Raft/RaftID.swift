@@ -1,22 +1,22 @@
 import SimBase
 
-/// The number of a Raft member: never zero, drawn once, and never used again after the member was removed.
+/// The ID of a Raft member: a random nonzero number that is never reused after the member is removed.
 ///
 /// Source: moby/swarmkit `manager/state/raft/raft.go` (`rand.Int63()+1`).
 public struct RaftID: Hashable, Comparable, Sendable {
-  /// The number itself. Invariant: not zero.
+  /// The numeric value, which is never zero.
   public let raw: UInt64
 
-  /// The ID with this number; zero is nobody's.
+  /// Creates an ID from a nonzero number.
   public init(_ raw: UInt64) {
     precondition(raw != 0, "a Raft ID is never zero")
     self.raw = raw
   }
 
-  /// A fresh ID in `1 ... 2^63`; the caller draws again while a member has it or had it.
+  /// Creates a random ID in `1 ... 2^63`. The caller retries if a current or removed member has that ID.
   public init(drawnFrom dice: inout Dice) { self.init(dice.below(1 << 63) + 1) }
 
-  /// By number: the order in which candidates ask for votes and leaders send.
+  /// Orders IDs numerically, which is the order in which members send messages to their peers.
   public static func < (a: RaftID, b: RaftID) -> Bool { a.raw < b.raw }
 }
 
@@ -26,20 +26,20 @@ extension RaftID: CustomStringConvertible {
 }
 
 extension Archive {
-  /// A member's ID; reading a zero breaks the archive.
+  /// Encodes or decodes a Raft ID. Decoding zero marks the archive as corrupt.
   public mutating func field(_ id: inout RaftID) {
     var raw = id.raw
     field(&raw)
     if raw == 0 { markBroken() } else { id = RaftID(raw) }
   }
 
-  /// A member's ID or nobody, who is written as zero.
+  /// Encodes or decodes an optional Raft ID; nil is encoded as zero.
   public mutating func field(_ id: inout RaftID?) {
     var raw = id?.raw ?? 0
     field(&raw)
     id = raw == 0 ? nil : RaftID(raw)
   }
 
-  /// A list of members' IDs.
+  /// Encodes or decodes a list of Raft IDs.
   public mutating func field(_ ids: inout [RaftID]) { list(&ids, RaftID(1)) { $0.field(&$1) } }
 }

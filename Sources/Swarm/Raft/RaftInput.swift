@@ -1,12 +1,12 @@
 import SimBase
 
-/// What can happen to a member.
+/// An input to the Raft state machine.
 public enum RaftInput<Payload: Sendable>: Sendable {
-  /// Its deadline has come: a tick.
+  /// The member's deadline was reached, so it ticks.
   case wake
-  /// A message has arrived. The driver asks `RaftNode.reception(of:)` first.
+  /// A message has arrived. The driver calls `RaftNode.disposition(of:)` first.
   case message(RaftMessage<Payload>)
-  /// The driver wants this in the log; `size` is what it takes on the wire.
+  /// The driver proposes a log entry; `size` is its encoded size in bytes.
   case propose(Shared<Payload>, size: Int)
   /// The driver wants a member added, removed or updated.
   case proposeChange(RaftChange, Shared<Payload>?, size: Int)
@@ -20,15 +20,14 @@ public enum RaftInput<Payload: Sendable>: Sendable {
   case snapshotSent(to: RaftID, succeeded: Bool)
 }
 
-/// What became of an input.
+/// The immediate result of a `RaftInput`.
 public enum RaftOutcome: Hashable, Sendable {
-  /// It was taken note of; what follows from it comes in a `RaftReady`.
+  /// The input was accepted; its effects arrive in a `RaftReady`.
   case noted
-  /// The proposal is in the leader's log at this place. It is decided when an entry is applied there: this one, if the
-  /// term is the same.
+  /// The proposal was appended to the leader's log at this index. It succeeded if the entry that is eventually
+  /// applied at that index has the same term.
   case appended(index: UInt64, term: UInt64)
-  /// The membership change came while another was not applied yet: an empty entry took its place, and it will not
-  /// happen.
+  /// The membership change was replaced by an empty entry, because an earlier change is not applied yet.
   case replaced(index: UInt64, term: UInt64)
   /// The proposal was dropped: this member does not lead, is removed, or is handing its leadership over.
   case dropped

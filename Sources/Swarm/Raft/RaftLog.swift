@@ -13,13 +13,13 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// Every chunk but the last has `chunkSize` entries; the first begins at `base`.
   private var chunks: [[RaftEntry<Payload>]] = []
   private var base: UInt64
-  /// The first entry that is still there, or would be.
+  /// The index of the first entry that has not been compacted, even if the log is empty.
   private(set) var firstIndex: UInt64
-  /// The last entry, or the one before `firstIndex`.
+  /// The index of the last entry, or `firstIndex - 1` if the log is empty.
   private(set) var lastIndex: UInt64
   /// The term of the entry before `firstIndex`.
   private var termBeforeFirst: UInt64
-  /// The newest snapshot of the state machine: what a follower gets that is too far behind.
+  /// The latest snapshot of the state machine, which is sent to followers that are too far behind.
   private(set) var snapshot: RaftSnapshot<Payload>?
   /// Whether `snapshot` came from the leader and is not applied yet.
   private(set) var isSnapshotPending = false
@@ -32,7 +32,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   private static var chunkSize: Int { 256 }
 
-  /// A log that goes on from `snapshot` with `entries`, all of them durable.
+  /// Creates a log from a snapshot and the entries after it, all of which are already persisted.
   init(snapshot: RaftSnapshot<Payload>?, entries: [RaftEntry<Payload>]) {
     self.snapshot = snapshot
     let start = snapshot?.index ?? 0
@@ -52,11 +52,11 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// The entry at `index`, which must be there.
   subscript(index: UInt64) -> RaftEntry<Payload> {
     precondition(index >= firstIndex && index <= lastIndex, "entry \(index) is not in \(firstIndex)...\(lastIndex)")
-    let place = Int(index - base)
-    return chunks[place / Self.chunkSize][place % Self.chunkSize]
+    let offset = Int(index - base)
+    return chunks[offset / Self.chunkSize][offset % Self.chunkSize]
   }
 
-  /// The term at `index`; nil if it was compacted away or is yet to come.
+  /// Returns the term at `index`, or nil if that entry was compacted or does not exist yet.
   func term(at index: UInt64) -> UInt64? {
     if index + 1 < firstIndex || index > lastIndex { return nil }
     return index + 1 == firstIndex ? termBeforeFirst : self[index].term
@@ -68,12 +68,12 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// Whether the log has an entry of this index and term.
   func matches(_ index: UInt64, _ term: UInt64) -> Bool { self.term(at: index) == term }
 
-  /// Whether a log that ends like this has everything that this one may have committed (Raft §5.4.1).
+  /// Returns whether a candidate's log with this last index and term is at least as current as ours (Raft §5.4.1).
   func isUpToDate(lastIndex theirs: UInt64, lastTerm: UInt64) -> Bool {
     (lastTerm, theirs) >= (self.lastTerm, lastIndex)
   }
 
-  /// The entries from `start` through `end`, cut to `maxBytes` but never to none. Nil if `start` was compacted away.
+  /// Returns entries `start...end`, limited to `maxBytes` but at least one. Returns nil if `start` was compacted.
   func entries(from start: UInt64, through end: UInt64, maxBytes: Int) -> [RaftEntry<Payload>]? {
     if start < firstIndex { return nil }
     var found: [RaftEntry<Payload>] = []
@@ -91,8 +91,8 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return found
   }
 
-  /// The highest place up to `index` where the term is at most `term`: no place between can match a log that has `term`
-  /// at `index`. The term is 0 where it is no longer known.
+  /// Returns the highest index up to `index` whose term is at most `term`. No later entry can match a log that has
+  /// `term` at `index`. The returned term is 0 if that entry was compacted.
   func lastPlace(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {
@@ -136,7 +136,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
     firstUnsaved = min(firstUnsaved, index)
   }
 
-  /// Puts the entries at their places; what was there before goes, with all that followed it.
+  /// Writes the entries at their indexes, discarding any existing entries from there on.
   mutating func append(_ entries: some Sequence<RaftEntry<Payload>>) {
     for entry in entries {
       truncate(from: entry.index)
@@ -144,7 +144,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Takes a leader's entries if the log agrees with what comes before them, and commits as far as both know.
+  /// Appends a leader's entries if the log matches the preceding index and term, and advances the commit index.
   ///
   /// Returns the last index that is now known to agree, or nil if the logs differ before the entries.
   mutating func accept(
@@ -165,13 +165,13 @@ struct RaftLog<Payload: Sendable>: Sendable {
     committed = index
   }
 
-  /// Notes what the driver has applied.
+  /// Records that the driver has applied the log up to `index`.
   mutating func applyUp(to index: UInt64) {
     precondition(index >= applied && index <= committed, "applied \(index) is not in \(applied)...\(committed)")
     applied = index
   }
 
-  /// Notes that everything has been handed to the driver to persist.
+  /// Records that all entries have been handed to the driver to persist.
   mutating func noteHandedOut() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.
@@ -185,13 +185,13 @@ struct RaftLog<Payload: Sendable>: Sendable {
     isSnapshotPending = true
   }
 
-  /// Notes that the leader's snapshot is applied.
+  /// Records that the leader's snapshot has been applied.
   mutating func snapshotApplied(at index: UInt64) {
     if isSnapshotPending && snapshot?.index == index { isSnapshotPending = false }
     applied = max(applied, index)
   }
 
-  /// Adopts a snapshot of the driver's own and forgets entries, but for `kept` before it. False if it is outdated.
+  /// Stores a local snapshot and drops all but the last `kept` entries before it. Returns false if it is outdated.
   mutating func compact(to snapshot: RaftSnapshot<Payload>, keeping kept: UInt64) -> Bool {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")

@@ -1,41 +1,39 @@
-/// What one member says to another.
+/// A message from one Raft member to another.
 ///
 /// Source: etcd-io/raft `raftpb/raft.proto`; Raft Figure 2 (RequestVote, AppendEntries), Figure 13 (InstallSnapshot).
 public struct RaftMessage<Payload: Sendable>: Sendable {
-  /// Who says it.
+  /// The sender.
   public let from: RaftID
-  /// To whom.
+  /// The recipient.
   public let to: RaftID
-  /// The speaker's term.
+  /// The sender's term.
   public let term: UInt64
-  /// What is said.
   public let kind: Kind
 
-  /// What can be said.
+  /// The type and content of a Raft message.
   public enum Kind: Sendable {
-    /// "Vote for me: my log ends here." A transfer's vote also counts against a leader who is still heard.
+    /// RequestVote, with the end of the candidate's log. A leadership transfer overrides the voter's leader lease.
     case vote(lastIndex: UInt64, lastTerm: UInt64, isTransfer: Bool)
-    /// "You have my vote", or not.
+    /// The response to a vote request.
     case voteReply(isGranted: Bool)
-    /// "After the entry at `previousIndex` come these, and this much is committed."
+    /// AppendEntries: the entries that follow `previousIndex`, and the leader's commit index.
     case append(previousIndex: UInt64, previousTerm: UInt64, entries: [RaftEntry<Payload>], commit: UInt64)
-    /// "My log agrees with yours up to here." Index 0 in a higher term tells an old leader that its time is over.
+    /// Confirms that the logs match up to `index`. Index 0 with a higher term makes a stale leader step down.
     case appendReply(index: UInt64)
-    /// "I have no such entry at `index`; try `hintIndex`, where my term is `hintTerm`" (0: not known any more).
+    /// Rejects the append at `index`, and suggests retrying at `hintIndex`, whose term is `hintTerm` (0 if unknown).
     case appendRejection(index: UInt64, hintIndex: UInt64, hintTerm: UInt64)
-    /// "I lead, and of what you have this much is committed."
+    /// The leader's heartbeat, with the commit index limited to what the follower has.
     case heartbeat(commit: UInt64)
-    /// "I hear you."
+    /// The response to a heartbeat.
     case heartbeatReply
-    /// "My log no longer reaches back to yours: start from this."
+    /// InstallSnapshot, sent when the entries that the follower needs have been compacted.
     case snapshot(RaftSnapshot<Payload>)
-    /// "Campaign now, I yield."
+    /// Asks the recipient to start an election immediately, as part of a leadership transfer.
     case timeoutNow
     /// A follower's request that the leader yield to this member.
     case transferLeadership(to: RaftID)
   }
 
-  /// A message with these fields.
   public init(from: RaftID, to: RaftID, term: UInt64, kind: Kind) {
     self.from = from
     self.to = to
@@ -43,7 +41,7 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     self.kind = kind
   }
 
-  /// The bytes that the message is worth on the wire, so that a link can take time for it.
+  /// The message's size in bytes, used to compute its transmission time.
   public var size: Int {
     let head = 48
     switch kind {
@@ -55,7 +53,7 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Whether it answers something; answers from someone who is no member are not heard.
+  /// Whether the message is a response. Responses from non-members are ignored.
   var isReply: Bool {
     switch kind {
     case .voteReply, .appendReply, .appendRejection, .heartbeatReply: return true
@@ -63,7 +61,7 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Whether only the leader of its term says such a thing.
+  /// Whether only a leader sends this kind of message.
   var isFromLeader: Bool {
     switch kind {
     case .append, .heartbeat, .snapshot: return true

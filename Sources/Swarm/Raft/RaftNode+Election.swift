@@ -6,7 +6,7 @@ import SimBase
 extension RaftNode {
   // MARK: Roles
 
-  /// What every change of role or term begins with.
+  /// Resets the election and replication state, at the start of every change of role or term.
   private mutating func reset(term new: UInt64, _ dice: inout Dice) {
     if term != new {
       precondition(new > term, "terms do not go back from \(term) to \(new)")
@@ -48,7 +48,7 @@ extension RaftNode {
       peers[own].progress.becomeReplicate()
       peers[own].progress.isRecentlyActive = true
     }
-    // There may be a change among the entries not committed yet. Rather than look, no other is allowed before they are.
+    // Uncommitted entries may include a membership change, so no new change is allowed until they are applied.
     pendingChangeIndex = log.lastIndex
     // Entries of earlier terms are committed by way of this one (Raft §5.4.2, §8).
     append(.empty, nil, size: 0)
@@ -71,7 +71,7 @@ extension RaftNode {
     }
   }
 
-  /// Counts an answer to this candidate's request.
+  /// Records a response to this candidate's vote request, and ends the election once it is won or lost.
   mutating func count(_ isGranted: Bool, from voter: RaftID, _ dice: inout Dice) {
     if !votes.contains(where: { $0.voter == voter }) { votes.append((voter, isGranted)) }
     let counted = votes.filter { place(of: $0.voter) != nil }
@@ -87,10 +87,10 @@ extension RaftNode {
 
   // MARK: Voting
 
-  /// Gives or refuses a vote of this term.
+  /// Grants or rejects a vote request for the current term.
   ///
-  /// Who has voted in this term votes for nobody else, and who knows the term's leader for nobody at all. A candidate
-  /// whose log ends earlier than this one's may lack committed entries, and is refused.
+  /// A member votes for one candidate per term, and for none if it knows the term's leader. A candidate whose log is
+  /// behind this member's log may lack committed entries, and is rejected.
   mutating func answerVote(of candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
     let isFree = vote == candidate || (vote == nil && leader == nil)
     let isGranted = isFree && log.isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
@@ -110,9 +110,9 @@ extension RaftNode {
     for place in peers.indices where peers[place].id != id { peers[place].progress.isRecentlyActive = false }
   }
 
-  /// Lets `member` lead: it is told to campaign as soon as it has the whole log, and until then nothing is proposed.
+  /// Transfers leadership to `member`, which campaigns once it has the whole log. Proposals are dropped meanwhile.
   ///
-  /// A follower passes the wish on. One that is not done within an election timeout is given up.
+  /// A follower forwards the request to the leader. The transfer is aborted after one election timeout.
   ///
   /// Source: Ongaro, "Consensus: Bridging Theory and Practice", §3.10.
   mutating func transferLeadership(to member: RaftID) {

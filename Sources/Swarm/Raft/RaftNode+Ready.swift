@@ -1,6 +1,6 @@
 import SimBase
 
-/// Handing out work and hearing that it is done; and what takes effect where it is applied: membership, snapshots.
+/// The `RaftReady` and `advance` cycle, including applying membership changes and snapshots.
 ///
 /// Source: etcd-io/raft `rawnode.go` (`Ready`, `acceptReady`, `Advance`), `confchange/confchange.go` (`Simple`);
 /// moby/swarmkit `manager/state/raft/raft.go` (`Run`, `processConfChange`).
@@ -12,7 +12,7 @@ extension RaftNode {
 
   private var softState: RaftSoftState { RaftSoftState(role: role, leader: leader) }
 
-  /// Whether there is something to do and nothing outstanding.
+  /// Whether a new `RaftReady` is available, which requires that the previous one was advanced.
   public var hasReady: Bool {
     if outstanding != nil { return false }
     return softState != toldSoftState || hardState != savedHardState || log.isSnapshotPending
@@ -20,12 +20,12 @@ extension RaftNode {
       || log.firstUnsaved <= log.lastIndex || log.applied < log.committed
   }
 
-  /// Hands out what is to be done; nil if there is nothing, or the last was not advanced over.
+  /// Returns the pending work, or nil if there is none or `advance` has not been called for the previous batch.
   public mutating func takeReady() -> RaftReady<Payload>? {
     if !hasReady { return nil }
     let snapshot = log.isSnapshotPending ? log.snapshot : nil
     let entries = unsavedEntries()
-    // What comes after a snapshot is applied after the snapshot is.
+    // Entries after a snapshot are applied only after the snapshot itself.
     let committed =
       snapshot == nil
       ? log.entries(from: log.applied + 1, through: log.committed, maxBytes: config.maxBytesPerMessage) ?? [] : []
@@ -34,7 +34,7 @@ extension RaftNode {
     let mustSync =
       snapshot != nil || !entries.isEmpty || hardState.term != savedHardState.term
       || hardState.vote != savedHardState.vote
-    // Closures, not key paths: in generic code a key path is looked up at run time, a tenth of an event's price.
+    // Closures, not key paths: in generic code a key path is resolved at run time, which adds 10% to an event.
     let removed = committed.compactMap { $0.removedMember }
     let ready = RaftReady(
       snapshot: snapshot, hardState: newHard, entries: entries, mustSync: mustSync,
@@ -59,7 +59,7 @@ extension RaftNode {
     log.entries(from: log.firstUnsaved, through: log.lastIndex, maxBytes: .max) ?? []
   }
 
-  /// Hears that everything in the last `RaftReady` is done: persisted, sent and applied.
+  /// Reports that the driver has persisted, sent and applied everything in the last `RaftReady`.
   public mutating func advance(dice: inout Dice) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
@@ -95,13 +95,13 @@ extension RaftNode {
 
   // MARK: Membership
 
-  /// The cluster's list is the snapshot's now; whoever is not on it is forgotten, and the removed stay removed.
+  /// Replaces the member list with the snapshot's list. Removed members stay removed.
   private mutating func load(_ snapshot: RaftSnapshot<Payload>) {
     membership = RaftMembership(
       members: snapshot.membership.members, removed: membership.removed + snapshot.membership.removed)
   }
 
-  /// Lets a committed membership change take effect.
+  /// Applies a committed membership change.
   private mutating func apply(_ change: RaftChange, _ payload: Shared<Payload>?) {
     switch change.action {
     case .add:
@@ -126,12 +126,12 @@ extension RaftNode {
 
   // MARK: Snapshots
 
-  /// Whether so much was applied since the last snapshot that the next is due; an interval of 0 means never.
+  /// Returns whether `interval` entries were applied since the last snapshot. An interval of 0 disables snapshots.
   public func isSnapshotDue(interval: UInt64) -> Bool {
     interval > 0 && log.applied - min(log.applied, log.snapshot?.index ?? 0) >= interval
   }
 
-  /// The snapshot of now, with the driver's state machine as its payload; nil if nothing was applied yet.
+  /// Returns a snapshot at the applied index with the given state as payload, or nil if nothing was applied yet.
   ///
   /// Nothing changes here: the driver persists it and then calls `compact(to:)`.
   public func makeSnapshot(_ payload: Shared<Payload>?, size: Int) -> RaftSnapshot<Payload>? {
@@ -140,7 +140,7 @@ extension RaftNode {
       index: log.applied, term: term, voters: peers.map { $0.id }, membership: membership, size: size, payload: payload)
   }
 
-  /// Adopts a snapshot that is durable now, and drops old entries but the last few before it.
+  /// Stores a persisted snapshot and drops the log entries before it, except for `config.keptEntries`.
   ///
   /// Returns false, and does nothing, if a newer one has come from the leader meanwhile.
   @discardableResult
@@ -150,7 +150,7 @@ extension RaftNode {
 }
 
 extension RaftEntry {
-  /// Whom the entry removes, if it does.
+  /// The member that this entry removes, if any.
   fileprivate var removedMember: RaftID? {
     if case .change(let change) = kind, change.action == .remove { change.member } else { nil }
   }

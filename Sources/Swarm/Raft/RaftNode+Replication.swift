@@ -1,6 +1,6 @@
 import SimBase
 
-/// Replication, from both ends: what a leader sends and hears, and what a follower makes of it.
+/// Log replication, on both the leader and the followers.
 ///
 /// Source: Raft §5.3, §5.4.2, §7; etcd-io/raft `raft.go` (`stepLeader`, `maybeSendAppend`, `handleAppendEntries`,
 /// `restore`).
@@ -16,7 +16,7 @@ extension RaftNode {
     return entry.index
   }
 
-  /// Whether the log takes entries from here: a leader that was removed, or hands the lead over, takes none.
+  /// Whether this member accepts proposals: it is the leader, is still a voter and is not transferring leadership.
   var mayPropose: Bool { role == .leader && place(of: id) != nil && transferee == nil }
 
   mutating func propose(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
@@ -53,8 +53,8 @@ extension RaftNode {
     peers[place].progress.sentCommit = commit
   }
 
-  /// Sends what the follower is believed to lack, or the snapshot if the log no longer has it. Without entries it still
-  /// tells the commit index, if `evenEmpty`. Returns whether anything was sent.
+  /// Sends a follower its missing entries, or a snapshot if they were compacted. If `evenEmpty` is true, an append
+  /// without entries is sent to carry the commit index. Returns whether anything was sent.
   @discardableResult
   mutating func sendAppend(to place: Int, evenEmpty: Bool = true) -> Bool {
     if peers[place].progress.isPaused { return false }
@@ -80,7 +80,7 @@ extension RaftNode {
     return true
   }
 
-  /// Sends the newest snapshot to a follower that has lately answered: it would be wasted on another.
+  /// Sends the latest snapshot to a follower, but only if that follower has responded recently.
   private mutating func sendSnapshot(to place: Int) -> Bool {
     if !peers[place].progress.isRecentlyActive { return false }
     guard var snapshot = log.snapshot else { preconditionFailure("a log that was compacted has a snapshot") }
@@ -91,9 +91,9 @@ extension RaftNode {
     return true
   }
 
-  // MARK: The leader hears
+  // MARK: Leader message handling
 
-  /// Raises the commit index to what a majority has, if that is of this term (Raft §5.4.2). Returns whether it rose.
+  /// Advances the commit index to a majority's entry of the current term (Raft §5.4.2). Returns whether it advanced.
   @discardableResult
   mutating func commitWhatAMajorityHas() -> Bool {
     guard let agreed = RaftQuorum.committedIndex(peers.lazy.map { $0.progress.match }), agreed > log.committed else {
@@ -107,14 +107,14 @@ extension RaftNode {
   mutating func hearAppended(_ index: UInt64, by follower: RaftID) {
     guard role == .leader, let place = place(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
-    let isNews = peers[place].progress.acknowledged(index)
+    let didAdvance = peers[place].progress.acknowledged(index)
     let (match, state) = (peers[place].progress.match, peers[place].progress.state)
-    // A prober that has what is known of it already has found its place too: it was only unreachable for a while.
-    if !isNews && !(match == index && state == .probe) { return }
+    // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
+    if !didAdvance && !(match == index && state == .probe) { return }
     switch state {
     case .probe: peers[place].progress.becomeReplicate()
     case .snapshot:
-      // Wherever it got its state from, the log reaches back to it again.
+      // The follower has caught up far enough to be served from the log again.
       if match + 1 >= log.firstIndex {
         peers[place].progress.becomeProbe()
         peers[place].progress.becomeReplicate()
@@ -159,15 +159,15 @@ extension RaftNode {
     guard role == .leader, let place = place(of: follower), peers[place].progress.state == .snapshot else { return }
     if !succeeded { peers[place].progress.pendingSnapshot = 0 }
     peers[place].progress.becomeProbe()
-    // Its answer, or that to the next heartbeat, sets the flow going again.
+    // The reply to the snapshot, or to the next heartbeat, resumes replication.
     peers[place].progress.isFlowPaused = true
   }
 
-  // MARK: The follower hears
+  // MARK: Follower message handling
 
-  /// Takes what the leader of this term says.
+  /// Handles an append, heartbeat or snapshot from the leader of the current term.
   mutating func hearLeader(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
-    // Two leaders of one term cannot be, unless a disk forgot a vote. etcd's leader turns a deaf ear too.
+    // A term has two leaders only if a disk lost a vote. etcd's leader ignores such a message too.
     if role == .leader { return }
     if role == .candidate { becomeFollower(term: term, of: message.from, &dice) }
     electionElapsedTicks = 0
@@ -176,7 +176,7 @@ extension RaftNode {
     case .append(let previousIndex, let previousTerm, let entries, let commit):
       take(entries, after: previousIndex, previousTerm, commit: commit, from: message.from)
     case .heartbeat(let commit):
-      // A leader that believes this member to have more than it has took another for it: that is no reason to end.
+      // The leader may have confused this member with another and overestimated its log; that must not trap.
       log.commitUp(to: min(commit, log.lastIndex))
       send(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
@@ -203,7 +203,7 @@ extension RaftNode {
     }
   }
 
-  /// Takes the leader's snapshot for the whole log, unless it says nothing new. Returns whether it was taken.
+  /// Replaces the log with the leader's snapshot, unless the log already covers it. Returns whether it was replaced.
   private mutating func restore(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if snapshot.index <= log.committed || !snapshot.voters.contains(id) { return false }
     if log.matches(snapshot.index, snapshot.term) {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// What a driver may ask: nothing here changes anything.
+/// Read-only queries for the driver.
 extension RaftNode {
   /// The term, role and leader, in one value.
   public var status: RaftStatus {
@@ -8,7 +8,7 @@ extension RaftNode {
       term: term, role: role, leader: leader, lastIndex: log.lastIndex, committed: log.committed, applied: log.applied)
   }
 
-  /// Whether this member leads.
+  /// Whether this member is the leader.
   public var isLeader: Bool { role == .leader }
 
   /// Whether the driver may propose: this member leads and has applied all that was in its log.
@@ -19,15 +19,15 @@ extension RaftNode {
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`signalledLeadership`, `caughtUp`).
   public var isReadyForProposals: Bool { isReadyToLead && mayPropose }
 
-  /// Whether it has been without a leader for so long that requests are refused at once.
+  /// Whether this member has had no leader for so long that requests fail immediately.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`lostQuorumTimeout`).
   public var hasLostQuorum: Bool { ticksWithoutLeader > config.electionTicks }
 
-  /// The cluster's list, as far as this member has applied the log.
+  /// The member list as of the last applied entry.
   public var members: RaftMembership<Payload> { membership }
 
-  /// What this leader believes about a voter; nil if it does not lead or there is no such voter.
+  /// Returns a voter's replication progress, or nil if this member is not the leader or the voter is unknown.
   public func progress(of voter: RaftID) -> RaftProgress? {
     role == .leader ? place(of: voter).map { peers[$0].progress } : nil
   }
@@ -39,7 +39,7 @@ extension RaftNode {
 
   // MARK: What the driver decides before a message reaches Raft
 
-  /// What to do with a message that has arrived.
+  /// Decides whether an incoming message is passed to Raft, dropped or rejected.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`ProcessRaftMessage`).
   public func reception(of message: RaftMessage<Payload>) -> RaftReception {
@@ -50,32 +50,30 @@ extension RaftNode {
   }
 }
 
-/// A member's view of things at one moment.
+/// A snapshot of a Raft member's term, role and log indexes.
 public struct RaftStatus: Hashable, Sendable {
-  /// Its term.
   public let term: UInt64
-  /// What it is.
   public let role: RaftRole
-  /// Whom it follows, or itself.
+  /// The current leader, which may be this member.
   public let leader: RaftID?
-  /// The end of its log.
+  /// The index of the last log entry.
   public let lastIndex: UInt64
-  /// How far it knows the log to be committed. It is also what a store's versions are made of.
+  /// The commit index. The store's object versions are derived from it.
   public let committed: UInt64
-  /// How far it has applied the log.
+  /// The index of the last applied entry.
   public let applied: UInt64
 }
 
-/// What to do with a message that has arrived.
+/// How the driver must handle an incoming Raft message.
 public enum RaftReception: Hashable, Sendable {
-  /// Step it.
+  /// Pass the message to `RaftNode.step`.
   case step
-  /// Answer that the sender was removed; it then stops for good.
+  /// Reply that the sender was removed, which makes the sender stop permanently.
   case senderIsRemoved
-  /// Drop it: it is meant for another member.
+  /// Drop the message, because it is addressed to another member.
   case misaddressed
-  /// Drop it: someone who is no member asks for a vote.
+  /// Drop the message, because it is a vote request from a non-member.
   case unknownCandidate
-  /// Step it if the candidate can be reached: a vote for one that cannot would only prolong the election.
+  /// Process the vote request only if the candidate is reachable; otherwise a vote would prolong the election.
   case checkCandidateFirst
 }

@@ -8,8 +8,8 @@ import SimBase
 /// **Roles.** A *follower* answers. One that has not heard from a leader for its election timeout (10 to 19 ticks,
 /// drawn anew at every change of role or term) becomes a *candidate* of the next term; one that a majority votes for
 /// becomes *leader*, appends an empty entry of its term, and with that commits all that came before. A leader that has
-/// not heard from a majority for 10 ticks becomes a follower of nobody (CheckQuorum). While a member hears a leader it
-/// does not even listen to candidates (the lease), unless that leader asked for the vote itself (transfer).
+/// not heard from a majority for 10 ticks steps down (CheckQuorum). While a member has a live leader it ignores vote
+/// requests (the lease), unless they belong to a leadership transfer.
 ///
 /// **Disruption.** There is no PreVote, as swarmkit has none: a member that was cut off and campaigned in vain comes
 /// back with a higher term, answers the leader's heartbeat with it, and so forces an election.
@@ -18,8 +18,8 @@ import SimBase
 /// applied becomes an empty entry. A member with committed but unapplied changes does not campaign. Removal does not
 /// stop anyone: the driver of a removed member does.
 ///
-/// **Time.** A tick each second at the node's own phase. A node that was frozen has one tick when it wakes, as a Go
-/// ticker does, and then goes on at its phase.
+/// **Time.** Each node ticks once a second, at its own phase. A paused node gets one tick when it resumes, as with a Go
+/// ticker, and then continues at its phase.
 ///
 /// **Differs from Docker:** the phase is drawn, where a ticker starts with its process. Read-only requests, learners,
 /// joint consensus and batching of disk writes (`AsyncStorageWrites`) are missing: swarmkit uses none of them.
@@ -27,30 +27,29 @@ import SimBase
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", cited as
 /// "Raft §"; etcd-io/raft v3.6 `raft.go`, `rawnode.go`; moby/swarmkit `manager/state/raft/raft.go`.
 public struct RaftNode<Payload: Sendable>: Sendable {
-  /// Who this is.
   public let id: RaftID
   let config: RaftConfig
 
-  // What the disk must know, besides the log.
+  // Persistent state.
   var term: UInt64 = 0
   var vote: RaftID?
   var log: RaftLog<Payload>
 
-  // What a crash may take.
+  // Volatile state, which a crash loses.
   var role = RaftRole.follower
   var leader: RaftID?
   /// The voters, ascending by ID, and what the leader knows of each.
   var peers: [Peer] = []
   /// The answers to this candidate's request, by voter. Only the first counts.
   var votes: [(voter: RaftID, isGranted: Bool)] = []
-  /// Ticks since the leader was heard or a vote given; for a leader, since it asked whether it has a quorum.
+  /// The ticks since the last leader message or granted vote; for a leader, since its last quorum check.
   var electionElapsedTicks = 0
   var heartbeatElapsedTicks = 0
   var electionTimeoutTicks = 0
   var transferee: RaftID?
   /// No membership change may be proposed until this entry is applied.
   var pendingChangeIndex: UInt64 = 0
-  /// The cluster's list, as far as this member has applied the log.
+  /// The member list as of the last applied entry.
   var membership: RaftMembership<Payload>
   var ticksWithoutLeader = 0
   var nextTick: Instant
@@ -59,9 +58,9 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // What the next `RaftReady` is made of.
   var messages: [RaftMessage<Payload>] = []
-  /// Votes and acknowledgements to others.
+  /// Votes and acknowledgements for other members, which may be sent only after the state is persisted.
   var promises: [RaftMessage<Payload>] = []
-  /// The same to itself: heard when what they promise is durable.
+  /// This member's votes and acknowledgements for itself, which count only after the state is persisted.
   var ownPromises: [OwnPromise] = []
   var savedHardState = RaftHardState()
   var toldSoftState = RaftSoftState(role: .follower, leader: nil)
@@ -80,7 +79,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let index: UInt64?
   }
 
-  /// What was handed out and not advanced over.
+  /// The `RaftReady` that the driver has taken and for which it has not called `advance` yet.
   struct Outstanding: Sendable {
     let ownPromises: [OwnPromise]
     let lastIndex: UInt64
@@ -88,11 +87,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let committed: [RaftEntry<Payload>]
   }
 
-  /// The member that this disk belongs to, starting again.
+  /// Restarts a member from its persisted state.
   ///
-  /// It waits out its election timeout, unless it turns out to be the only member. `rejoined` is the list that it was
-  /// given if it joined once more. One that is added and goes down before it has heard from its leader knows nobody,
-  /// and gives its vote to nobody, until the leader speaks or it joins again.
+  /// The member waits for its election timeout, unless it is the only member. `rejoined` is the member list from a
+  /// repeated join. A member that crashed after being added but before its first message from the leader knows no
+  /// peers, and votes for no candidate until the leader contacts it or it joins again.
   public init(
     restarting durable: RaftDurable<Payload>, rejoined: [RaftMember<Payload>]? = nil,
     config: RaftConfig = RaftConfig(), at now: Instant, dice: inout Dice
@@ -103,7 +102,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     campaignsIfAlone = true
   }
 
-  /// The first member of a new cluster: its log opens with its own membership, and it campaigns at once.
+  /// Creates the first member of a new cluster. Its log starts with its own membership, and it campaigns immediately.
   ///
   /// `payload` is what its membership change carries.
   public static func founding(
@@ -121,7 +120,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     return node
   }
 
-  /// A member that a leader has just added: its log is empty, and it waits to be told.
+  /// Creates a member that a leader has just added. Its log is empty until the leader replicates to it.
   ///
   /// `members` is what the leader's answer to the join listed.
   public static func joining(
@@ -146,7 +145,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     log.commitUp(to: durable.commit)
     becomeFollower(term: durable.hardState.term, of: nil, &dice)
     vote = durable.hardState.vote
-    // Former members are known at once, so that nobody tries to reach one while the log is applied again.
+    // Load the removed members now, so that the driver does not contact them while the log is replayed.
     if log.committed >= log.firstIndex {
       for index in log.firstIndex...log.committed {
         if case .change(let change) = log[index].kind, change.action == .remove {
@@ -156,12 +155,12 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
   }
 
-  /// When to call `step(.wake, …)` next: the next tick. There always is one.
+  /// The time of the next tick, when the driver must call `step(.wake, …)`. Never nil.
   public var nextDeadline: Instant? { nextTick }
 
-  /// Takes an input. What follows from it is in the next `RaftReady`.
+  /// Processes an input. Its effects appear in the next `RaftReady`.
   ///
-  /// The dice are thrown for election timeouts alone.
+  /// The RNG is used only for election timeouts.
   @discardableResult
   public mutating func step(_ input: RaftInput<Payload>, at now: Instant, dice: inout Dice) -> RaftOutcome {
     switch input {
@@ -212,7 +211,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // MARK: Messages
 
-  /// Takes a message: first what its term says, then what it says.
+  /// Handles a message: first compares its term with the current term, then dispatches on its kind.
   private mutating func hear(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
     if message.isReply && place(of: message.from) == nil { return }
     if message.term > term {
@@ -237,11 +236,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Whether a leader was heard so lately that nobody else may ask for this member's vote.
+  /// Whether the leader was in contact so recently that vote requests are ignored.
   private var isInLease: Bool { leader != nil && electionElapsedTicks < config.electionTicks }
 
-  /// Answers a leader of an earlier term, who would otherwise never learn about this one: with CheckQuorum a higher
-  /// vote is not listened to. Anything else from the past is dropped.
+  /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term; with
+  /// CheckQuorum it would ignore vote requests. Other stale messages are dropped.
   private mutating func tellOldLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
     case .append, .heartbeat: send(.appendReply(index: 0), to: message.from)
@@ -253,7 +252,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // MARK: Sending
 
-  /// Queues a message of this term; a promise goes after what it promises is durable.
+  /// Queues a message in the current term. Votes and acknowledgements are held until the state is persisted.
   mutating func send(_ kind: RaftMessage<Payload>.Kind, to other: RaftID) {
     let message = RaftMessage(from: id, to: other, term: term, kind: kind)
     switch kind {
@@ -265,18 +264,18 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // MARK: Voters
 
-  /// Where the voter is in `peers`; nil if it is none.
+  /// Returns the index of a voter in `peers`, or nil if it is not a voter.
   func place(of voter: RaftID) -> Int? { peers.firstIndex { $0.id == voter } }
 
-  /// Makes `voter` a voter; nothing changes if it is one.
+  /// Adds `voter` to the voters, unless it is already included.
   mutating func setVoter(_ voter: RaftID) {
-    let place = peers.firstIndex { $0.id >= voter } ?? peers.count
-    if place < peers.count && peers[place].id == voter { return }
-    // Optimistic: the new voter most likely has nothing. The first probe finds out. It counts as active, lest the next
-    // quorum check depose a leader for a member that had no time to speak.
+    let index = peers.firstIndex { $0.id >= voter } ?? peers.count
+    if index < peers.count && peers[index].id == voter { return }
+    // The new voter's log is probably empty; the first probe finds out. The voter starts as active, so that the next
+    // quorum check does not depose the leader before the voter has had time to respond.
     var progress = RaftProgress(next: max(log.lastIndex, 1))
     progress.isRecentlyActive = true
-    peers.insert(Peer(id: voter, progress: progress), at: place)
+    peers.insert(Peer(id: voter, progress: progress), at: index)
   }
 
   /// Whether this member may become leader: it is a voter and its log is not waiting for a snapshot.

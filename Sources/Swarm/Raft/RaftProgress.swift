@@ -1,4 +1,4 @@
-/// What a leader believes about one member's log, and how fast it may send to it.
+/// The leader's view of one follower's log, with the flow control state for that follower.
 ///
 /// - `probe`: where the logs agree is not known; one append at a time, the next when it is answered or a heartbeat is.
 /// - `replicate`: they agree; appends are sent ahead, up to a window of unanswered ones.
@@ -6,37 +6,36 @@
 ///
 /// Source: etcd-io/raft `tracker/progress.go`, `tracker/inflights.go`.
 public struct RaftProgress: Hashable, Sendable {
-  /// How the leader sends.
+  /// The replication mode for a follower.
   public enum State: Hashable, Sendable {
     /// One append at a time, to find where the logs agree.
     case probe
-    /// A window of appends ahead.
+    /// Appends are pipelined, up to the in-flight limit.
     case replicate
     /// Waiting for a snapshot to arrive.
     case snapshot
   }
 
-  /// How the leader sends.
   public internal(set) var state = State.probe
   /// The highest entry known to be in the member's log.
   public internal(set) var match: UInt64 = 0
   /// The next entry to send. Invariant: `match < next`.
   public internal(set) var next: UInt64
-  /// Whether it has answered since the leader last asked itself whether it still has a quorum.
+  /// Whether the follower has responded since the leader's last quorum check.
   public internal(set) var isRecentlyActive = false
   /// The index of the snapshot that is on its way; 0 if none is.
   public internal(set) var pendingSnapshot: UInt64 = 0
   /// The last entries of the unanswered appends, oldest first.
   public internal(set) var inflight: [UInt64] = []
-  /// Whether the flow of appends waits for a sign of life.
+  /// Whether appends are paused until the follower responds.
   var isFlowPaused = false
   /// The highest commit index that the member was sent.
   var sentCommit: UInt64 = 0
 
-  /// Nothing is known but where to begin.
+  /// Creates the progress of a follower whose log is unknown; probing starts at `next`.
   init(next: UInt64) { self.next = next }
 
-  /// Whether nothing may be sent for now.
+  /// Whether sending to the follower is paused.
   public var isPaused: Bool { state == .snapshot || isFlowPaused }
 
   private mutating func enter(_ state: State) {
@@ -54,7 +53,7 @@ public struct RaftProgress: Hashable, Sendable {
     sentCommit = min(sentCommit, next - 1)
   }
 
-  /// Starts to send ahead, after what is known to match.
+  /// Starts pipelining appends, beginning after the match index.
   mutating func becomeReplicate() {
     enter(.replicate)
     next = match + 1
@@ -68,7 +67,7 @@ public struct RaftProgress: Hashable, Sendable {
     sentCommit = index
   }
 
-  /// Notes that so many entries from `next` on were sent.
+  /// Records that `count` entries were sent, starting at `next`.
   mutating func sent(_ count: Int, window: Int) {
     switch state {
     case .replicate:
@@ -84,10 +83,10 @@ public struct RaftProgress: Hashable, Sendable {
     }
   }
 
-  /// Whether telling the member this commit index could move its own.
+  /// Returns whether sending this commit index could advance the follower's commit index.
   func canRaiseCommit(to commit: UInt64) -> Bool { commit > sentCommit && sentCommit < next - 1 }
 
-  /// Notes that the log matches up to `index`; false if that was known already.
+  /// Records that the follower's log matches up to `index`. Returns false if that was already known.
   mutating func acknowledged(_ index: UInt64) -> Bool {
     if index <= match { return false }
     match = index
@@ -96,18 +95,18 @@ public struct RaftProgress: Hashable, Sendable {
     return true
   }
 
-  /// Takes the appends up to `index` out of the window.
+  /// Removes the appends up to `index` from the in-flight window.
   mutating func freeInflight(upTo index: UInt64) {
     inflight.removeFirst(inflight.firstIndex { $0 > index } ?? inflight.count)
   }
 
-  /// Steps back after the append at `index` was refused, to after `hint` at most; false if the refusal is stale.
+  /// Lowers `next` to at most `hint + 1` after the append at `index` was rejected. Returns false if that is stale.
   mutating func rejected(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }
       next = match + 1
     } else {
-      // A prober has one append out, so a refusal of any other place is an old one.
+      // Only one probe is in flight, so a rejection of any other index is stale.
       if next - 1 != index { return false }
       // The follower has lost what it once confirmed. Another probe at once would only be refused again.
       if index <= match { return false }

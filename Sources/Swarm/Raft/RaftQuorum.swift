@@ -1,10 +1,10 @@
-/// Majorities: what the votes say, and how far a majority's logs agree.
+/// Majority calculations for elections and for the commit index.
 ///
 /// Source: etcd-io/raft `quorum/majority.go`; Raft §5.2, §5.3.
 enum RaftQuorum {
-  /// How a vote stands.
+  /// The state of an election.
   enum Tally: Hashable, Sendable {
-    /// Neither is certain yet.
+    /// The election is undecided.
     case pending
     /// A majority has said yes.
     case won
@@ -12,10 +12,10 @@ enum RaftQuorum {
     case lost
   }
 
-  /// How many of `count` make a majority.
+  /// Returns the size of a majority of `count` voters.
   static func majority(of count: Int) -> Int { count / 2 + 1 }
 
-  /// How a vote of `voters` stands with so many yeses and noes.
+  /// Returns the state of an election, given the numbers of granted and rejected votes.
   static func tally(voters: Int, granted: Int, refused: Int) -> Tally {
     if granted >= majority(of: voters) { return .won }
     return granted + (voters - granted - refused) >= majority(of: voters) ? .pending : .lost

@@ -1,10 +1,10 @@
 import SimBase
 
-/// What a member wants done next, in the order of the fields.
+/// A batch of work for the driver, to be done in the order of the fields.
 ///
 /// First `records` are persisted (`mustSync` says whether they have to be on the disk before going on). When they are
-/// durable, `messages` are sent; a promise is never made that a crash could take back. Then the state machine follows:
-/// `snapshot` replaces it, `softState` tells of the role, `committed` is applied entry by entry. Then the driver calls
+/// durable, `messages` are sent, so that a crash cannot undo a vote or acknowledgement. Then the state machine follows:
+/// `snapshot` replaces it, `softState` reports the role, `committed` is applied entry by entry. Then the driver calls
 /// `RaftNode.advance`, and may take the next one.
 ///
 /// Source: etcd-io/raft `node.go` (`Ready`); moby/swarmkit `manager/state/raft/raft.go` (`Run`).
@@ -13,14 +13,14 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   public let snapshot: RaftSnapshot<Payload>?
   /// 2. The term, vote and commit index to persist, if they changed.
   public let hardState: RaftHardState?
-  /// 3. Entries to persist. They replace what is at their places and after.
+  /// 3. Entries to persist. They replace any existing entries from their first index on.
   public let entries: [RaftEntry<Payload>]
-  /// Whether the disk must be waited for. A new commit index alone may be lost.
+  /// Whether the driver must wait for the disk sync. A changed commit index alone does not need one.
   public let mustSync: Bool
-  /// 4. Messages to send once all of that is durable.
+  /// 4. Messages to send once the snapshot, hard state and entries are persisted.
   public let messages: [RaftMessage<Payload>]
-  /// 5. The role and leader, if they changed. Who ceases to lead cancels what waits for a proposal before it applies
-  /// anything: such a proposal may still be committed, and is then applied like another's.
+  /// 5. The role and leader, if they changed. A leader that steps down cancels its pending proposals before applying
+  /// anything. Such a proposal may still be committed, and is then applied as if another leader had proposed it.
   public let softState: RaftSoftState?
   /// 6. Entries to apply, oldest first.
   public let committed: [RaftEntry<Payload>]
@@ -33,7 +33,7 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   /// Whether `committed` removes this member itself, which is then to stop and wipe its disk.
   public let removesSelf: Bool
 
-  /// What to persist, in the order of writing.
+  /// The WAL records to persist, in the order of writing.
   ///
   /// **Differs from Docker:** etcd writes the entries before the hard state. Here a torn write can never keep a
   /// membership change and lose the commit index that proves the change before it, so that no member wakes up two
@@ -47,20 +47,19 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   }
 }
 
-/// What a member is and whom it follows; nothing of it is persisted.
+/// A Raft member's role and current leader, which are not persisted.
 public struct RaftSoftState: Hashable, Sendable {
-  /// What it is.
   public let role: RaftRole
-  /// The leader of its term, as far as it knows.
+  /// The leader of the current term, if known.
   public let leader: RaftID?
 }
 
-/// What a member is.
+/// The role of a Raft member.
 public enum RaftRole: Hashable, Sendable {
-  /// It answers.
+  /// Responds to leaders and candidates.
   case follower
-  /// It asks for votes.
+  /// Requests votes to become the leader.
   case candidate
-  /// It proposes, and tells the others what comes next.
+  /// Accepts proposals and replicates the log.
   case leader
 }

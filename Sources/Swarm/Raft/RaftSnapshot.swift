@@ -1,13 +1,11 @@
 import SimBase
 
-/// A member as the cluster's list has it: its ID and what the driver knows about it.
+/// An entry in the Raft member list: an ID and the driver's metadata.
 public struct RaftMember<Payload: Sendable>: Sendable {
-  /// Who it is.
   public let id: RaftID
-  /// What the membership change that added or updated it carried, such as its node and address.
+  /// The metadata from the member's latest membership change, such as its node ID and address.
   public let payload: Shared<Payload>?
 
-  /// A member of the list.
   public init(id: RaftID, payload: Shared<Payload>?) {
     self.id = id
     self.payload = payload
@@ -16,8 +14,8 @@ public struct RaftMember<Payload: Sendable>: Sendable {
 
 /// The cluster's list of members and of those it has removed.
 ///
-/// It is the driver's address book, not Raft's set of voters: a joining manager has it from its sponsor before its log
-/// says that there are any voters. Removed IDs are never forgotten, so that a stray member can be told.
+/// This is the driver's address list, not Raft's set of voters: a joining manager receives it in the join response,
+/// before its log names any voters. Removed IDs are kept forever, so that a removed member can be notified.
 ///
 /// Source: moby/swarmkit `manager/state/raft/membership/cluster.go`.
 public struct RaftMembership<Payload: Sendable>: Sendable {
@@ -26,7 +24,7 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   /// The IDs of former members, ascending.
   public private(set) var removed: [RaftID] = []
 
-  /// A list of these; those among the removed are left out.
+  /// Creates a member list, leaving out members that are also in `removed`.
   public init(members: [RaftMember<Payload>] = [], removed: [RaftID] = []) {
     for id in removed { remove(id) }
     for member in members { set(member) }
@@ -35,7 +33,7 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   /// The member with this ID, or nil.
   public subscript(id: RaftID) -> RaftMember<Payload>? { members.first { $0.id == id } }
 
-  /// Whether the ID was a member's and is spent.
+  /// Returns whether the ID belongs to a removed member.
   public func isRemoved(_ id: RaftID) -> Bool { removed.contains(id) }
 
   /// Adds the member or replaces what is known about it; a removed one stays removed.
@@ -49,29 +47,28 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Takes the member off the list and remembers its ID as spent.
+  /// Removes a member and records its ID as removed.
   mutating func remove(_ id: RaftID) {
     members.removeAll { $0.id == id }
     if !isRemoved(id) { removed.insert(id, at: removed.firstIndex { $0 > id } ?? removed.count) }
   }
 }
 
-/// The state machine at one index, with what Raft must know to go on from there.
+/// A snapshot of the state machine at one log index, with the membership that Raft needs to continue from it.
 public struct RaftSnapshot<Payload: Sendable>: Sendable {
-  /// The last entry that the snapshot stands for.
+  /// The index of the last entry that the snapshot includes.
   public let index: UInt64
-  /// That entry's term.
+  /// The term of the entry at `index`.
   public let term: UInt64
-  /// Who votes from there on, ascending.
+  /// The voters at `index`, in ascending order.
   public internal(set) var voters: [RaftID]
-  /// The cluster's list at that index.
+  /// The member list at `index`.
   public let membership: RaftMembership<Payload>
-  /// The bytes that the payload takes on the wire.
+  /// The payload's encoded size in bytes.
   public let size: Int
-  /// The state machine.
+  /// The state machine's data.
   public let payload: Shared<Payload>?
 
-  /// A snapshot with these fields.
   public init(
     index: UInt64, term: UInt64, voters: [RaftID], membership: RaftMembership<Payload>, size: Int = 0,
     payload: Shared<Payload>? = nil
@@ -86,10 +83,9 @@ public struct RaftSnapshot<Payload: Sendable>: Sendable {
 }
 
 extension RaftMember: Archivable where Payload: Archivable {
-  /// A blank member, for an archive to fill.
+  /// Creates a placeholder member to decode into.
   public init() { self.init(id: RaftID(1), payload: nil) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var (id, payload) = (id, payload)
     a.field(&id)
@@ -99,10 +95,9 @@ extension RaftMember: Archivable where Payload: Archivable {
 }
 
 extension RaftSnapshot: Archivable where Payload: Archivable {
-  /// A blank snapshot, for an archive to fill.
+  /// Creates a placeholder snapshot to decode into.
   public init() { self.init(index: 0, term: 0, voters: [], membership: RaftMembership()) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var (index, term, voters, size, payload) = (index, term, voters, size, payload)
     var (members, removed) = (membership.members, membership.removed)

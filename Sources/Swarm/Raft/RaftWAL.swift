@@ -1,13 +1,13 @@
 import SimBase
 
-/// The byte form of a member's records: a file that only grows, until a snapshot allows a new one.
+/// The file format of the Raft write-ahead log, which is append-only until a snapshot starts a new file.
 ///
-/// The file opens with four letters and a version. Each record is its length, the length's complement, a check sum of
-/// the body and the body. A crash may tear the last record, which is then as if it had never been written: nothing was
-/// sent on the strength of it. Anything else that does not add up is damage, and is refused rather than guessed at: a
-/// member that forgot an entry which it once acknowledged could help to elect a leader without it.
+/// The file starts with the magic `RAFT` and a version. Each record is its length, the length's complement, a checksum
+/// and the body. A crash may tear the last record, which is then ignored: no message that depends on it was sent. Any
+/// other inconsistency is corruption and is rejected, because a member that lost an acknowledged entry could help to
+/// elect a leader without that entry.
 ///
-/// **Differs from Docker:** swarmkit writes etcd's WAL and encrypts it; here whoever keeps the bytes may seal them.
+/// **Differs from Docker:** swarmkit writes etcd's WAL and encrypts it; here encryption is left to the caller.
 ///
 /// Source: etcd-io/etcd `server/storage/wal/wal.go`, `repair.go`; moby/swarmkit
 /// `manager/state/raft/storage/storage.go`.
@@ -20,29 +20,29 @@ public enum RaftWAL {
 
   /// Why a file cannot be read.
   public enum Damage: Error, Hashable, Sendable {
-    /// It is empty, or was torn before it said whose it is: as good as no file.
+    /// The file is empty or was torn before its owner record, and counts as missing.
     case noOwner
-    /// It does not open with the letters, or is of a version that is not known.
+    /// The magic bytes are missing, or the version is unknown.
     case notAWAL
-    /// The record at this byte is not what was written.
+    /// The record at this byte offset fails its integrity check.
     case corrupt(offset: Int)
     /// The record at this byte cannot follow the ones before it.
     case outOfOrder(offset: Int)
   }
 
-  /// The bytes of a new file with these records.
+  /// Encodes records as a complete WAL file.
   public static func file<Payload: Archivable>(_ records: [RaftRecord<Payload>]) -> [UInt8] {
     var bytes = magic
     append(records, to: &bytes)
     return bytes
   }
 
-  /// Adds records to the end of a file, or to a buffer that will be.
+  /// Appends encoded records to a WAL file's bytes, or to a buffer that will be appended to the file.
   public static func append<Payload: Archivable>(_ records: [RaftRecord<Payload>], to bytes: inout [UInt8]) {
     for piece in pieces(of: records) { bytes += piece }
   }
 
-  /// The bytes of records, to be added to the end of a file one after the other: a large payload's are the payload's own.
+  /// Encodes records as chunks to append in order. Large payloads share their storage instead of being copied.
   public static func pieces<Payload: Archivable>(of records: [RaftRecord<Payload>]) -> [[UInt8]] {
     var file = Archive()
     for var record in records {
@@ -61,8 +61,8 @@ public enum RaftWAL {
     return file.exactPieces
   }
 
-  /// What a file's records add up to, and how many of its bytes are whole: a torn tail is to be cut off there before
-  /// anything is added.
+  /// Replays a WAL file. Also returns the length of its intact part, where a torn tail must be truncated before
+  /// appending.
   public static func read<Payload: Archivable>(
     _ bytes: [UInt8], of payload: Payload.Type = Payload.self
   ) throws(Damage) -> (durable: RaftDurable<Payload>, wholeBytes: Int) {
