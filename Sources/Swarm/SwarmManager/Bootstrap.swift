@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What a leader writes before anything else: the cluster object and the networks of a new swarm, and its own node.
+/// The objects that the first leader of a new swarm creates: the cluster, the predefined networks and its own node.
 ///
 /// On a swarm that exists already it writes nothing. Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
 public struct Bootstrap: Sendable {
@@ -15,10 +15,9 @@ public struct Bootstrap: Sendable {
   /// Whether `swarm init` gave a list of address pools with nothing in it.
   public var hasEmptyPools = false
 
-  /// Nothing to bring in.
   public init() {}
 
-  /// Writes what is missing.
+  /// Creates those initial objects that are not in the store yet.
   public func write(node id: NodeID, _ tx: inout Transaction, dice: inout Dice) {
     if let cluster, tx.store.cluster == nil { tx.put(cluster) }
     if let certificate, !tx.store.nodes.contains(id), tx.store.nodes.isEmpty {

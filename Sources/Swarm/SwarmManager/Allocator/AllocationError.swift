@@ -1,7 +1,7 @@
 import Addresses
 import SwarmModel
 
-/// Why something has no addresses or ports yet.
+/// The reason why a network, service or task could not be allocated.
 ///
 /// The user never sees these: the object just stays unallocated, its tasks stay NEW, and a manager's log has the text.
 /// `explain` may show it. Source: moby/swarmkit `manager/allocator/network.go`, moby/moby
@@ -23,17 +23,17 @@ public enum AllocationError: Error, Sendable, Equatable {
   case ipamDriverNotFound(String)
   /// The network is not allocated.
   case unknownNetwork(NetworkID)
-  /// What was asked for is no address.
+  /// The requested address cannot be parsed.
   case notAnAddress(String)
   /// No address is left for a task or node.
   case noAddress
   /// No address is left for a service.
   case noVirtualIP
-  /// Address management refused.
+  /// IPAM rejected the request.
   case addresses(IPAMError)
-  /// No VXLAN id could be had for a subnet.
+  /// No VXLAN ID could be allocated for a subnet.
   case vxlan(VXLANError, subnet: String)
-  /// A port could not be had.
+  /// A published port could not be allocated.
   case port(IDSpace.Refusal)
 }
 
@@ -62,13 +62,13 @@ extension AllocationError: CustomStringConvertible {
 }
 
 extension Allocator {
-  /// Takes out what is to be logged.
+  /// Returns and clears the allocation failures for the manager to log.
   public mutating func takeFailures() -> [LoggedError] {
     defer { failures = [] }
     return failures
   }
 
-  /// A retry may fail for thousands of tasks at once; the first few say it all.
+  /// Records a failure. Only the first 20 are kept, because a retry may fail for thousands of tasks at once.
   mutating func log(_ message: @autoclosure () -> String, _ cause: @autoclosure () -> String) {
     if failures.count < 20 { failures.append(LoggedError(message(), cause: cause())) }
   }

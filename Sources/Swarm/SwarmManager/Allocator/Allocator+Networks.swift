@@ -10,15 +10,15 @@ extension Allocator {
     if allocateNetwork(id, &tx) && network.spec.isIngress { ingress = id }
   }
 
-  /// Books a network at a leader's start: first those that have a subnet, later the others.
+  /// Allocates a network when a leader starts. The `existingOnly` pass restores only networks that have a subnet.
   mutating func restoreNetwork(_ id: NetworkID, existingOnly: Bool, _ tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
-    // Nothing in use may be given to another network meanwhile, so what has nothing yet waits.
+    // Unallocated networks wait for the second pass, so that they cannot get a subnet that is already in use.
     if existingOnly && (network.driverState == nil || network.ipam == nil) { return }
     allocateNetwork(id, &tx)
   }
 
-  /// Frees what a removed network held, its nodes' addresses first.
+  /// Frees a removed network's resources, starting with the nodes' addresses.
   mutating func networkRemoved(_ box: Shared<Network>, _ tx: Transaction) {
     let id = box.value.id
     if ingress == id { ingress = nil }
@@ -26,7 +26,7 @@ extension Allocator {
     for (node, _) in tx.store.nodes.reversed() { push(.detach(node, from: id)) }
   }
 
-  /// Takes a node's address on a removed network away.
+  /// Releases a node's address on a removed network.
   mutating func detach(_ id: NodeID, from network: NetworkID, _ tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value,
       let index = node.attachments.firstIndex(where: { $0.network.value.id == network }),
@@ -44,7 +44,7 @@ extension Allocator {
     unallocatedNetworks[network.id] = nil
   }
 
-  /// Tries the networks that failed, from the one after `id` on.
+  /// Retries the next failed network after `id`, and queues the rest.
   mutating func retryNetworks(after id: NetworkID?, _ tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.from(id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { allocateNetwork(candidate, &tx) }
@@ -53,7 +53,7 @@ extension Allocator {
     }
   }
 
-  /// Allocates a network and writes it; remembers it if that fails.
+  /// Allocates a network and writes it to the store. A failure is recorded for a later retry.
   @discardableResult
   mutating func allocateNetwork(_ id: NetworkID, _ tx: inout Transaction) -> Bool {
     guard var network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return false }

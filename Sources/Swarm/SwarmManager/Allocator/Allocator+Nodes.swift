@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 extension Allocator {
-  /// Looks after a node that changed, or one of whose tasks did.
+  /// Reallocates a node's addresses, if needed, after the node or one of its tasks changed.
   mutating func nodeChanged(_ id: NodeID, _ tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
     if let node = tx.store.nodes[id]?.value, !hasItsAddresses(node) { reallocateNode(id, existingOnly: false, &tx) }
@@ -11,7 +11,7 @@ extension Allocator {
 
   /// Gives a node an address on each network that it needs and frees the others. Writes the node if anything changed.
   ///
-  /// `existingOnly`: books what the node says it has, at a leader's start, and frees nothing.
+  /// With `existingOnly`, used when a leader starts, only reserves the node's stored addresses and frees nothing.
   mutating func reallocateNode(_ id: NodeID, existingOnly: Bool, _ tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value else { return }
     let wanted = networksNeeded(by: id, in: tx.store)
@@ -38,7 +38,7 @@ extension Allocator {
     if changed { tx.put(node) }
   }
 
-  /// Frees what a removed node held.
+  /// Frees a removed node's addresses.
   mutating func nodeRemoved(_ node: Node) {
     for attachment in node.attachments where networks.isAllocated(attachment, of: node.id) {
       networks.deallocate(attachment, of: node.id)
@@ -59,7 +59,7 @@ extension Allocator {
     return true
   }
 
-  /// The overlays of a node's live tasks, in the order of the tasks' IDs; then ingress.
+  /// Returns the overlay networks of a node's live tasks in task ID order, followed by the ingress network.
   private func networksNeeded(by node: NodeID, in store: Store) -> [Shared<Network>] {
     var needed: [Shared<Network>] = []
     for box in store.tasks(on: node) where box.value.status.state <= .running {

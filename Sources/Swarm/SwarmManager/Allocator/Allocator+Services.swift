@@ -17,7 +17,7 @@ extension Allocator {
     allocateService(service, existingOnly: false, &tx)
   }
 
-  /// Allocates anew what a changed service now asks for.
+  /// Reallocates the ports and virtual IPs of an updated service.
   mutating func serviceUpdated(_ id: ServiceID, _ tx: inout Transaction) {
     guard var service = tx.store.services[id]?.value else { return }
     if !isAllocated(service) {
@@ -29,7 +29,7 @@ extension Allocator {
     }
   }
 
-  /// Books a service at a leader's start: first those with virtual addresses, later the others.
+  /// Allocates a service when a leader starts. The `existingOnly` pass restores only services that have virtual IPs.
   mutating func restoreService(_ id: ServiceID, existingOnly: Bool, _ tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service, atStart: true) else { return }
     if existingOnly && (service.endpoint?.virtualIPs.isEmpty ?? true) { return }
@@ -37,8 +37,8 @@ extension Allocator {
     allocateService(service, existingOnly: existingOnly, &tx)
   }
 
-  /// Frees what a removed service held. One that went before this leader came to book it holds nothing here, and what its
-  /// endpoint names may be another's by now.
+  /// Frees a removed service's ports and virtual IPs. A service that this leader never restored is skipped, because
+  /// the values in its endpoint may belong to another service by now.
   mutating func serviceRemoved(_ service: Service) {
     unallocatedServices[service.id] = nil
     somethingWasFreed = true
@@ -48,7 +48,7 @@ extension Allocator {
     ports.release(&service)
   }
 
-  /// Tries the services that failed, from the one after `id` on.
+  /// Retries the next failed service after `id`, and queues the rest.
   mutating func retryServices(after id: ServiceID?, _ tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.from(id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, &tx) }
@@ -57,7 +57,7 @@ extension Allocator {
     }
   }
 
-  /// Allocates a service's ports and addresses and writes its endpoint; remembers it if that fails.
+  /// Allocates a service's ports and virtual IPs and writes its endpoint. A failure is recorded for a later retry.
   private mutating func allocateService(_ given: Service, existingOnly: Bool, _ tx: inout Transaction) {
     var service = given
     do {

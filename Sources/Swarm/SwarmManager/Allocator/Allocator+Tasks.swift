@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 extension Allocator {
-  /// Notes a new task, with the networks that exist now, for the end of the commit.
+  /// Queues a new task, with the networks that exist now, for allocation at the end of the commit.
   mutating func noteTask(_ id: TaskID, _ tx: Transaction) {
     guard let task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     if task.status.state >= .pending {
@@ -28,13 +28,13 @@ extension Allocator {
     forget(task.id)
   }
 
-  /// Serves a task at a leader's start: first those that have addresses, later the others.
+  /// Allocates a task when a leader starts. The `existingOnly` pass restores the tasks that have addresses.
   mutating func restoreTask(_ id: TaskID, existingOnly: Bool, _ tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
     task.networks = attachments(of: task, service, in: tx.store)
     if existingOnly && service == nil && task.serviceID != nil {
-      // Its service is gone, and it is about to be: until then nobody else may have its addresses.
+      // The service is gone and the task will be removed soon; until then its addresses stay reserved.
       try? networks.allocate(&task)
       return
     }
@@ -42,7 +42,7 @@ extension Allocator {
       (task.networks.isEmpty || networks.isAllocated(task)) && (service.map { isAllocated($0) } ?? true)
     if isReady {
       if task.status.state >= .pending { return }
-      // The original forgets the service's endpoint on this way.
+      // Swarmkit does not copy the service's endpoint on this path either.
       task.status = TaskStatus(state: .pending, message: Allocator.allocatedMessage, at: tx.now)
       tx.put(task, by: .allocator)
       return
@@ -52,7 +52,7 @@ extension Allocator {
     if let reason = allocateTask(entry, &tx, &ready) { unallocated.put(entry.failed(reason)) }
   }
 
-  /// Serves the noted tasks; then, if it is time, tries what failed before.
+  /// Allocates the queued tasks, then retries earlier failures if a retry is due.
   mutating func finishCommit(_ tx: inout Transaction) {
     var ready: Shared<Service>?
     while let entry = noted.first {
@@ -72,7 +72,7 @@ extension Allocator {
     }
   }
 
-  /// Tries the tasks that failed before, from the one behind `place` on.
+  /// Retries the failed tasks that arrived after position `place`.
   mutating func retryTasks(after place: UInt64?, _ tx: inout Transaction) {
     var place = place
     var ready: Shared<Service>?
@@ -90,7 +90,7 @@ extension Allocator {
     }
   }
 
-  /// Ends a commit's work: what failed in it waits for the next trial.
+  /// Ends the work for a commit, and queues the tasks that failed in it for the next retry.
   mutating func settle(retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
@@ -99,9 +99,9 @@ extension Allocator {
     unallocated.append(&failedNow)
   }
 
-  /// Gives a task its service's endpoint and an address on each network, and makes it PENDING; else says why not.
+  /// Gives a task its service's endpoint and an address on each network, and makes it PENDING. Returns any error.
   ///
-  /// `ready`: a service that was found to be allocated and has not changed since, as tasks come service by service.
+  /// `ready` caches the last service found to be allocated, because tasks arrive grouped by service.
   private mutating func allocateTask(
     _ entry: ArrivalList.Entry, _ tx: inout Transaction, _ ready: inout Shared<Service>?
   ) -> AllocationError? {
@@ -141,8 +141,8 @@ extension Allocator {
     try networks.allocate(&task)
   }
 
-  /// A task's places on networks: those it has, else ingress if its service publishes ports there, then its spec's; where
-  /// that has none, those beside the service's task template.
+  /// Returns a task's existing network attachments, or else creates them: ingress if the service publishes ports
+  /// there, then the networks of the task spec or, if it has none, those of the service spec.
   private func attachments(of task: SwarmTask, _ service: Service?, in store: Store) -> [NetworkAttachment] {
     if !task.networks.isEmpty { return task.networks }
     var found: [NetworkAttachment] = []
@@ -178,7 +178,7 @@ extension SwarmTask {
 }
 
 extension ArrivalList.Entry {
-  /// The entry after a trial that failed.
+  /// Returns a copy of the entry with the reason for a failed attempt.
   fileprivate func failed(_ reason: AllocationError) -> ArrivalList.Entry {
     var entry = self
     entry.reason = reason

@@ -6,49 +6,49 @@ import SwarmStore
 /// Gives networks their subnets, services their virtual addresses and published ports, tasks their addresses, and nodes
 /// their load balancers' addresses; a task that has all it needs goes from NEW to PENDING.
 ///
-/// **What it decides, and when.** Each change that concerns it becomes a piece of work, done in order when the allocator may
-/// write, on the store as it is then:
+/// **What it decides, and when.** Each change that concerns it becomes a piece of work, done in order when the
+/// allocator may write, on the store as it is then:
 ///
 /// - A network is allocated as soon as it appears: the lowest free subnet, its gateway, a VXLAN id per subnet.
 /// - A service's ports and virtual addresses follow each change of the service. Its tasks wait for them.
-/// - A new task is noted, with the networks that exist at that moment: ingress first, then those of its spec. When the
-///   commit is complete, noted tasks get an address on each network, their service's endpoint, and become PENDING.
-/// - A node has an address on ingress and on every overlay of its live tasks. It follows each change of the node or of a
-///   task on it.
+/// - A new task is queued, with the networks that exist at that moment: ingress first, then those of its spec. When the
+///   commit is complete, queued tasks get an address on each network, their service's endpoint, and become PENDING.
+/// - A node has an address on ingress and on every overlay of its live tasks. It follows each change of the node or of
+///   a task on it.
 /// - What a removed object or an ended task held is free at once.
 ///
-/// **When it fails** the object stays as it is and only the log tells: a task stays NEW without an error. It is tried again at
-/// the end of a commit, if something was freed since the last trial or more than five minutes have passed. A node's address
-/// is tried again only at the next change on that node.
+/// **A failure** is only logged and leaves the object unchanged: a task stays NEW without an error. It is retried at
+/// the end of a commit, if something was freed since the last attempt or over five minutes have passed. A node's
+/// address is tried again only at the next change on that node.
 ///
-/// **A new leader** first books what the store says is allocated (networks, nodes, services, tasks), then allocates the
-/// rest. Cursors begin at the bottom, so the holes of a subnet are filled first.
+/// **A new leader** first reserves what the store says is allocated (networks, nodes, services, tasks), then allocates
+/// the rest. Cursors begin at the bottom, so the holes of a subnet are filled first.
 ///
-/// **Orders.** The original walks maps. Tasks are served here in the order in which they appeared, networks, services and
-/// nodes in ascending order of IDs.
+/// **Ordering.** Swarmkit iterates over Go maps. Here tasks are allocated in order of arrival, and networks, services
+/// and nodes in ascending order of IDs.
 ///
 /// **Differs from Docker**
-/// - Several pieces of work share a transaction, where the original commits one object's allocation at a time; only at a
-///   leader's start do the ingress network, the networks, the nodes and the services each have theirs, as there. Reading,
-///   deciding and writing are one step, so its version conflicts do not occur.
-/// - Restoring writes networks, nodes and services again, as the original does, but not tasks that are as they were.
-/// - An address obtained for a service that then failed on another network is freed (see `NetworkBook`).
-/// - While a new leader restores what objects hold, it gives no service an address on a network more; the original does,
-///   and may give it another's.
+/// - Several pieces of work share a transaction, where swarmkit commits one object's allocation at a time; only at a
+///   leader's start do the ingress network, the networks, the nodes and the services each have theirs, as in swarmkit.
+///   Reading, deciding and writing are one step, so its version conflicts do not occur.
+/// - Restoring writes networks, nodes and services again, as swarmkit does, but not tasks that are as they were.
+/// - An address obtained for a service that then failed on another network is freed (see `NetworkAllocator`).
+/// - While a new leader restores allocations, it gives no service an address on an additional network; swarmkit does,
+///   and may hand out an address that is in use.
 /// - A service that is removed while a new leader restores, and its tasks, keep what they hold until they are gone; the
 ///   original may give it to others meanwhile.
 ///
 /// Source: moby/swarmkit `manager/allocator/network.go`, `allocator.go`.
 public struct Allocator: LeaderComponent {
-  /// How long after a trial the next one follows at the latest, given a commit. Source: `retryInterval`.
+  /// The time after which the next commit retries failed allocations. Source: `retryInterval`.
   public static let retryInterval = Duration.minutes(5)
   /// The status message of a task that has all it needs. Source: `allocatedStatusMessage`.
   public static let allocatedMessage = "pending task scheduling"
 
-  /// A piece of work. Objects that are gone by the time are passed over.
+  /// A queued unit of allocator work. Objects that no longer exist when it runs are skipped.
   enum Work: Sendable {
     case adoptIngress
-    /// What was written so far is a transaction of its own.
+    /// Ends the current transaction.
     case boundary
     case network(NetworkID, existingOnly: Bool)
     case node(NodeID, existingOnly: Bool)
@@ -77,43 +77,42 @@ public struct Allocator: LeaderComponent {
   var networks = NetworkBook(pools: PredefinedPool.swarm)
   var ports = PortBook()
   var ingress: NetworkID?
-  /// Tasks to be served at the end of this commit, by arrival.
+  /// The tasks to allocate at the end of this commit, in order of arrival.
   var noted = ArrivalList()
   /// Tasks that failed at the end of this commit.
   var failedNow = ArrivalList()
   /// Tasks that failed earlier and are tried again.
   var unallocated = ArrivalList()
   var unallocatedNetworks = Table<NetworkID, AllocationError>()
-  /// Failed services as the attempt left them: it may have cost them what they had.
+  /// Services whose allocation failed, as the attempt left them: it may have released their earlier allocations.
   var unallocatedServices = Table<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
   private var needs = Table<NodeOnNetwork, Int>()
-  /// Nodes that may lack an address or have one too many: their next task's change looks at them. Others need a look only
-  /// when their networks or they themselves change.
+  /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
+  /// Other nodes are checked only when they or their networks change.
   var suspects = Table<NodeID, Mark>()
   private var queue: [Work] = []
   private var queueHead = 0
-  /// What the present piece of work led to, last first; done before the rest of the queue.
+  /// A stack of follow-up work, which runs before the rest of the queue.
   private var next: [Work] = []
 
-  /// An allocator that knows nothing yet.
   public init() {}
 
-  /// Why a service has no addresses or ports; nil if it has, or was not tried yet.
+  /// Returns why a service's allocation failed, or nil if it succeeded or was not attempted.
   public func refusal(of service: ServiceID) -> AllocationError? { unallocatedServices[service]?.reason }
-  /// Why a network has no subnet; nil if it has, or was not tried yet.
+  /// Returns why a network's allocation failed, or nil if it succeeded or was not attempted.
   public func refusal(of network: NetworkID) -> AllocationError? { unallocatedNetworks[network] }
-  /// Why a task has no addresses; nil if it has, or was not tried yet.
+  /// Returns why a task's allocation failed, or nil if it succeeded or was not attempted.
   public func refusal(of task: TaskID) -> AllocationError? {
     unallocated.reason(of: task) ?? failedNow.reason(of: task)
   }
 
   // MARK: LeaderComponent
 
-  /// Queues everything there is: first to restore, then to allocate.
+  /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     networks = NetworkBook(pools: Allocator.pools(of: store.cluster?.value))
     lastRetry = now
@@ -134,7 +133,7 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Turns a change into work, where there is any.
+  /// Queues the work that a store event requires, if any.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .network(nil, let new?):
@@ -156,7 +155,7 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Queues the end of the commit: tasks are served there, and failures are tried again.
+  /// Queues the end-of-commit step, which allocates new tasks and retries failures.
   public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
     let isDue = isRetryDue(at: now)
     if isBusy || isDue && (!unallocated.isEmpty || !unallocatedNetworks.isEmpty || !unallocatedServices.isEmpty) {
@@ -167,10 +166,10 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Whether there is work.
+  /// Whether any allocation work is queued.
   public var wantsToWrite: Bool { isBusy }
 
-  /// Does what work there is, until the transaction is full. What a new leader finds is committed kind by kind.
+  /// Runs queued work until the transaction is full. A new leader commits each kind of object separately.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     while !tx.isFull, let work = takeWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
@@ -184,7 +183,7 @@ public struct Allocator: LeaderComponent {
 
   func isRetryDue(at now: Instant) -> Bool { somethingWasFreed || now - lastRetry > Allocator.retryInterval }
 
-  /// Puts work before the rest of the queue; of several the one pushed last is done first.
+  /// Pushes work ahead of the rest of the queue, last in, first out.
   mutating func push(_ work: Work) { next.append(work) }
 
   private mutating func takeWork() -> Work? {
@@ -227,7 +226,7 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  // MARK: Noticing
+  // MARK: Observing the store
 
   private mutating func observeTask(
     _ old: SwarmTask?, _ new: Shared<SwarmTask>?, _ oldBox: Shared<SwarmTask>?, in store: Store
@@ -238,7 +237,7 @@ public struct Allocator: LeaderComponent {
     guard let box = new ?? oldBox else { return }
     let task = box.value
     if new == nil || task.status.state > .running {
-      // Once is enough: what has ended before holds nothing any more.
+      // A task that had already ended has no addresses left to free.
       let wasAlive = old.map { $0.status.state <= .running } ?? true
       if wasAlive && (!task.networks.isEmpty || old?.status.state == .new) { queue.append(.taskEnded(box)) }
       if let node = task.nodeID, moved || suspects.contains(node) { check(node, in: store) }
@@ -276,7 +275,7 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Counts a task's networks for its node; whether the node now needs another set of networks.
+  /// Adjusts the node's task count for each of a task's networks. Returns whether the set of needed networks changed.
   private mutating func count(_ task: SwarmTask, by step: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
@@ -289,7 +288,7 @@ public struct Allocator: LeaderComponent {
     return changed
   }
 
-  /// The pools that a cluster was made with, or Docker's default, which a size of subnets alone does not change.
+  /// Returns the cluster's address pools, or Docker's default pools; a subnet size alone does not change the default.
   private static func pools(of cluster: Cluster?) -> [PredefinedPool] {
     guard let cluster, !cluster.defaultAddressPool.isEmpty else { return PredefinedPool.swarm }
     return cluster.defaultAddressPool.compactMap { text in
@@ -302,6 +301,8 @@ public struct Allocator: LeaderComponent {
 }
 
 extension Network {
-  /// Whether its nodes need a load balancer's address. Source: moby/swarmkit `network.go` (`isOverlayNetwork`).
+  /// Whether this is an overlay network, on which nodes need a load balancer address.
+  ///
+  /// Source: moby/swarmkit `network.go` (`isOverlayNetwork`).
   var isOverlay: Bool { driverState?.name == "overlay" || spec.driver?.name == "overlay" }
 }

@@ -1,9 +1,9 @@
 import SimBase
 import SwarmModel
 
-/// Waiting tasks in the order in which they appeared; a task that appears again keeps its place.
+/// A queue of tasks waiting for allocation, in order of arrival. A task that is added again keeps its position.
 struct ArrivalList: Sendable {
-  /// A task, the attachments it had when it was noted, and why its last trial failed.
+  /// A waiting task, its network attachments when it was queued, and why its last allocation failed.
   struct Entry: Sendable {
     var id: TaskID
     var networks: [NetworkAttachment]
@@ -23,7 +23,7 @@ struct ArrivalList: Sendable {
 
   func reason(of id: TaskID) -> AllocationError? { places[id].flatMap { entries[$0]?.reason } }
 
-  /// The first entry behind a place; nil where there is none.
+  /// Returns the first entry after a queue position, or nil if there is none.
   func next(after place: UInt64?) -> (place: UInt64, entry: Entry)? {
     for (key, entry) in entries.from(place.map { $0 + 1 } ?? 0) { return (key, entry) }
     return nil
@@ -45,7 +45,7 @@ struct ArrivalList: Sendable {
     return entries.removeValue(place)
   }
 
-  /// Takes over all entries of another list, in their order.
+  /// Moves all entries of another queue to the end of this queue, in order.
   mutating func append(_ other: inout ArrivalList) {
     for (_, entry) in other.entries { put(entry) }
     other = ArrivalList()

@@ -2,23 +2,23 @@ import Addresses
 import SimBase
 import SwarmModel
 
-/// Who holds which subnet, VXLAN id and address: the allocator's memory, rebuilt by every new leader from the store.
+/// Tracks allocated subnets, VXLAN IDs and IP addresses in memory. Every new leader rebuilds it from the store.
 ///
-/// An object in the store says what it holds; the book says whether that is really booked. Each of its functions takes an
-/// object, books what it lacks, and writes the outcome into it.
+/// A stored object lists its addresses; this type records whether they are really reserved. Each function takes an
+/// object, allocates what it lacks, and writes the result into the object.
 ///
-/// **Differs from Docker**: when a service gets an address on one network and none on the next, the original forgets the
+/// **Differs from Docker**: when a service gets an address on one network and none on the next, swarmkit forgets the
 /// first one without freeing it; here it is freed.
 ///
 /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator.go`.
 struct NetworkBook: Sendable {
-  /// What is booked for one network.
+  /// The allocations of one network.
   private struct Entry: Sendable {
     var isNodeLocal = false
     var isIngress = false
     var pools: [PoolID] = []
     var vxlans: [UInt32] = []
-    /// Addresses in the hands of tasks, services and nodes, with the index of their pool.
+    /// The addresses assigned to tasks, services and nodes, with the index of their pool.
     var endpoints = Table<UInt64, Int>()
   }
 
@@ -29,15 +29,14 @@ struct NetworkBook: Sendable {
   private var tasks = Table<TaskID, Mark>()
   private var nodes = Table<NodeOnNetwork, Mark>()
 
-  /// An empty book over the pools that the cluster's subnets are cut from.
+  /// Creates an empty allocator that takes subnets from the given pools.
   init(pools: [PredefinedPool]) { space = AddressSpace(pools) }
 
   // MARK: Networks
 
-  /// Whether a network is booked.
   func isAllocated(_ network: NetworkID) -> Bool { entries.contains(network) }
 
-  /// Books subnets, gateways and VXLAN ids, those that the object already names first.
+  /// Allocates subnets, gateways and VXLAN IDs, preferring those that the network already has.
   mutating func allocate(_ network: inout Network) throws(AllocationError) {
     let driver = network.spec.driver?.name ?? ""
     var entry = Entry(isIngress: network.spec.isIngress)
@@ -63,7 +62,7 @@ struct NetworkBook: Sendable {
     options[VXLANSpace.option] = entry.vxlans.map(String.init).joined(separator: ",")
     network.driverState = Driver(name: "overlay", options: options)
     network.ipam = ipam
-    // The original fills in what the user's own list leaves open, and shows it.
+    // Swarmkit fills in what the user's own list leaves open, and shows it.
     if let asked = network.spec.ipam?.configs, asked.count == ipam.configs.count {
       network.spec.ipam?.configs = ipam.configs
     }
@@ -71,7 +70,7 @@ struct NetworkBook: Sendable {
     entries[network.id] = entry
   }
 
-  /// Frees a network's subnets and ids; false if it was not booked.
+  /// Frees a network's subnets and VXLAN IDs. Returns false if the network was not allocated.
   mutating func deallocate(_ network: Network) -> Bool {
     guard let entry = entries.removeValue(network.id) else { return false }
     vxlans.release(entry.vxlans)
@@ -83,7 +82,7 @@ struct NetworkBook: Sendable {
     var driver = network.spec.ipam?.driver ?? Driver()
     if driver.name.isEmpty { driver.name = "default" }
     if driver.name != "default" { throw .ipamDriverNotFound(driver.name) }
-    // The original leaves its own request option behind in the user's, where there are any.
+    // Docker leaks its own request option into the user's IPAM options, if there are any.
     if let options = driver.options, !options.isEmpty {
       driver.options?["com.docker.network.ipam.serial"] = options["com.docker.network.ipam.serial"] ?? "true"
     }
@@ -137,7 +136,7 @@ struct NetworkBook: Sendable {
     return !(isDNSRR && isBooked)
   }
 
-  /// Books a virtual address on each network of the service, keeps those it has and frees those it must not have.
+  /// Allocates a virtual IP on each of the service's networks, keeping existing ones and freeing obsolete ones.
   mutating func allocateVirtualIPs(_ service: inout Service) throws(AllocationError) {
     let spec = service.spec.value
     var endpoint = service.endpoint ?? Endpoint()
@@ -161,8 +160,8 @@ struct NetworkBook: Sendable {
           release(address)
         }
       }
-      // The original keeps the new list in the old one's place and looks only at as many as there were: a network that is
-      // named twice gets a second address where the first found no old place.
+      // Docker overwrites the old list in place and searches only its original length, so a network that is listed
+      // twice gets a second address if the first address did not fit into the old list.
       var seen = endpoint.virtualIPs
       seen.replaceSubrange(0..<kept.count, with: kept)
       for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.names($0.network) }) {
@@ -183,9 +182,9 @@ struct NetworkBook: Sendable {
     service.endpoint = endpoint
   }
 
-  /// Books the virtual addresses that a service has, and no new ones; whether it wants more.
+  /// Reserves a service's existing virtual IPs if it also needs new ones, which are deferred. Returns whether it does.
   ///
-  /// At a leader's start a new address might be one that another service has, which is booked a moment later.
+  /// While a leader starts, a new address could collide with one that another service has not restored yet.
   mutating func restoreVirtualIPs(_ service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
@@ -198,7 +197,7 @@ struct NetworkBook: Sendable {
     return true
   }
 
-  /// Whether a service was given virtual addresses and has not given them back.
+  /// Returns whether a service currently holds virtual IPs.
   func knows(_ service: ServiceID) -> Bool { services.contains(service) }
 
   /// Frees a service's virtual addresses.
@@ -230,7 +229,7 @@ struct NetworkBook: Sendable {
 
   // MARK: Tasks and nodes
 
-  /// Whether a task's addresses are booked; false for a task without networks.
+  /// Returns whether a task's addresses are allocated; false for a task without networks.
   func isAllocated(_ task: SwarmTask) -> Bool {
     if task.networks.isEmpty || !tasks.contains(task.id) { return false }
     return task.networks.allSatisfy { attachment in
@@ -239,10 +238,10 @@ struct NetworkBook: Sendable {
     }
   }
 
-  /// Whether a task was given addresses and has not given them back.
+  /// Returns whether a task currently holds addresses.
   func knows(_ task: TaskID) -> Bool { tasks.contains(task) }
 
-  /// Books an address on each network of a task: on all or on none.
+  /// Allocates an address on each of a task's networks, atomically.
   mutating func allocate(_ task: inout SwarmTask) throws(AllocationError) {
     for index in task.networks.indices {
       if entries[task.networks[index].network.value.id]?.isNodeLocal == true { continue }
@@ -262,14 +261,14 @@ struct NetworkBook: Sendable {
     for var attachment in task.networks { release(&attachment) }
   }
 
-  /// Whether a node's address on a network is booked.
+  /// Returns whether a node's address on a network is allocated.
   func isAllocated(_ attachment: NetworkAttachment, of node: NodeID) -> Bool {
     let network = attachment.network.value.id
     guard nodes.contains(NodeOnNetwork(node, network)), let entry = entries[network] else { return false }
     return entry.isNodeLocal || holds(entry, attachment)
   }
 
-  /// Books a node's address on a network.
+  /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
     try take(&attachment)
     nodes[NodeOnNetwork(node, attachment.network.value.id)] = Mark()
@@ -287,7 +286,7 @@ struct NetworkBook: Sendable {
     return entry.endpoints.contains(given.key)
   }
 
-  /// The first address that can be had ends the search: of several requested ones only one is booked.
+  /// Reserves one address for an attachment: the first available of those requested, or any if none is requested.
   private mutating func take(_ attachment: inout NetworkAttachment) throws(AllocationError) {
     let network = attachment.network.value.id
     guard entries.contains(network) else { throw .unknownNetwork(network) }
@@ -319,7 +318,7 @@ struct NetworkBook: Sendable {
 
   // MARK: One address
 
-  /// Takes an address from the first of a network's pools that has it; nil if none has.
+  /// Reserves an address from the first of a network's pools that can supply it; nil if no pool can.
   private mutating func take(
     on network: NetworkID, preferring wanted: IPv4Address?
   ) throws(AllocationError) -> IPv4Interface? {
@@ -335,7 +334,7 @@ struct NetworkBook: Sendable {
     return nil
   }
 
-  /// Only what was booked is freed: a gateway that a user asked for by mistake stays.
+  /// Frees an address only if it was reserved as an endpoint, so a gateway that was requested by mistake stays.
   private mutating func release(_ given: IPv4Interface, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(given.key) }) ?? nil else { return }
@@ -343,10 +342,10 @@ struct NetworkBook: Sendable {
   }
 }
 
-/// The value of a table that is a set.
+/// The empty value of a `SortedMap` that is used as a set.
 struct Mark: Sendable, Equatable {}
 
-/// A node and a network.
+/// A map key made of a node ID and a network ID.
 struct NodeOnNetwork: Comparable, Sendable {
   let node: NodeID
   let network: NetworkID
@@ -366,6 +365,6 @@ extension IPv4Interface {
 }
 
 extension NetworkAttachmentConfig {
-  /// Whether this is the network that the spec means.
+  /// Returns whether this attachment targets the given network.
   func names(_ network: NetworkID) -> Bool { NetworkID(target) == network }
 }

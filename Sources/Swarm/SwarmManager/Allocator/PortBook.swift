@@ -2,7 +2,7 @@ import Addresses
 import SimBase
 import SwarmModel
 
-/// Who holds which published port of the routing mesh.
+/// Allocates the published ports of the routing mesh.
 ///
 /// Ports in host mode are only copied: their nodes' engines open them.
 ///
@@ -12,7 +12,7 @@ struct PortBook: Sendable {
 
   /// Whether a service holds the ports that its spec asks for.
   ///
-  /// `atStart`: a new leader knows no dynamic ports yet, so a service that has one must be booked again.
+  /// With `atStart`, a service that has a dynamic port counts as unallocated: a new leader must reserve it again.
   func hasPorts(_ service: Service, atStart: Bool = false) -> Bool {
     guard let wanted = service.spec.value.endpoint, let endpoint = service.endpoint else {
       return service.spec.value.endpoint == nil && service.endpoint == nil
@@ -52,7 +52,7 @@ struct PortBook: Sendable {
     service.endpoint = endpoint
   }
 
-  /// Books a service's ports: those with numbers first, then free ones, keeping what it had where the port is the same.
+  /// Allocates a service's ports, explicit ones first and then dynamic ones. Unchanged ports keep their numbers.
   mutating func allocate(_ service: inout Service) throws(AllocationError) {
     guard service.spec.value.endpoint != nil else { return }
     let wanted = PortBook.reconciled(service)
@@ -86,7 +86,7 @@ struct PortBook: Sendable {
     service.endpoint?.ports = []
   }
 
-  /// The ports to book: the spec's, with the numbers of ports that the service already has and that may stay.
+  /// Returns the ports to allocate: those of the spec, with the published numbers that the service may keep.
   ///
   /// A port keeps its number while name, protocol and target stay the same. Host-mode ports and those with numbers come
   /// first, then those without.
@@ -118,7 +118,7 @@ private struct HeldPorts {
     }
   }
 
-  /// Takes out the port that serves a wish: with that number, or for a wish without number the lowest that has one.
+  /// Removes and returns the port matching a request: the same number, or the lowest one for a dynamic request.
   mutating func remove(_ wish: PortConfig) -> PortConfig? {
     let ports = portsByTarget[wish.targetPort] ?? []
     let fits = ports.indices.filter { index in

@@ -2,7 +2,7 @@ import Crypto
 import SimBase
 import SwarmModel
 
-/// An authority's certificate, as far as the swarm reads it: who, which key, how long, and whether it may sign others.
+/// The fields of a CA certificate that the swarm reads: subject, public key, expiry and the CA flag.
 ///
 /// Source: RFC 5280, 4.1.
 struct AuthorityCertificate {
@@ -12,10 +12,10 @@ struct AuthorityCertificate {
   let publicKeyInfo: [UInt8]
   let notAfter: Timestamp
   let mayIssue: Bool
-  /// What is signed, piece by piece: version, serial number, algorithm, issuer, validity, subject, key, extensions.
+  /// The signed fields, in order: version, serial number, algorithm, issuer, validity, subject, key, extensions.
   private let signed: [[UInt8]]
 
-  /// Reads a certificate from its DER; nil if it is none of version 3.
+  /// Parses a DER certificate; fails unless it is a valid X.509 version 3 certificate.
   init?(der: [UInt8]) {
     guard let body = DERValue(der)?.parts.first else { return nil }
     let fields = body.parts
@@ -60,7 +60,7 @@ struct AuthorityCertificate {
   /// The public key without its algorithm.
   var publicKeyBits: [UInt8]? { DERValue(publicKeyInfo)?.parts.last.map { Array($0.content.dropFirst()) } }
 
-  /// The same certificate, signed by another authority: who trusts that one trusts whom this one certifies.
+  /// Cross-signs this certificate with another CA's key, and returns the result as PEM.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`CrossSignCACertificate`).
   func signed(by key: P256.PrivateKey, issuer: [UInt8]) -> String {
@@ -84,17 +84,17 @@ struct AuthorityCertificate {
   }
 }
 
-/// The private key of an authority, as far as the swarm can use it: a key of another kind than P-256 is kept and held
-/// against its certificate, but signs nothing.
+/// A CA's private key. A key of a type other than P-256 is stored and checked against its certificate, but cannot
+/// sign.
 ///
 /// Source: RFC 5915, RFC 5208, RFC 8017 A.1.2.
 struct AuthorityKey {
-  /// The public key that belongs to it, as a certificate holds it.
+  /// The matching public key, encoded as in a certificate.
   let publicKeyBits: [UInt8]
-  /// The key itself, if it is one of P-256.
+  /// The signing key, if this is a P-256 key.
   let signer: P256.PrivateKey?
 
-  /// Reads a key from PEM; nil if it is none that can be read.
+  /// Parses a PEM private key; fails if it is invalid.
   init?(pem: String) {
     guard let block = PEM.blocks(in: pem).first(where: { $0.label != "EC PARAMETERS" }),
       block.label.hasSuffix("PRIVATE KEY"), let fields = DERValue(block.bytes)?.parts

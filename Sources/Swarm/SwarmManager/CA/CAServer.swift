@@ -4,47 +4,47 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What a node asks the certificate authority.
+/// A request from a node to the certificate authority (CA).
 public enum CACall: Sendable {
-  /// The root certificate, to hold against a join token. Anyone may ask.
+  /// Fetches the root certificate, to verify it against a join token. Needs no authentication.
   case root
-  /// Sign this request: with a token for a new node, or for the node that already has a certificate.
+  /// Requests a certificate: with a join token for a new node, or as a renewal for an existing node.
   case issue(csr: [UInt8], token: String, availability: Availability, renewing: NodeID?)
-  /// How the request of this node stands; answered once it is settled.
+  /// Asks for the status of a node's certificate request. The reply is sent once the request has finished.
   case status(NodeID)
 }
 
-/// What the certificate authority answers.
+/// A response from the certificate authority.
 public enum CAReply: Sendable {
-  /// The root.
+  /// The root CA.
   case root(RootCA)
-  /// The request is in hand, for this node.
+  /// The certificate request was stored for this node.
   case issued(NodeID)
-  /// The request is settled; what the node is to trust, and who signed.
+  /// The finished certificate request, with the trust root and the issuer.
   case status(NodeCertificate, TrustInfo)
-  /// No.
+  /// The request was rejected.
   case refused(ControlError)
 }
 
-/// The leader's certificate authority: lets nodes in by token and signs what they ask for.
+/// The leader's certificate authority, which admits nodes by join token and signs their certificate requests.
 ///
 /// A new node's object is made here, when its request comes in; a second transaction signs. By then the allocator has
-/// given the node its address on the ingress network, and as the request stood open at that change, it is signed once
-/// more: that is why a new node is updated three times before it is ready. Status calls wait until the
+/// given the node its address on the ingress network, and as the request was still pending at that change, it is signed
+/// again: that is why a new node is updated three times before it is ready. Status calls wait until the
 /// certificate they ask about is issued, failed or to be rotated.
 ///
-/// How long certificates live is read only when the root changes or another manager begins to lead, as there: a new
-/// `--cert-expiry` alone changes nothing until then. While an external authority is named for the root, nothing is signed
-/// here; as none can be reached, such requests wait.
+/// As in swarmkit, the certificate expiry is read only when the root or the leader changes, so a new `--cert-expiry`
+/// has no effect until then. While an external CA is configured for the root, nothing is signed here; external CAs are
+/// never reachable, so such requests stay pending.
 ///
 /// Source: moby/swarmkit `ca/server.go`.
 public struct CAServer: LeaderComponent {
   static let backdate = Duration.hours(1)
   static let defaultExpiry = Duration.hours(2160)
   static let shortestExpiry = Duration.hours(1)
-  /// How often what could not be signed is tried again.
+  /// The interval between retries of requests that could not be signed.
   static let retryInterval = Duration.seconds(10)
-  /// What it takes to sign. Source: measured, a real 28.5.2 swarm.
+  /// The time needed to sign a certificate. Source: measured, a real 28.5.2 swarm.
   static let signingTime = Duration.microseconds(1500)
 
   private struct Issue: Sendable {
@@ -57,23 +57,22 @@ public struct CAServer: LeaderComponent {
 
   private var requests: [Issue] = []
   private var answered: [(ref: CallRef, node: NodeID)] = []
-  /// Requests that are being signed, and when that is done: soonest first. One that changes meanwhile is signed again.
+  /// The requests being signed and their completion times, earliest first. One that changes meanwhile is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
   private var waiting: [(ref: CallRef, node: NodeID)] = []
-  /// Whether the first of them is done.
+  /// Whether the first request in `signing` has reached its completion time.
   private var hasSigned = false
   /// Requests that an external authority should have signed.
   private var unsigned = Table<NodeID, Bool>()
   private var retryAt: Instant?
   private var expiry = CAServer.defaultExpiry
   private var rotation = RotationReconciler()
-  /// What to answer; the manager drains it.
+  /// The pending replies, which the manager drains.
   public private(set) var replies: [(ref: CallRef, reply: CAReply)] = []
 
-  /// A certificate authority.
   public init() {}
 
-  /// Takes the answers out, in order.
+  /// Removes and returns the pending replies, in order.
   public mutating func drainReplies() -> [(ref: CallRef, reply: CAReply)] {
     defer { replies = [] }
     return replies
@@ -109,13 +108,13 @@ public struct CAServer: LeaderComponent {
     }
   }
 
-  /// The other end of a waiting call has gone.
+  /// Cancels a pending call whose client has disconnected.
   public mutating func hangUp(_ ref: CallRef) {
     waiting.removeAll { $0.ref == ref }
     requests.removeAll { $0.ref == ref }
   }
 
-  /// The whole token is compared with the manager's, then the worker's.
+  /// Returns the role that a join token grants, or nil if it matches neither the manager nor the worker token.
   private func role(of token: String, _ cluster: Cluster) -> NodeRole? {
     if token == cluster.joinTokens.manager { return .manager }
     return token == cluster.joinTokens.worker ? .worker : nil
@@ -128,7 +127,7 @@ public struct CAServer: LeaderComponent {
     for (id, node) in store.nodes where mustSign(node.value) { beginSigning(id, at: now) }
   }
 
-  /// Notes requests that have been stored, and how far a rotation has come.
+  /// Starts signing newly stored requests, and tracks the progress of a root rotation.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .node(_, let new?):
@@ -152,12 +151,12 @@ public struct CAServer: LeaderComponent {
 
   private mutating func beginSigning(_ id: NodeID, at now: Instant) { signing.append((id, now + CAServer.signingTime)) }
 
-  /// The next look at a rotation, at what has been signed, or at what could not be signed.
+  /// The next time at which a rotation check, a signature or a retry is due.
   public var nextDeadline: Instant? {
     earliest(earliest(rotation.nextDeadline, retryAt), hasSigned ? nil : signing.first?.done)
   }
 
-  /// Looks again.
+  /// Handles the rotation checks, signatures and retries that are due.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     rotation.wake(in: store, at: now)
     if let first = signing.first, first.done <= now { hasSigned = true }
@@ -167,7 +166,7 @@ public struct CAServer: LeaderComponent {
     unsigned.removeAll()
   }
 
-  /// Answers those whose wait is over.
+  /// Replies to the status calls whose certificate requests have finished.
   public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) { answerSettled(in: store) }
 
   private func mustSign(_ node: Node) -> Bool {
@@ -198,7 +197,7 @@ public struct CAServer: LeaderComponent {
   /// Whether there is a request to store or to sign.
   public var wantsToWrite: Bool { !requests.isEmpty || hasSigned || rotation.wantsToWrite }
 
-  /// Stores requests, then signs what was stored before.
+  /// Signs the stored requests that are due, advances a rotation, and stores new requests.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     let done = signing.prefix { $0.done <= tx.now }
     var signed = Table<NodeID, Bool>()
@@ -217,7 +216,7 @@ public struct CAServer: LeaderComponent {
     }
   }
 
-  /// The requests are stored: the nodes may ask for their status.
+  /// Confirms the stored requests to their nodes, which may then ask for the status.
   public mutating func written(in store: Store, at now: Instant) {
     for call in answered { replies.append((call.ref, .issued(call.node))) }
     answered = []
@@ -269,7 +268,7 @@ public struct CAServer: LeaderComponent {
 }
 
 extension Certificate {
-  /// A certificate signed now by the cluster's authority; without an expiry one of 90 days, as a first manager signs its own.
+  /// Issues a certificate from the cluster's CA. The default expiry is 90 days, as for the first manager's certificate.
   public init(node: NodeID, role: NodeRole, cluster: Cluster, expiry: Duration? = nil, at now: Instant) {
     self.init()
     self.node = node
@@ -283,7 +282,7 @@ extension Certificate {
 }
 
 extension Cluster {
-  /// Whether an external authority is to sign for the root that signs now.
+  /// Whether an external CA is configured for the current signing root.
   fileprivate var hasExternalSigner: Bool {
     spec.externalCACerts.contains { given in
       (given.isEmpty ? rootCA.certificate : PEM.normalized(given)) == signingCA.certificate

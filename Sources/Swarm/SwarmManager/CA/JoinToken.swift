@@ -2,22 +2,22 @@ import Crypto
 import SimBase
 import SwarmModel
 
-/// A token that lets a node join: which root to trust, and a secret that says as what.
+/// A swarm join token: the digest of the root CA to trust, and a secret that determines the node's role.
 ///
 /// Source: moby/swarmkit `ca/config.go`.
 public struct JoinToken: Sendable, Equatable {
   /// SHA-256 of the root's PEM, base 36, 50 characters.
   public var digest: String
-  /// 25 characters.
+  /// The random secret, 25 characters long.
   public var secret: String
 
-  /// A fresh token for this root.
+  /// Generates a token for a root CA.
   init(root: RootCA, dice: inout Dice) {
     digest = base36Text(root.digestBytes, width: 50)
     secret = base36Text(dice.bytes(16), width: 25)
   }
 
-  /// Reads a token; nil if anything is wrong with it (`invalid join token`). Alphabets are not checked, as there.
+  /// Parses a token; fails if it is malformed (`invalid join token`). As in swarmkit, the alphabet is not checked.
   public init?(_ text: String) {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false).map(String.init)
     let fields: ArraySlice<String>
@@ -33,13 +33,13 @@ public struct JoinToken: Sendable, Equatable {
     self.secret = secret
   }
 
-  /// `SWMTKN-1-<digest>-<secret>`.
+  /// The token as text: `SWMTKN-1-<digest>-<secret>`.
   public var text: String { "SWMTKN-1-\(digest)-\(secret)" }
 
-  /// The digest part for a root with this PEM.
+  /// Returns the token digest of a root certificate in PEM format.
   public static func digest(of rootPEM: String) -> String { base36Text(SHA256.digest(rootPEM.utf8), width: 50) }
 
-  /// The digest part as hexadecimal, as a refusal shows it; nil if it is no number in base 36 of at most 256 bits.
+  /// The digest in hexadecimal, as error messages show it; nil if it is not a base-36 number of at most 256 bits.
   public var hexDigest: String? {
     var number = [UInt8](repeating: 0, count: 32)
     for byte in digest.utf8 {

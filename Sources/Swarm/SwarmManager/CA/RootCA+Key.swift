@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 extension RootCA {
-  /// A fresh authority, named `swarm-ca`, with a key drawn from the dice.
+  /// Creates a root CA named `swarm-ca`, with a key generated from the seeded RNG.
   public init(at now: Instant, dice: inout Dice) {
     self.init()
     let key = P256.PrivateKey(dice: &dice)
@@ -11,7 +11,7 @@ extension RootCA {
     take(AuthorityCertificate.root(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
   }
 
-  /// The authority of a certificate and a key that were given, as PEM; nil unless the certificate can be read.
+  /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.
   init?(certificate: String, key: String) {
     self.init()
     self.key = Array(key.utf8)
@@ -27,13 +27,13 @@ extension RootCA {
     publicKey = first.publicKeyInfo
   }
 
-  /// What it signs with; nil for a key that is not one of P-256.
+  /// The signing key; nil if the CA's key is not a P-256 key.
   public var signer: P256.PrivateKey? {
     P256.PrivateKey(key) ?? AuthorityKey(pem: String(decoding: key, as: UTF8.self))?.signer
   }
 
-  /// Another authority's certificate with this one's signature, which lets nodes that trust this one trust what the other
-  /// signs; empty where this one's key is of a kind that cannot sign here.
+  /// Cross-signs another CA's certificate, so that nodes that trust this CA also trust the other. Returns an empty
+  /// string if this CA's key type cannot sign.
   func crossSigned(_ other: AuthorityCertificate) -> String {
     signer.map { other.signed(by: $0, issuer: subject) } ?? ""
   }
@@ -46,6 +46,6 @@ extension RootCA {
     }
   }
 
-  /// A join token that leads to this root: its digest, and a fresh secret.
+  /// Generates a join token with this root's digest and a new secret.
   public func joinToken(dice: inout Dice) -> String { JoinToken(root: self, dice: &dice).text }
 }

@@ -3,11 +3,11 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// What an update of the cluster's spec does to its root: nothing, a new key for it, or the beginning of a rotation.
+/// Applies a cluster spec update to the root CA: keeps it, replaces its key, or starts a root rotation.
 ///
-/// A rotation begins when `forceRotate` has changed, or when a certificate is given that is not the root's. The next root
-/// signs from then on, with a certificate that the present root has signed too, so that nodes can change over one by one.
-/// A later wish replaces a rotation under way; giving the present root's own certificate ends it.
+/// A rotation begins when `forceRotate` has changed, or when a certificate is given that is not the root's. The next
+/// root signs from then on, with a certificate that the current root has signed too, so that nodes can change over one
+/// by one. A later request replaces a rotation in progress; giving the current root's own certificate cancels it.
 ///
 /// **Differs from Docker:** there is no external authority that could be reached, so a certificate without its key is
 /// refused as if none answered.
@@ -16,7 +16,7 @@ import SwarmModel
 enum RootRotation {
   static let shortestLife = Duration.hours(365 * 24)
 
-  /// Puts what the spec asks for into the cluster, or refuses before anything is changed.
+  /// Applies the spec's CA settings to the cluster. Throws before changing anything if they are invalid.
   static func apply(to cluster: inout Cluster, at now: Instant, dice: inout Dice) throws(ControlError) {
     let spec = cluster.spec
     let certificate = PEM.normalized(spec.signingCACert)
@@ -48,7 +48,7 @@ enum RootRotation {
     cluster.lastForcedRotation = cluster.spec.forceRotate
   }
 
-  /// The authority that was given, if certificate and key are fit for one.
+  /// Validates a user-supplied certificate and key, and returns them as a root CA.
   private static func authority(
     _ certificate: String, key: String, at now: Instant
   ) throws(ControlError) -> RootCA {
@@ -74,32 +74,32 @@ enum RootRotation {
 extension ControlError {
   private static func invalid(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
 
-  /// A key without its certificate.
+  /// A signing key was given without its certificate.
   static let signingCertMissing = invalid(
     "if a signing CA key is provided, the signing CA cert must also be provided")
   /// A certificate that cannot be read. The text is cfssl's, whose errors print themselves as JSON.
   static let unreadableRoot = invalid(
     "invalid root certificates: {\"code\":1003,\"message\":\"Failed to parse certificate\"}")
-  /// A certificate signed in a way that the swarm does not take.
+  /// The certificate's signature algorithm is not supported.
   static func unsupportedAlgorithm(_ name: String) -> ControlError {
     invalid("unsupported signature algorithm: \(name)")
   }
-  /// A certificate that is past its time.
+  /// The root certificate has expired.
   static func expiredRoot(until end: Timestamp, now: Timestamp) -> ControlError {
     invalid(
       "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid: "
         + "current time \(now.rfc3339) is after \(end.rfc3339)")
   }
-  /// A key that is none, or of a form that nobody knows.
+  /// The private key cannot be parsed.
   static let malformedKey = invalid(
     "malformed private key: {\"code\":2003,\"message\":\"Failed to parse private key\"}")
   /// A key that belongs to another certificate.
   static let keyMismatch = invalid("certificate key mismatch")
   /// A bundle instead of one certificate.
   static let severalRoots = invalid("the desired CA certificate cannot contain multiple certificates")
-  /// Less than a year to live.
+  /// The root certificate expires in less than a year.
   static let rootExpiresTooSoon = invalid("CA certificate expires too soon")
-  /// The present root cannot certify the next one.
+  /// The current root cannot certify the next one.
   static let notCrossSigned = ControlError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
   /// A certificate without a key needs an external authority, and none can be reached.

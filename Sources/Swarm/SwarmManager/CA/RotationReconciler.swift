@@ -2,8 +2,8 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Brings a root rotation to its end: asks nodes for new certificates, a batch every 3 s, until all have one of the next
-/// root; then that root takes over and there are new join tokens.
+/// Completes a root rotation: asks a batch of nodes to renew their certificates every 3 s, until all have one from the
+/// new root. Then the new root replaces the old one and new join tokens are generated.
 ///
 /// A node that is down is waited for; removing it lets the rotation end.
 ///
@@ -22,7 +22,7 @@ struct RotationReconciler: Sendable {
   var nextDeadline: Instant? { lookAt }
   var wantsToWrite: Bool { !toRotate.isEmpty || isFinishing }
 
-  /// The cluster has another root, a next one, or none any more.
+  /// Handles a change of the root CA, including the start or end of a rotation.
   mutating func rootChanged(in store: Store, at now: Instant) {
     guard let cluster = store.cluster?.value else { return }
     if let issuer, issuer.subject == cluster.signingCA.subject, issuer.publicKey == cluster.signingCA.publicKey {

@@ -1,11 +1,12 @@
 import SimBase
 import SwarmModel
 
-/// One placement constraint: `node.labels.disk==ssd`. All constraints of a service must hold for a node to take its tasks.
+/// One placement constraint: `node.labels.disk==ssd`. All constraints of a service must hold for a node to take its
+/// tasks.
 ///
-/// The grammar is `key op value`. The operators are tried in the order `==`, `!=`; the first that occurs anywhere splits
-/// the text at its first place, and both sides are trimmed. A key that nobody knows is accepted and never holds, whatever
-/// its operator. Values are compared whole and without regard to case: there are no patterns.
+/// The grammar is `key op value`. The operators are tried in the order `==`, `!=`; the first that occurs anywhere
+/// splits the text at its first occurrence, and both sides are trimmed. An unknown key is accepted but never matches,
+/// whatever its operator. Values are compared whole and without regard to case: there are no patterns.
 ///
 /// Source: moby/swarmkit `manager/constraint/constraint.go`.
 public struct Constraint: Sendable, Equatable {
@@ -17,14 +18,13 @@ public struct Constraint: Sendable, Equatable {
     case notEqual
   }
 
-  /// What is asked of a node; its fixed part is compared without regard to case.
+  /// The node attribute to compare. Everything except a label's name is case-insensitive.
   public let key: String
-  /// How it is compared.
   public let op: Operator
-  /// What it is compared with.
+  /// The value that the node attribute is compared with.
   public let value: String
 
-  /// Reads one constraint.
+  /// Parses a constraint expression.
   public init(_ text: String) throws(ConstraintError) {
     guard let (left, op, right) = Constraint.split(text) else { throw .noOperator }
     key = trimmed(left)
@@ -34,20 +34,20 @@ public struct Constraint: Sendable, Equatable {
     if !Constraint.isValue(value) { throw .badValue(value) }
   }
 
-  /// Reads a list of constraints; the first error ends it.
+  /// Parses a list of constraint expressions, and throws at the first invalid one.
   public static func parse(_ texts: [String]) throws(ConstraintError) -> [Constraint] {
     var parsed: [Constraint] = []
     for text in texts { parsed.append(try Constraint(text)) }
     return parsed
   }
 
-  /// The constraints of a placement. A list that cannot be read constrains nothing: the control API has let only
-  /// readable ones in, and swarmkit's orchestrators ignore the error.
+  /// Returns the constraints of a placement, or none if they cannot be parsed: the control API has already validated
+  /// them, and swarmkit's orchestrators ignore the error too.
   public static func of(_ placement: Placement?) -> [Constraint] {
     (try? parse(placement?.constraints ?? [])) ?? []
   }
 
-  /// Whether the node is one that the constraint allows.
+  /// Returns whether the node satisfies this constraint.
   public func allows(_ node: Node) -> Bool {
     let key = lowercased(key)
     switch key {
@@ -72,7 +72,7 @@ public struct Constraint: Sendable, Equatable {
     (lowercased(actual) == lowercased(value)) == (op == .equal)
   }
 
-  /// A value that is neither an address nor a subnet never holds, not even with `!=`.
+  /// Matches a node's IP address. A value that is neither an address nor a subnet never matches, not even with `!=`.
   private func holdsForAddress(_ text: String) -> Bool {
     let address = NetworkAddress(text)
     if let wanted = NetworkAddress(value) { return (wanted == address) == (op == .equal) }
@@ -80,7 +80,7 @@ public struct Constraint: Sendable, Equatable {
     return (address.map(subnet.contains) ?? false) == (op == .equal)
   }
 
-  /// The label's own name keeps its case.
+  /// Returns the label name that follows `prefix` in the key, in its original case.
   private func labelName(after prefix: String, in lowercasedKey: String) -> String? {
     guard lowercasedKey.hasPrefix(prefix), lowercasedKey.utf8.count > prefix.utf8.count else { return nil }
     return String(key.dropFirst(prefix.count))
@@ -90,9 +90,9 @@ public struct Constraint: Sendable, Equatable {
     for (sign, op) in [("==", Operator.equal), ("!=", Operator.notEqual)] {
       let bytes = Array(text.utf8)
       let wanted = Array(sign.utf8)
-      guard bytes.count >= 2, let place = (0...bytes.count - 2).first(where: { Array(bytes[$0..<$0 + 2]) == wanted })
+      guard bytes.count >= 2, let offset = (0...bytes.count - 2).first(where: { Array(bytes[$0..<$0 + 2]) == wanted })
       else { continue }
-      let cut = text.utf8.index(text.startIndex, offsetBy: place)
+      let cut = text.utf8.index(text.startIndex, offsetBy: offset)
       return (text[..<cut], op, text[text.utf8.index(cut, offsetBy: 2)...])
     }
     return nil
@@ -111,11 +111,11 @@ public struct Constraint: Sendable, Equatable {
 }
 
 extension [Constraint] {
-  /// Whether all of them allow the node.
+  /// Returns whether the node satisfies all constraints.
   public func allow(_ node: Node) -> Bool { allSatisfy { $0.allows(node) } }
 }
 
-/// Why a constraint cannot be read. The texts are swarmkit's, which reach users with the gRPC code Unknown.
+/// A constraint syntax error. The messages are swarmkit's, and reach users with the gRPC code Unknown.
 public enum ConstraintError: Error, Sendable, Equatable, CustomStringConvertible {
   /// Neither `==` nor `!=` occurs.
   case noOperator
@@ -139,7 +139,7 @@ private func isLetter(_ byte: UInt8) -> Bool {
 }
 private func isDigit(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9") }
 
-/// Lower case for ASCII letters alone: constraints hold nothing else.
+/// Lowercases ASCII letters only, because constraints cannot contain other letters.
 private func lowercased(_ text: String) -> String {
   String(decoding: text.utf8.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }, as: UTF8.self)
 }

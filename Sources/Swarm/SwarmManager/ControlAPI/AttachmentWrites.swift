@@ -3,7 +3,8 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Places of plain containers on attachable networks: tasks without a service, made for the node that asks.
+/// Attaches standalone containers to attachable networks. An attachment is a task without a service, on the caller's
+/// node.
 ///
 /// Source: moby/swarmkit `manager/resourceapi/allocator.go`.
 enum AttachmentWrites {

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of the cluster object. Tokens and keys are renewed in the transaction that writes the spec.
+/// Updates the cluster object. Tokens and keys are rotated in the transaction that writes the spec.
 ///
 /// Source: moby/swarmkit `manager/controlapi/cluster.go`, `ca/config.go` (`GenerateJoinToken`), `manager/encryption`.
 enum ClusterWrites {

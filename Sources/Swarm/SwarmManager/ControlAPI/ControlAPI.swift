@@ -3,14 +3,14 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// The control API: what users' requests become on the leader.
+/// The control API, which serves users' requests on the leader.
 ///
-/// A read is answered at once from the store. A write is checked as far as that needs no transaction, and refused at once
-/// if it fails; else it waits in a queue for the store to be free. Each write is a transaction of its own, so that no two
-/// of them share a version. Its reply is handed out after its commit, and the client then sees its own write.
+/// A read is answered at once from the store. A write is checked as far as that needs no transaction, and refused at
+/// once if it fails; else it waits in a queue for the store to be free. Each write is a transaction of its own, so that
+/// no two of them share a version. Its reply is handed out after its commit, and the client then sees its own write.
 ///
-/// States of a call: submitted → answered; or submitted → queued → written → answered, with a refusal possible on the way
-/// out of the queue. When leadership is lost the driver drops the component and fails its calls itself.
+/// States of a call: submitted → answered; or submitted → queued → written → answered, with a refusal possible on the
+/// way out of the queue. When leadership is lost the driver drops the component and fails its calls itself.
 ///
 /// **Differs from Docker:** a request that names an object by name is resolved here in one step, where an engine asks
 /// the control API up to three times. Plugin services do not exist. An update
@@ -25,23 +25,22 @@ public struct ControlAPI: LeaderComponent {
     let raft: RaftView
   }
 
-  /// Oldest first.
+  /// The queued writes, oldest first.
   private var queue: [QueuedCall] = []
   /// The call whose changes are being committed. Invariant: at most one, as the store takes one proposal at a time.
   private var written: ControlAnswer?
   private var answers: [ControlAnswer] = []
-  /// Whether a cluster without pools of its own is shown with the pool that it uses. The leader that made the swarm of an
-  /// empty list shows that list, for as long as it leads.
+  /// Whether a cluster without configured address pools is shown with the default pool. A leader that initialized the
+  /// swarm with an empty list shows that empty list, for as long as it stays the leader.
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
   public var showsInbuiltPool = true
   /// How many replicas all services may have together.
   public var taskLimit: Int = InputLimits.tasks
 
-  /// An API without calls.
   public init() {}
 
-  /// Takes a request. Its answer is among `takeAnswers()` now or after a later commit.
+  /// Submits a request. Its response appears in `takeAnswers()`, either immediately or after a later commit.
   public mutating func submit(
     _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, dice: inout Dice
   ) {
@@ -57,22 +56,22 @@ public struct ControlAPI: LeaderComponent {
     }
   }
 
-  /// The answers that are ready, in the order in which they became so.
+  /// Removes and returns the completed responses, in order of completion.
   public mutating func takeAnswers() -> [ControlAnswer] {
     defer { answers = [] }
     return answers
   }
 
-  /// Nothing to take note of: every call reads the store afresh.
+  /// Does nothing, because every call reads the current store.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {}
 
-  /// Nothing to take note of: every call reads the store afresh.
+  /// Does nothing, because every call reads the current store.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {}
 
-  /// Whether a write waits.
+  /// Whether a write is queued and no other write is being committed.
   public var wantsToWrite: Bool { !queue.isEmpty && written == nil }
 
-  /// Carries out the oldest write; calls that turn out to be refused, or to change nothing, are answered on the way.
+  /// Performs the oldest queued write. Earlier calls that fail or change nothing are answered immediately.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     while written == nil, !queue.isEmpty {
       let call = queue.removeFirst()
@@ -88,7 +87,7 @@ public struct ControlAPI: LeaderComponent {
     }
   }
 
-  /// The write is committed: its caller may know.
+  /// Releases the response to the write that was just committed.
   public mutating func written(in store: Store, at now: Instant) {
     if let written { answers.append(written) }
     written = nil

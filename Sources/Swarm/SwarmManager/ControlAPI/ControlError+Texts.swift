@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-// The sentences of the control API, each in one place. Source: moby/swarmkit `manager/controlapi`, `manager/resourceapi`,
+// The error messages of the control API. Source: moby/swarmkit `manager/controlapi`, `manager/resourceapi`,
 // `api/validation`.
 
 extension ControlError {
@@ -25,7 +25,7 @@ extension ControlError {
   static func serviceNotFound(_ text: String) -> ControlError { ControlError(.notFound, "service \(text) not found") }
   static func taskNotFound(_ text: String) -> ControlError { ControlError(.notFound, "task \(text) not found") }
   static func networkNotFound(_ text: String) -> ControlError { ControlError(.notFound, "network \(text) not found") }
-  /// A volume, or a secret or config that is to be updated; removing one of those that is not there has other words.
+  /// The error for a missing volume, or for updating a missing secret or config. Removal has a different message.
   static func notFound(_ kind: String, _ id: String) -> ControlError {
     ControlError(.notFound, "\(kind) \(id) not found")
   }
@@ -179,7 +179,7 @@ extension ControlError {
   static let heartbeatNegative = invalid("heartbeat time period cannot be a negative duration")
 }
 
-/// A number as Go's `%g` writes it: `1e-07`, `0.0005`.
+/// Formats a number like Go's `%g`: `1e-07`, `0.0005`.
 private func goShortest(_ value: Double) -> String {
   let text = value.description
   guard let mark = text.firstIndex(of: "e") else { return text.hasSuffix(".0") ? String(text.dropLast(2)) : text }

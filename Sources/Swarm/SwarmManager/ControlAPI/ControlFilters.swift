@@ -2,25 +2,21 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-// Filters of lists. Values of one field are alternatives, fields must all agree; an empty field asks nothing. A label with
-// an empty value asks only that the label is there. Source: moby/swarmkit `manager/controlapi/common.go`.
+// List filters. An object must match every non-empty field, and any one value within a field. A label with an empty
+// value only requires that the label exists. Source: moby/swarmkit `manager/controlapi/common.go`.
 
-/// Which nodes to list.
+/// The filters of a request to list nodes.
 public struct NodeFilter: Sendable, Equatable {
-  /// Beginnings of IDs.
   public var idPrefixes: [String] = []
-  /// Beginnings of hostnames.
+  /// Hostname prefixes.
   public var namePrefixes: [String] = []
-  /// Labels of the engine.
   public var engineLabels = Labels()
-  /// Labels of the node.
   public var nodeLabels = Labels()
-  /// Observed roles.
+  /// The nodes' current roles, as opposed to their desired roles.
   public var roles: [NodeRole] = []
-  /// Memberships.
   public var memberships: [Membership] = []
 
-  /// All nodes.
+  /// Creates a filter that matches all nodes.
   public init() {}
 
   func admits(_ node: Node) -> Bool {
@@ -33,20 +29,18 @@ public struct NodeFilter: Sendable, Equatable {
   }
 }
 
-/// Which services to list.
+/// The filters of a request to list services.
 public struct ServiceFilter: Sendable, Equatable {
-  /// Beginnings of IDs.
   public var idPrefixes: [String] = []
-  /// Beginnings of names.
   public var namePrefixes: [String] = []
-  /// Labels of the spec.
+  /// The labels that the service spec must have.
   public var labels = Labels()
-  /// `replicated`, `global` …; another word matches nothing.
+  /// Service modes, such as `replicated` or `global`. An unknown mode matches nothing.
   public var modes: [String] = []
-  /// `container` by default; another word matches nothing.
+  /// Task runtimes, `container` by default. An unknown runtime matches nothing.
   public var runtimes = ["container"]
 
-  /// All services.
+  /// Creates a filter that matches all services.
   public init() {}
 
   func admits(_ service: Service) -> Bool {
@@ -57,26 +51,24 @@ public struct ServiceFilter: Sendable, Equatable {
   }
 }
 
-/// Which tasks to list.
+/// The filters of a request to list tasks.
 public struct TaskFilter: Sendable, Equatable {
-  /// Beginnings of IDs.
   public var idPrefixes: [String] = []
-  /// Beginnings of names: `web.1.`.
+  /// Task name prefixes, such as `web.1.`.
   public var namePrefixes: [String] = []
   /// Labels of the owning service, as of the task's creation.
   public var labels = Labels()
-  /// Services, by ID, name or the beginning of an ID; each must exist.
+  /// Services, by ID, name or ID prefix; each must exist.
   public var services: [String] = []
-  /// Nodes, likewise.
+  /// Nodes, by ID, hostname or ID prefix; each must exist.
   public var nodes: [String] = []
-  /// Desired states.
   public var desiredStates: [TaskState] = []
-  /// `container` by default; an empty word matches nothing.
+  /// Task runtimes, `container` by default. An empty string matches nothing.
   public var runtimes = ["container", ""]
-  /// Only tasks that the service's present spec would leave as they are.
+  /// Whether to list only tasks that match their service's current spec.
   public var isUpToDate = false
 
-  /// All tasks of services.
+  /// Creates a filter that matches all service tasks.
   public init() {}
 
   func admits(_ task: SwarmTask, services: [ServiceID], nodes: [NodeID], in store: Store) -> Bool {
@@ -96,16 +88,15 @@ public struct TaskFilter: Sendable, Equatable {
   }
 }
 
-/// Which networks to list.
+/// The filters of a request to list networks.
 public struct NetworkFilter: Sendable, Equatable {
-  /// Beginnings of IDs.
   public var idPrefixes: [String] = []
-  /// Whole names.
+  /// Exact network names.
   public var names: [String] = []
-  /// Whether those the swarm made itself, twins of `bridge` and `host`, are listed.
+  /// Whether to list the predefined swarm networks `bridge` and `host`.
   public var includesPredefined = false
 
-  /// All networks but predefined ones.
+  /// Creates a filter that matches all networks except the predefined ones.
   public init() {}
 
   func admits(_ network: Network) -> Bool {
@@ -114,20 +105,18 @@ public struct NetworkFilter: Sendable, Equatable {
   }
 }
 
-/// Which secrets or configs to list. Names and IDs are alternatives; labels must agree as well.
+/// The filters of a request to list secrets or configs. Any name or ID may match, and all labels must match.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go` (`ListSecrets`).
 public struct NamedFilter: Sendable, Equatable {
-  /// Whole names, in any case.
+  /// Exact names, compared case-insensitively.
   public var names: [String] = []
-  /// Beginnings of names, in any case.
+  /// Name prefixes, compared case-insensitively.
   public var namePrefixes: [String] = []
-  /// Beginnings of IDs.
   public var idPrefixes: [String] = []
-  /// Labels.
   public var labels = Labels()
 
-  /// All of them.
+  /// Creates a filter that matches all secrets or configs.
   public init() {}
 
   func admits(id: String, _ annotations: Annotations) -> Bool {
@@ -140,7 +129,7 @@ public struct NamedFilter: Sendable, Equatable {
 }
 
 extension TaskRuntime {
-  /// The word by which filters name what a task runs.
+  /// The runtime's name in a `runtime` filter.
   var word: String {
     switch self {
     case .container: "container"
@@ -149,7 +138,7 @@ extension TaskRuntime {
   }
 }
 
-/// The text is not made where nothing is asked of it: lists of tasks are long.
+/// Returns whether the text has any of the prefixes, or there are none. The text is lazy because task lists are long.
 private func matches(_ text: @autoclosure () -> String, prefixes: [String]) -> Bool {
   if prefixes.isEmpty { return true }
   let text = text()

@@ -3,13 +3,13 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Requests that change nothing, answered from the store as it is.
+/// Answers read-only control API requests from the current store.
 struct ControlRead {
   let store: Store
   let raft: RaftView
   let showsInbuiltPool: Bool
 
-  /// The reply; nil where the request is a write.
+  /// Returns the reply to a read request, or nil if the request is a write.
   func reply(to request: ControlRequest) throws(APIError) -> ControlReply? {
     let lookup = Lookup(store: store)
     switch request {
@@ -58,7 +58,7 @@ struct ControlRead {
     }
   }
 
-  /// Services and nodes of a filter must exist, and a word may mean either their ID or their name.
+  /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
   private func tasks(_ filter: TaskFilter, _ lookup: Lookup) throws(APIError) -> [Shared<SwarmTask>] {
     var services: [ServiceID] = []
     for text in filter.services { services.append(try lookup.service(text).value.id) }
@@ -76,13 +76,13 @@ struct ControlRead {
     return candidates.filter { filter.admits($0.value, services: services, nodes: nodes, in: store) }
   }
 
-  /// Several lists of tasks as one, ascending by ID, each task once.
+  /// Merges task lists into one list sorted by ID, without duplicates.
   private func merged(_ lists: [[Shared<SwarmTask>]]) -> [Shared<SwarmTask>] {
     if lists.count == 1 { return lists[0] }
     return Table(lists.joined().map { ($0.value.id, $0) }).values
   }
 
-  /// The objects that a filter may admit: all, or one range of the table where it asks for one beginning of an ID.
+  /// Returns the objects to filter: a range of the table if there is exactly one ID prefix, otherwise all objects.
   private func candidates<Object: StoreObject>(
     _ table: Table<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
   ) -> [Shared<Object>] {

@@ -2,11 +2,11 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// What the control API answers. Objects are those of the store, shared.
+/// A successful response of the control API. Its objects are shared with the store.
 public enum ControlReply: Sendable {
-  /// Done; there is nothing more to say.
+  /// The request succeeded and has no result.
   case done
-  /// Made; the new object's ID, and warnings.
+  /// An object was created, with this ID and these warnings.
   case created(id: String, warnings: [String])
   /// A service was changed, with warnings.
   case serviceUpdated(warnings: [String])
@@ -26,7 +26,7 @@ public enum ControlReply: Sendable {
   case network(Shared<Network>)
   /// Networks, ascending by ID.
   case networks([Shared<Network>])
-  /// One secret; its data is for the swarm alone.
+  /// One secret. Its data must not be shown to clients.
   case secret(Shared<Secret>)
   /// Secrets, ascending by ID.
   case secrets([Shared<Secret>])
@@ -38,54 +38,48 @@ public enum ControlReply: Sendable {
   case volume(Shared<ClusterVolume>)
   /// Cluster volumes, ascending by ID.
   case volumes([Shared<ClusterVolume>])
-  /// The cluster object; its keys are for the swarm alone.
+  /// The cluster object. Its private keys must not be shown to clients.
   case cluster(Shared<Cluster>)
   /// The unlock key's text; empty without autolock.
   case unlockKey(String)
-  /// The cluster with numbers of nodes.
+  /// The cluster with its node and manager counts.
   case summary(SwarmSummary)
-  /// The attachment's task.
+  /// The ID of the task that represents a new network attachment.
   case attached(TaskID)
 }
 
-/// A node with what Raft knows of it.
+/// A node with its Raft membership status.
 public struct NodeReport: Sendable, Equatable {
-  /// The node.
   public var node: Shared<Node>
-  /// Its membership in Raft; nil for those that are no managers.
+  /// The node's Raft membership; nil if the node is not a manager.
   public var manager: RaftView.Member?
 
-  /// A report.
   public init(_ node: Shared<Node>, manager: RaftView.Member? = nil) {
     self.node = node
     self.manager = manager
   }
 }
 
-/// A service with the number of its tasks, where that was asked for.
+/// A service with its task counts, if they were requested.
 public struct ServiceReport: Sendable, Equatable {
-  /// The service.
   public var service: Shared<Service>
-  /// Its task counts; nil if not asked for.
+  /// The service's task counts; nil if they were not requested.
   public var status: ServiceTaskCounts?
 
-  /// A report.
   public init(_ service: Shared<Service>, status: ServiceTaskCounts? = nil) {
     self.service = service
     self.status = status
   }
 }
 
-/// What an engine tells of its swarm in `docker info`.
+/// The swarm information that `docker info` shows.
 public struct SwarmSummary: Sendable, Equatable {
-  /// The cluster.
   public var cluster: Shared<Cluster>
   /// How many nodes there are.
   public var nodes: Int
-  /// How many of them are members of Raft.
+  /// The number of nodes that are Raft members.
   public var managers: Int
 
-  /// A summary.
   public init(cluster: Shared<Cluster>, nodes: Int, managers: Int) {
     self.cluster = cluster
     self.nodes = nodes
@@ -93,26 +87,20 @@ public struct SwarmSummary: Sendable, Equatable {
   }
 }
 
-/// The name that a manager's driver gives a call, to tell its reply from others.
+/// The ID that a manager assigns to a control API call, to match the response to it.
 public struct ControlCallID: Hashable, Comparable, Sendable {
-  /// The number.
   public var raw: UInt64
 
-  /// The call of this number.
   public init(_ raw: UInt64) { self.raw = raw }
 
-  /// By number.
   public static func < (a: ControlCallID, b: ControlCallID) -> Bool { a.raw < b.raw }
 }
 
-/// A call's reply or refusal.
+/// The reply or error for one control API call.
 public struct ControlAnswer: Sendable {
-  /// The call.
   public var id: ControlCallID
-  /// What came of it.
   public var result: Result<ControlReply, APIError>
 
-  /// An answer.
   public init(_ id: ControlCallID, _ result: Result<ControlReply, APIError>) {
     self.id = id
     self.result = result

@@ -1,100 +1,100 @@
 import SimBase
 import SwarmModel
 
-/// An operation of the control API, as an engine asks for it.
+/// A request from an engine to the control API.
 ///
-/// Objects are named as users name them (ID, name or the beginning of an ID), because the leader resolves them: a follower
+/// Objects are named as users name them (ID, name or ID prefix), because the leader resolves them: a follower
 /// forwards a whole request in one message and waits for one reply.
 public enum ControlRequest: Sendable {
-  /// One node.
+  /// Inspects a node.
   case getNode(String)
-  /// The nodes that pass a filter.
+  /// Lists the nodes that match a filter.
   case listNodes(NodeFilter)
   /// Replaces a node's spec.
   case updateNode(String, version: UInt64, NodeSpec)
-  /// Forgets a node.
+  /// Removes a node from the swarm.
   case removeNode(String, force: Bool)
 
-  /// Makes a service.
+  /// Creates a service.
   case createService(ServiceSubmission)
-  /// One service; its spec with all defaults filled in, if asked for.
+  /// Inspects a service, optionally with the spec's defaults filled in.
   case getService(String, insertDefaults: Bool)
-  /// The services that pass a filter, with their task counts if asked for.
+  /// Lists the services that match a filter, optionally with their task counts.
   case listServices(ServiceFilter, withStatus: Bool)
   /// Replaces a service's spec, or goes back to the previous one.
   case updateService(String, ServiceUpdate)
   /// Removes a service.
   case removeService(String)
 
-  /// One task.
+  /// Inspects a task.
   case getTask(String)
-  /// The tasks that pass a filter.
+  /// Lists the tasks that match a filter.
   case listTasks(TaskFilter)
-  /// Forgets a task.
+  /// Removes a task from the store.
   case removeTask(String)
 
-  /// Makes a network.
+  /// Creates a network.
   case createNetwork(NetworkSpec)
-  /// One network.
+  /// Inspects a network.
   case getNetwork(String)
-  /// The networks that pass a filter.
+  /// Lists the networks that match a filter.
   case listNetworks(NetworkFilter)
   /// Removes a network.
   case removeNetwork(String)
 
-  /// Makes a secret.
+  /// Creates a secret.
   case createSecret(SecretDraft)
-  /// One secret.
+  /// Inspects a secret.
   case getSecret(String)
-  /// The secrets that pass a filter.
+  /// Lists the secrets that match a filter.
   case listSecrets(NamedFilter)
   /// Changes a secret's labels.
   case updateSecret(String, version: UInt64, SecretDraft)
   /// Removes a secret.
   case removeSecret(String)
 
-  /// Makes a config.
+  /// Creates a config.
   case createConfig(SecretDraft)
-  /// One config.
+  /// Inspects a config.
   case getConfig(String)
-  /// The configs that pass a filter.
+  /// Lists the configs that match a filter.
   case listConfigs(NamedFilter)
   /// Changes a config's labels.
   case updateConfig(String, version: UInt64, SecretDraft)
   /// Removes a config.
   case removeConfig(String)
 
-  /// Makes a cluster volume.
+  /// Creates a cluster volume.
   case createVolume(ClusterVolumeSpec)
-  /// One cluster volume.
+  /// Inspects a cluster volume.
   case getVolume(String)
-  /// All cluster volumes.
+  /// Lists all cluster volumes.
   case listVolumes
   /// Changes a cluster volume's availability; nil leaves it.
   case updateVolume(String, version: UInt64, Availability?)
-  /// Removes a cluster volume; by force without its plugin.
+  /// Removes a cluster volume; `force` skips its CSI plugin.
   case removeVolume(String, force: Bool)
 
-  /// The cluster object.
+  /// Inspects the cluster object.
   case getCluster
-  /// Replaces the cluster's spec and renews what is asked for.
+  /// Replaces the cluster's spec and rotates the requested tokens and keys.
   case updateCluster(version: UInt64, ClusterSettings, KeyRotation)
   /// Merges settings into the cluster's spec: the last step of `swarm init`.
   case initializeCluster(ClusterSettings)
-  /// The key that unlocks managers.
+  /// Returns the key that unlocks managers.
   case getUnlockKey
-  /// The cluster with the numbers of nodes and managers, for `docker info`.
+  /// Returns the cluster with its node and manager counts, for `docker info`.
   case summarize
 
-  /// Gives a plain container of a node a place on a network.
+  /// Attaches a standalone container to a swarm network.
   case attachNetwork(AttachmentRequest)
-  /// Takes that place back.
+  /// Removes a standalone container's network attachment.
   case detachNetwork(attachment: TaskID, node: NodeID)
 }
 
 extension ControlRequest {
-  /// The request with the networks of the engine it was put to, for those that resolve names of networks: they decide what
-  /// an unknown name means. To be asked on the way to the leader.
+  /// Adds the receiving engine's local networks to a service create or update request, so that the leader can resolve
+  /// network names that the swarm does not know. Call it before forwarding the request to the leader.
   public func withLocalNetworks(_ networks: [ServiceSubmission.LocalNetwork]) -> ControlRequest {
     if case .createService(var submission) = self {
       submission.localNetworks = networks
@@ -108,18 +108,15 @@ extension ControlRequest {
   }
 }
 
-/// A service spec as an engine hands it in.
+/// A service spec as an engine submits it to the leader.
 public struct ServiceSubmission: Sendable, Equatable {
   /// A network of the submitting engine itself, which a service cannot use by that name.
   public struct LocalNetwork: Sendable, Equatable {
-    /// Its ID.
     public var id: String
-    /// Its name.
     public var name: String
-    /// Whether every engine has it: `bridge`, `host`, `none`. The swarm has twins of those.
+    /// Whether this is `bridge`, `host` or `none`, which every engine has and which map to predefined swarm networks.
     public var isPredefined: Bool
 
-    /// A local network.
     public init(id: String, name: String, isPredefined: Bool) {
       self.id = id
       self.name = name
@@ -127,90 +124,86 @@ public struct ServiceSubmission: Sendable, Equatable {
     }
   }
 
-  /// The spec; networks still under the names the client gave, the registry's credentials included.
+  /// The service spec, with the client's network names still unresolved, and with registry credentials.
   public var spec: ServiceSpec
-  /// Networks of the submitting engine, filled in by the node on the way: they decide what an unknown name means.
+  /// The submitting engine's local networks, used to resolve network names that the swarm does not know.
   public var localNetworks: [LocalNetwork]
 
-  /// A submission.
   public init(_ spec: ServiceSpec, localNetworks: [LocalNetwork] = []) {
     self.spec = spec
     self.localNetworks = localNetworks
   }
 }
 
-/// A change of a service as an engine hands it in.
+/// A service update as an engine submits it to the leader.
 public struct ServiceUpdate: Sendable, Equatable {
   /// The version that the client saw.
   public var version: UInt64
-  /// The new spec; checked even where it is not used.
+  /// The new spec, which is validated even when a rollback ignores it.
   public var submission: ServiceSubmission
   /// Where credentials come from if none are sent: `spec` or empty, or `previous-spec`.
   public var registryAuthFrom = ""
-  /// `previous` to go back; empty or `none` otherwise.
+  /// `previous` to roll back; empty or `none` otherwise.
   public var rollback = ""
 
-  /// A change to this spec.
   public init(version: UInt64, _ submission: ServiceSubmission) {
     self.version = version
     self.submission = submission
   }
 }
 
-/// What a client gives of a secret or a config.
+/// The spec of a secret or config, as a client submits it.
 public struct SecretDraft: Sendable, Equatable {
   /// Name and labels.
   public var annotations = Annotations()
-  /// The content; nil where absent.
+  /// The content; nil if absent.
   public var data: [UInt8]?
   /// The template engine; nil for none.
   public var templating: Driver?
   /// The plugin that holds the content; nil for the swarm itself. Configs have none.
   public var driver: Driver?
 
-  /// Nothing given.
   public init() {}
 }
 
-/// What a client gives of a cluster's spec. Absent values are told apart from zeros only where Docker does.
+/// The cluster spec fields that a client submits. Absent values differ from zero only where they do in Docker.
 ///
 /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
 public struct ClusterSettings: Sendable, Equatable {
   /// Labels; empty keeps what there is.
   public var labels = Labels()
-  /// Tasks kept per slot; nil where absent.
+  /// Tasks kept per slot; nil if absent.
   public var taskHistoryRetentionLimit: Int64?
-  /// Entries between snapshots; 0 where absent.
+  /// The number of log entries between snapshots; 0 if absent.
   public var snapshotInterval: UInt64 = 0
-  /// Older snapshots kept; nil where absent.
+  /// Older snapshots kept; nil if absent.
   public var keepOldSnapshots: UInt64?
-  /// Entries kept behind a snapshot; 0 where absent.
+  /// Entries kept behind a snapshot; 0 if absent.
   public var logEntriesForSlowFollowers: UInt64 = 0
-  /// Ticks; 0 where absent.
+  /// The number of ticks between Raft heartbeats; 0 if absent.
   public var heartbeatTick: UInt64 = 0
-  /// Ticks; 0 where absent.
+  /// The Raft election timeout in ticks; 0 if absent.
   public var electionTick: UInt64 = 0
-  /// Zero where absent.
+  /// The period of the agents' heartbeats; zero if absent.
   public var heartbeatPeriod = Duration.zero
-  /// Zero where absent.
+  /// The validity period of node certificates; zero if absent.
   public var nodeCertExpiry = Duration.zero
-  /// Always taken.
+  /// A counter whose change forces a root rotation. It is always applied.
   public var forceRotate: UInt64 = 0
-  /// External authorities as compact JSON; empty where absent.
+  /// External authorities as compact JSON; empty if absent.
   public var externalCAs = ""
-  /// The root that each of them signs for, PEM; empty for the present one.
+  /// The PEM root certificate of each external CA; an empty string means the current root.
   public var externalCACerts: [String] = []
-  /// The certificate wanted as the root, PEM; empty where absent.
+  /// The certificate wanted as the root, PEM; empty if absent.
   public var signingCACert = ""
-  /// Its key, PEM; empty where absent.
+  /// The PEM key for `signingCACert`; empty if absent.
   public var signingCAKey = ""
-  /// Always taken.
+  /// Whether managers are locked after a restart. It is always applied.
   public var autoLockManagers = false
 
-  /// Nothing given.
   public init() {}
 
-  /// The spec with everything that was given put into it.
+  /// Returns `base` with the given settings applied.
   func merged(into base: ClusterSpec) -> ClusterSpec {
     var spec = base
     if !labels.isEmpty { spec.annotations.labels = labels }
@@ -233,7 +226,7 @@ public struct ClusterSettings: Sendable, Equatable {
     return spec
   }
 
-  /// The spec of an update: what was not given is zero, as a client is to send the whole spec back.
+  /// The spec for an update, in which absent fields are zero, because clients must send the whole spec.
   var replacement: ClusterSpec {
     var blank = ClusterSpec()
     blank.taskHistoryRetentionLimit = 0
@@ -248,7 +241,7 @@ public struct ClusterSettings: Sendable, Equatable {
   }
 }
 
-/// Which secrets of the cluster an update renews.
+/// The join tokens and unlock key that a cluster update rotates.
 public struct KeyRotation: Sendable, Equatable {
   /// The workers' join token.
   public var workerToken = false
@@ -257,22 +250,21 @@ public struct KeyRotation: Sendable, Equatable {
   /// The managers' unlock key.
   public var unlockKey = false
 
-  /// None.
+  /// Creates a value that rotates nothing.
   public init() {}
 }
 
-/// A plain container's wish for a place on a swarm network.
+/// A request to attach a standalone container to a swarm network.
 public struct AttachmentRequest: Sendable, Equatable {
   /// The container's ID.
   public var container: String
   /// The network's ID or name.
   public var network: String
-  /// Addresses it would like.
+  /// The requested IP addresses.
   public var addresses: [String]
-  /// The node it runs on.
+  /// The node that runs the container.
   public var node: NodeID
 
-  /// A wish.
   public init(container: String, network: String, addresses: [String] = [], node: NodeID) {
     self.container = container
     self.network = network

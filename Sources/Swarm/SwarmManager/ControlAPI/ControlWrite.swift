@@ -3,10 +3,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A request that changes the store, with its objects resolved and its spec checked: what waits in the queue.
+/// A queued control API write, with its objects resolved and its spec validated.
 ///
-/// Making one does everything that swarmkit does before its transaction; `perform` does the rest. A refusal in there must
-/// come before the first change, because a transaction cannot be undone.
+/// The initializer does everything that swarmkit does before its transaction; `perform` does the rest. A refusal in
+/// there must come before the first change, because a transaction cannot be undone.
 enum ControlWrite: Sendable {
   case updateNode(NodeID, version: UInt64, NodeSpec)
   case removeNode(NodeID, force: Bool)
@@ -58,7 +58,7 @@ enum ControlWrite: Sendable {
     case .createVolume(let spec): self = try VolumeWrites.creation(of: spec, dice: &dice)
     case .updateVolume(let text, let version, let availability):
       let id = try lookup.volume(text).value.id
-      // The engine looks the volume up by any of its names, and then asks the swarm for it by the client's word.
+      // The engine resolves the volume by any of its names, but then passes the client's string to the swarm as an ID.
       if id.description != text { throw APIError(ControlError.notFound("volume", text)) }
       self = .updateVolume(id, version: version, availability)
     case .removeVolume(let text, let force):
@@ -78,7 +78,7 @@ enum ControlWrite: Sendable {
     }
   }
 
-  /// Makes the change, or refuses before anything is changed.
+  /// Applies the write to the transaction, or throws before changing anything.
   func perform(
     in tx: inout Transaction, raft: RaftView, dice: inout Dice
   ) throws(ControlError) -> ControlReply {

@@ -1,11 +1,11 @@
-/// Whether a text can be an image's name: `nginx`, `registry:5000/team/app:1@sha256:…`.
+/// Validates image references, such as `nginx` or `registry:5000/team/app:1@sha256:…`.
 ///
 /// Source: distribution/reference `regexp.go`, `normalize.go` (`ParseNormalizedNamed`).
 enum ImageReferenceSyntax {
-  /// Whether a registry could be asked for the image of this name.
+  /// Returns whether the text is a valid image reference.
   static func isValid(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
-    // Such a text is an image's ID.
+    // 64 hexadecimal digits are an image ID, not a reference.
     if bytes.count == 64 && bytes.allSatisfy(isHexDigit) { return false }
     var rest = bytes[...]
     if let at = rest.firstIndex(of: UInt8(ascii: "@")) {
@@ -25,7 +25,7 @@ enum ImageReferenceSyntax {
     return rest.count <= 255 && components.allSatisfy(isPathComponent)
   }
 
-  /// Whether what stands before the first slash is a registry rather than the beginning of a path.
+  /// Returns whether the part before the first slash is a registry host rather than a path component.
   private static func isDomain(_ part: ArraySlice<UInt8>) -> Bool {
     part.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ":") || isUpper($0) }
       || part.elementsEqual("localhost".utf8)
@@ -50,7 +50,7 @@ enum ImageReferenceSyntax {
     }
   }
 
-  /// Nothing, or a colon and digits.
+  /// Returns whether the part is empty, or a colon followed by digits.
   private static func isPort(_ part: ArraySlice<UInt8>) -> Bool {
     part.isEmpty || part.first == UInt8(ascii: ":") && part.count > 1 && part.dropFirst().allSatisfy(isDigit)
   }

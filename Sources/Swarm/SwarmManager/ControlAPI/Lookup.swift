@@ -3,14 +3,13 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Finds the object that a user means by a text: the one with this ID, else the one with this name, else the one whose ID
-/// begins with it.
+/// Resolves a user's reference to a store object: first by exact ID, then by name, then by ID prefix.
 ///
 /// Source: moby/moby `daemon/cluster/helpers.go`.
 struct Lookup {
   let store: Store
 
-  /// A node, by ID or hostname; several nodes may share a hostname.
+  /// Finds a node by ID or hostname; several nodes may share a hostname.
   func node(_ text: String) throws(APIError) -> Shared<Node> {
     try find(text, "node", in: store.nodes) {
       store.nodes.values.filter { $0.value.description != nil && $0.value.hostname == text }
@@ -19,12 +18,12 @@ struct Lookup {
 
   func service(_ text: String) throws(APIError) -> Shared<Service> {
     try find(text, "service", in: store.services) {
-      // The index knows no case, names do.
+      // The name index is case-insensitive, but names are case-sensitive.
       store.service(named: text).map { $0.value.name == text ? [$0] : [] } ?? []
     }
   }
 
-  /// A task, by ID or name: `web.1.<id>`.
+  /// Finds a task by ID or by name (`web.1.<id>`).
   func task(_ text: String) throws(APIError) -> Shared<SwarmTask> {
     try find(text, "task", in: store.tasks) {
       guard let last = text.split(separator: ".").last, let id = TaskID(String(last)), let task = store.tasks[id] else {
@@ -34,7 +33,8 @@ struct Lookup {
     }
   }
 
-  /// A network. An engine gives an unknown one no kind of error, so the status is 500 except where a route says otherwise.
+  /// Finds a network. Docker does not classify this not-found error, so its status is 500 unless the route overrides
+  /// it.
   func network(_ text: String) throws(APIError) -> Shared<Network> {
     try find(text, "network", absent: .system, in: store.networks) {
       store.network(named: text).map { $0.value.spec.annotations.name == text ? [$0] : [] } ?? []
@@ -71,7 +71,7 @@ struct Lookup {
     return hit
   }
 
-  /// The objects whose IDs begin like this, ascending by ID.
+  /// Returns the objects whose IDs start with `prefix`, in ascending order of ID.
   static func scan<Object: StoreObject>(
     _ table: Table<ID<Object.Tag>, Shared<Object>>, prefix: String
   ) -> [Shared<Object>] {

@@ -1,9 +1,9 @@
 import EngineTypes
 import SwarmModel
 
-/// What objects may be called. Source: moby/swarmkit `manager/controlapi/common.go`.
+/// Validates object names. Source: moby/swarmkit `manager/controlapi/common.go`.
 enum NameRules {
-  /// Services and networks: letters and digits, with `-` and `_` between them.
+  /// Validates a service or network name: letters and digits, with `-` and `_` between them.
   static func checkDNS(_ name: String) throws(ControlError) {
     if name.isEmpty { throw .nameMissing }
     let bytes = Array(name.utf8)
@@ -13,7 +13,7 @@ enum NameRules {
     if bytes.count > 63 { throw .nameTooLong }
   }
 
-  /// Secrets and configs: letters and digits, with `-`, `_` and `.` between them.
+  /// Validates a secret or config name: letters and digits, with `-`, `_` and `.` between them.
   static func checkSecret(_ name: String) throws(ControlError) {
     if name.isEmpty { throw .secretNameMissing }
     let bytes = Array(name.utf8)

@@ -3,13 +3,13 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of networks. Whether a subnet is free is the allocator's business: a network whose subnet is taken is made, and
-/// stays without addresses.
+/// Creates and removes networks. Only the allocator checks that a subnet is free, so a network whose subnet is in use
+/// is created but stays unallocated.
 ///
 /// Source: moby/swarmkit `manager/controlapi/network.go`; moby/moby `daemon/libnetwork/cnmallocator/provider.go`.
 enum NetworkWrites {
   static func creation(of spec: NetworkSpec, in store: Store, dice: inout Dice) throws(APIError) -> ControlWrite {
-    // The engine looks for the very name before it asks for the network.
+    // The engine checks for an exact name match before it sends the request to the swarm.
     let name = spec.annotations.name
     if store.network(named: name)?.value.spec.annotations.name == name {
       throw APIError(.conflict, "network with name \(name) already exists")
@@ -34,7 +34,7 @@ enum NetworkWrites {
         throw .noPlugin(driver.name)
       }
     }
-    // No plugin manages addresses here.
+    // IPAM plugins are not simulated.
     if let manager = spec.ipam?.driver.name, !["", "default"].contains(manager.lowercased()) {
       throw .noPlugin(manager)
     }

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of nodes. Source: moby/swarmkit `manager/controlapi/node.go`.
+/// Updates and removes nodes. Source: moby/swarmkit `manager/controlapi/node.go`.
 enum NodeWrites {
   /// How long a removed node's certificate is remembered after it has expired.
   private static let expiredCertificateGrace = Duration.hours(168)
@@ -28,7 +28,7 @@ enum NodeWrites {
     if !raft.canRemove(id) { throw .quorumWouldBeLost }
   }
 
-  /// Forgets a node: its certificate is refused from now on, and what its tasks still did is lost.
+  /// Removes a node, blacklists its certificate and marks its unfinished tasks as orphaned.
   static func remove(
     _ id: NodeID, force: Bool, raft: RaftView, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
@@ -47,12 +47,12 @@ enum NodeWrites {
     return .done
   }
 
-  /// Drops the entries whose certificates nobody would accept any more.
+  /// Drops the blacklist entries whose certificates expired more than the grace period ago.
   static func dropExpired(from blacklist: inout [BlacklistedCertificate], at now: Instant) {
     blacklist.removeAll { entry in entry.expiry.map { $0 + expiredCertificateGrace < now } ?? false }
   }
 
-  /// No dispatcher will hear of these tasks again. It must happen with the node's removal: nobody would do it later.
+  /// Orphans a removed node's tasks. This must be part of the removal, because no dispatcher will update them later.
   private static func orphanTasks(of id: NodeID, in tx: inout Transaction) {
     for task in tx.store.tasks(on: id) where task.value.status.state < .complete {
       let now = tx.now

@@ -1,22 +1,19 @@
 import SwarmModel
 
-/// What the control API must know of Raft: who is a member, who leads, who can be reached from the leader.
+/// The Raft state that the control API needs: the members, the leader, and each member's reachability.
 ///
 /// The manager's driver takes it from its Raft machine at each request. Source: moby/swarmkit
 /// `manager/state/raft/raft.go` (`GetMemberlist`, `CanRemoveMember`).
 public struct RaftView: Sendable, Equatable {
   /// A manager in the Raft group.
   public struct Member: Sendable, Equatable {
-    /// Its node.
     public var node: NodeID
-    /// Where other managers reach it: `10.0.0.11:2377`.
+    /// The address at which other managers reach this member, such as `10.0.0.11:2377`.
     public var address: String
-    /// Whether it leads.
     public var isLeader: Bool
-    /// Whether the leader's last message reached it; always so for the leader.
+    /// Whether the leader's last message reached this member; always true for the leader.
     public var isReachable: Bool
 
-    /// A member.
     public init(node: NodeID, address: String, isLeader: Bool, isReachable: Bool) {
       self.node = node
       self.address = address
@@ -28,13 +25,12 @@ public struct RaftView: Sendable, Equatable {
   /// The members, ascending by node ID.
   public private(set) var members: [Member]
 
-  /// A view of these members.
   public init(_ members: [Member] = []) { self.members = members.sorted { $0.node < $1.node } }
 
-  /// The member on this node, if it is one.
+  /// Returns the Raft member on a node, or nil if the node is not a member.
   public func member(on node: NodeID) -> Member? { members.first { $0.node == node } }
 
-  /// Whether the others would still form a quorum of the present group if this one were gone.
+  /// Returns whether the remaining reachable members would still form a quorum after this node's removal.
   ///
   /// The quorum is that of the group before the removal less one, so of two managers either may go, and of one none.
   public func canRemove(_ node: NodeID) -> Bool {

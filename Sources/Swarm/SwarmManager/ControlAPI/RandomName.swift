@@ -1,6 +1,6 @@
 import SimBase
 
-/// A name for a service that came without one: an adjective and a surname of computing's history.
+/// Generates names for unnamed services from an adjective and a computer scientist's surname.
 ///
 /// Source: moby/moby `internal/namesgenerator` (`adjective_surname`); the words are our own choice.
 enum RandomName {
@@ -16,7 +16,7 @@ enum RandomName {
     "wirth", "zuse",
   ]
 
-  /// A name. Nothing makes it unique, but most are.
+  /// Returns a random name, which is not guaranteed to be unique.
   static func draw(from dice: inout Dice) -> String {
     "\(adjectives[dice.int(in: 0..<adjectives.count)])_\(surnames[dice.int(in: 0..<surnames.count)])"
   }

@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// Runs a part of the control API and turns its refusal into the form that an engine passes on.
+/// Runs `body`, and converts a `ControlError` that it throws into the `APIError` that an engine returns.
 func relayed<Result>(_ body: () throws(ControlError) -> Result) throws(APIError) -> Result {
   do { return try body() } catch { throw APIError(error) }
 }

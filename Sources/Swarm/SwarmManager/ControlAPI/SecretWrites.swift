@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of secrets and configs. After creation only labels change; what a service's present spec refers to stays.
+/// Creates, updates and removes secrets and configs. Only labels can be updated, and objects in use cannot be removed.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go`, `config.go`, `api/validation/secrets.go`.
 enum SecretWrites {
@@ -80,15 +80,15 @@ enum SecretWrites {
   }
 }
 
-/// A secret or a config, for those who change them: all but their limits is the same.
+/// The interface shared by secrets and configs, which differ only in their limits.
 protocol StoredData: StoreObject {
-  /// What errors call it.
+  /// The name of the object type in error messages.
   static var word: String { get }
   var annotations: Annotations { get set }
   var data: [UInt8] { get }
   static func object(_ id: ID<Tag>, in store: Store) -> Self?
   static func named(_ name: String, in store: Store) -> Self?
-  /// The IDs of all that a service's containers are given.
+  /// Returns the IDs of the objects of this type that a container spec references.
   static func references(in container: ContainerSpec) -> [String]
   static func remove(_ id: ID<Tag>, from tx: inout Transaction)
   func put(into tx: inout Transaction)

@@ -5,7 +5,7 @@ import SwarmStore
 
 /// Refuses the services that Docker would accept, but that are beyond `InputLimits`.
 enum ServiceLimits {
-  /// `replaced` is the service that the spec is an update of.
+  /// Throws if the spec exceeds a limit. For an update, `replaced` is the existing service.
   static func check(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)
   {
     func require(_ count: Int, atMost limit: Int, _ what: String) throws(APIError) {

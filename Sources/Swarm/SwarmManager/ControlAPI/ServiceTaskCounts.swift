@@ -4,23 +4,22 @@ import SwarmStore
 
 /// How many tasks of a service run, are wanted and have finished: the `2/2` of `docker service ls`.
 ///
-/// Running tasks count wherever they are, on dead nodes too, whatever is desired of them; so a service may show `3/2` for a
-/// while. Of a job only the present iteration counts.
+/// Running tasks count wherever they are, on dead nodes too, whatever is desired of them; so a service may show `3/2`
+/// for a while. Of a job only the current iteration counts.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`ListServiceStatuses`).
 public struct ServiceTaskCounts: Sendable, Equatable {
   /// Tasks observed running.
   public var running: UInt64 = 0
-  /// Tasks wanted: the number of replicas; of global services what their tasks desire; of a replicated job how many may
-  /// run at once, which does not go down when it is done.
+  /// The desired task count: the replicas of a replicated service; the tasks desired to run of a global service; or
+  /// the maximum concurrency of a replicated job, even after it has finished.
   public var desired: UInt64 = 0
-  /// Tasks of the job's present iteration that are complete.
+  /// Tasks of the job's current iteration that are complete.
   public var completed: UInt64 = 0
 
-  /// No tasks.
   public init() {}
 
-  /// The counts of a service.
+  /// Counts a service's tasks.
   public init(of service: Service, in store: Store) {
     switch service.spec.value.mode {
     case .replicated(let replicas): desired = replicas

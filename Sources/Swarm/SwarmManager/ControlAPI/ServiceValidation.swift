@@ -3,8 +3,8 @@ import GoTemplate
 import SimBase
 import SwarmModel
 
-/// Whether a service's spec makes sense by itself. The order of the checks is swarmkit's: the first that fails is the one
-/// that the user reads.
+/// Validates a service spec without consulting the store. The checks run in swarmkit's order, because the user sees
+/// only the first failure.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`validateServiceSpec`).
 enum ServiceValidation {
@@ -105,7 +105,7 @@ enum ServiceValidation {
     if health.retries < 0 { throw .healthRetriesNegative }
   }
 
-  /// Numbers that are negative as signed ones: a careless client wraps them.
+  /// Rejects counts that are negative as signed integers, which clients can send by wrapping around.
   private static func check(_ mode: ServiceMode) throws(ControlError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }

@@ -3,7 +3,9 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of services. Source: moby/swarmkit `manager/controlapi/service.go`; moby/moby `daemon/cluster/services.go`.
+/// Creates and updates services.
+///
+/// Source: moby/swarmkit `manager/controlapi/service.go`; moby/moby `daemon/cluster/services.go`.
 enum ServiceWrites {
   // MARK: Before the transaction
 
@@ -46,21 +48,21 @@ enum ServiceWrites {
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }
 
-  /// The spec with a name and with its networks' IDs. Those beside the task template are looked at where it has none.
+  /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
   private static func completed(
     _ submission: ServiceSubmission, in store: Store, dice: inout Dice
   ) throws(APIError) -> ServiceSpec {
     var spec = submission.spec
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
-    for place in spec[keyPath: networks].indices {
-      let target = spec[keyPath: networks][place].target
-      spec[keyPath: networks][place].target = try networkID(of: target, submission.localNetworks, in: store)
+    for index in spec[keyPath: networks].indices {
+      let target = spec[keyPath: networks][index].target
+      spec[keyPath: networks][index].target = try networkID(of: target, submission.localNetworks, in: store)
     }
     if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.draw(from: &dice) }
     return spec
   }
 
-  /// What a service's network is called in the swarm. A name that only the engine knows is refused with the reason.
+  /// Resolves a service's network reference to a swarm network ID. Throws an explanation for an engine-local network.
   private static func networkID(
     of target: String, _ local: [ServiceSubmission.LocalNetwork], in store: Store
   ) throws(APIError) -> String {
@@ -75,7 +77,7 @@ enum ServiceWrites {
     }
   }
 
-  /// An update without credentials keeps those that the service has.
+  /// Copies the service's stored registry credentials into an updated spec that has none.
   private static func keepCredentials(
     in spec: inout ServiceSpec, of service: Service, from source: String
   ) throws(APIError) {
@@ -103,7 +105,7 @@ enum ServiceWrites {
     if spec.publishesByMesh && store.ingressNetwork == nil { throw .ingressNetworkMissing }
   }
 
-  /// An ingress port excludes every other use of its number; ports on the nodes themselves are for the scheduler to part.
+  /// Rejects port conflicts. An ingress port conflicts with any use of its number; the scheduler separates host ports.
   private static func checkPorts(
     of spec: ServiceSpec, except updated: ServiceID?, in store: Store
   ) throws(ControlError) {
@@ -134,13 +136,13 @@ enum ServiceWrites {
     _ id: ServiceID, version: UInt64, to spec: Shared<ServiceSpec>, isRollback: Bool, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     guard let old = tx.store.services[id]?.value else { throw .serviceNotFound(id.description) }
-    // Networks may leave the deprecated place, with a change in the proper one, but not change there.
+    // The deprecated service-level networks may change only together with the task's networks.
     let current = old.spec.value
     if spec.value.networks != current.networks && spec.value.task.networks == current.task.networks {
       throw .networksNotMigrated
     }
     try checkReferences(of: spec.value, in: tx.store)
-    // The words tell the kinds of modes apart, whatever their numbers.
+    // Only the kind of mode is compared, not its counts.
     if current.mode.word != spec.value.mode.word { throw .modeChange }
     if old.name != spec.value.name { throw .renaming }
     var service = old
@@ -164,7 +166,7 @@ enum ServiceWrites {
     return .serviceUpdated(warnings: [])
   }
 
-  /// Secrets and configs must exist under both the ID and the name that the spec gives.
+  /// Checks that each referenced secret and config exists with the ID and name that the spec gives.
   private static func checkReferences(of spec: ServiceSpec, in store: Store) throws(ControlError) {
     guard let container = spec.task.container else { return }
     let secrets = container.secrets.filter { reference in
@@ -179,7 +181,7 @@ enum ServiceWrites {
 }
 
 extension PortConfig {
-  /// Whether a new service's port cannot be had beside this one of another service.
+  /// Returns whether this port conflicts with a port of another service.
   fileprivate func collides(with other: PortConfig) -> Bool {
     publishedPort == other.publishedPort && `protocol` == other.protocol && (mode == .ingress || other.mode == .ingress)
   }

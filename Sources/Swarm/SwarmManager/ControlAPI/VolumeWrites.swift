@@ -3,10 +3,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Changes of cluster volumes. After creation only labels and availability change.
+/// Creates, updates and removes cluster volumes. Only labels and availability can be updated.
 ///
-/// A removal marks the volume for its plugin to delete; a volume that no plugin has made yet is made first, so without a
-/// plugin it stays until it is removed by force.
+/// A removal marks the volume for its plugin to delete; a volume that no plugin has made yet is made first, so without
+/// a plugin it stays until it is removed by force.
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWrites {

@@ -2,14 +2,14 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What one agent has been told to run, and what it has not been told yet.
+/// The assignments that were sent to one agent, and the changes that have not been sent yet.
 ///
-/// The first message lists everything, later ones only changes. Secrets and configs travel with the first task that needs
-/// them and go with the last. A message is only made once changes have been quiet for 100 ms, or at 100 of them.
+/// The first message lists everything, later ones only changes. Secrets and configs travel with the first task that
+/// needs them and go with the last. A message is only made once changes have been quiet for 100 ms, or at 100 of them.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/assignments.go`.
 struct AssignmentSet: Sendable {
-  /// The stream.
+  /// The agent's assignments stream.
   let ref: CallRef
   private var tasks = Table<TaskID, Shared<SwarmTask>>()
   private var secrets = Table<SecretID, Bool>()
@@ -17,7 +17,7 @@ struct AssignmentSet: Sendable {
   private var changed = Table<TaskID, Bool>()
   private var number: UInt64 = 0
 
-  /// Modifications that send a message without waiting for quiet. Source: `modificationBatchLimit`.
+  /// The number of changes at which a message is sent immediately. Source: `modificationBatchLimit`.
   static let modificationLimit = 100
 
   init(ref: CallRef) { self.ref = ref }
@@ -30,7 +30,7 @@ struct AssignmentSet: Sendable {
   /// Whether the agent holds this config.
   func holds(_ config: ConfigID) -> Bool { configs.contains(config) }
 
-  /// Everything the node is to run: its tasks from ASSIGNED on, finished ones included.
+  /// Builds the complete assignments message: the node's tasks from ASSIGNED on, including finished tasks.
   mutating func complete(for node: NodeID, in store: Store) -> Assignments {
     for task in store.tasks(on: node) where task.value.status.state >= .assigned { tasks[task.value.id] = task }
     var changes: [AssignmentChange] = []
@@ -40,7 +40,7 @@ struct AssignmentSet: Sendable {
     return Assignments(isComplete: true, changes: changes, appliesTo: 0, resultsIn: number)
   }
 
-  /// Notes that a task has changed; whether the agent must hear of it.
+  /// Records a task change, and returns whether it must be sent to the agent.
   mutating func note(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?) -> Bool {
     guard let object = new else {
       guard let old, tasks.contains(old.value.id) else { return false }
@@ -58,7 +58,7 @@ struct AssignmentSet: Sendable {
     return true
   }
 
-  /// What changed since the last message; nil if nothing is left to tell.
+  /// Builds a message with the changes since the last message, or returns nil if there are none.
   mutating func incremental(for node: NodeID, in store: Store) -> Assignments? {
     let ids = changed.keys
     changed.removeAll()

@@ -3,24 +3,26 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// The leader's end of all agents: sessions, heartbeats, assignments out and statuses in.
+/// The leader's endpoint for agents: manages sessions and heartbeats, sends assignments and receives task statuses.
 ///
-/// It decides when a node is READY or DOWN, which tasks, secrets and configs its agent is told of, and writes the statuses that
-/// agents report. It holds no truth of its own beyond sessions: a new leader's dispatcher starts from the store, with every
-/// node that is not down put in UNKNOWN and given six heartbeat periods to come back.
+/// It decides when a node is READY or DOWN and which tasks, secrets and configs its agent receives, and it writes the
+/// statuses that agents report. Its only own state is the sessions: a new leader's dispatcher starts from the store,
+/// marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register again.
 ///
-/// What it writes goes out in a `DispatcherBatch`; a registration returns only after the batch that made its node READY.
+/// What it writes goes out in a `DispatcherBatch`; a registration returns only after the batch that made its node
+/// READY.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `nodes.go`, `assignments.go`.
 ///
-/// **Differs from Docker:** a rate-limited registration is refused, as there, but the window is kept per node only.
+/// **Differs from Docker:** a rate-limited registration is refused, as in swarmkit, but the window is kept per node
+/// only.
 public struct Dispatcher: LeaderComponent {
   /// Heartbeats are due this often unless the cluster says otherwise.
   public static let defaultPeriod = Duration.seconds(5)
   static let periodJitter = Duration.milliseconds(500)
   static let graceMultiplier: Int64 = 3
   static let unknownGraceMultiplier: Int64 = 6
-  /// An agent is told of changes once its node has been quiet for this long.
+  /// Assignment changes are sent once a node has had no further change for this long.
   static let assignmentQuiet = Duration.milliseconds(100)
   static let downPeriod = Duration.hours(24)
 
@@ -46,13 +48,13 @@ public struct Dispatcher: LeaderComponent {
   private var sessionsToTell = Table<NodeID, Bool>()
 
   private var managers: [ManagerPeer] = []
-  /// What to answer; the manager drains it.
+  /// The pending replies, which the manager drains.
   public private(set) var replies: [(ref: CallRef, reply: DispatcherReply)] = []
 
-  /// A dispatcher of a leader on this node.
+  /// Creates the dispatcher for the given leader node.
   public init(leader: NodeID) { batch = DispatcherBatch(leader: leader) }
 
-  /// Takes the answers out, in order.
+  /// Removes and returns the pending replies, in order.
   public mutating func drainReplies() -> [(ref: CallRef, reply: DispatcherReply)] {
     defer { replies = [] }
     return replies
@@ -60,7 +62,7 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Calls
 
-  /// Serves an agent's call. Streams stay open until `hangUp` or a refusal.
+  /// Serves an agent's call. Streams stay open until `handleDisconnect` or an error.
   public mutating func serve(
     _ call: DispatcherCall, from node: NodeID, addr: String, ref: CallRef, in store: Store, at now: Instant,
     dice: inout Dice
@@ -83,14 +85,14 @@ public struct Dispatcher: LeaderComponent {
     case .updateStatus(let session, let reports):
       guard check(node, session, ref) else { return }
       take(reports, from: node, ref: ref, in: store, at: now)
-    case .listen, .publish: preconditionFailure("logs are the broker's business")
+    case .listen, .publish: preconditionFailure("log calls must go to the log broker")
     }
   }
 
-  /// Whether this is the node's session: what the log broker asks before it serves an agent.
+  /// Returns whether this is the node's current session. The log broker checks this before it serves an agent.
   public func isValid(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
 
-  /// A stream's other end has gone. The node stays READY until its heartbeats are missed.
+  /// Closes a stream whose agent has disconnected. The node stays READY until it misses its heartbeats.
   public mutating func hangUp(_ ref: CallRef) {
     guard let node = streams.removeValue(ref) else { return }
     sessions.update(node) { session in
@@ -100,7 +102,7 @@ public struct Dispatcher: LeaderComponent {
     batch.forget(ref)
   }
 
-  /// The list of managers has changed: every agent is told.
+  /// Updates the list of managers, and queues a session message for every agent if it changed.
   public mutating func managersChanged(_ managers: [ManagerPeer], at now: Instant) {
     if managers == self.managers { return }
     self.managers = managers
@@ -167,7 +169,7 @@ public struct Dispatcher: LeaderComponent {
     replies.append((ref, .taken))
   }
 
-  /// Ends a node's session: its streams are told why.
+  /// Ends a node's session, and sends the error on its streams.
   private mutating func drop(_ node: NodeID, because error: ControlError) {
     guard let session = sessions.removeValue(node) else { return }
     for ref in [session.stream, session.assignments?.ref] {
@@ -203,14 +205,14 @@ public struct Dispatcher: LeaderComponent {
     }
   }
 
-  /// Notes what agents must be told of.
+  /// Records the store changes that must be sent to agents.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .task(let old, let new): taskChanged(old, new, in: store, at: now)
     case .node(let old, let new):
       guard let id = new?.value.id ?? old?.value.id else { return }
       if new == nil {
-        // Its session goes on until a heartbeat is refused: so its agent still hears that its tasks are to end.
+        // The session lasts until a heartbeat is rejected, so the agent still learns that its tasks must stop.
         downNodes.cancel(id)
         rates.forget(id)
         if sessions[id] == nil { heartbeats.cancel(id) }
@@ -232,7 +234,7 @@ public struct Dispatcher: LeaderComponent {
     }
   }
 
-  /// Tells the sessions whose node changed, and completes the registrations of this commit.
+  /// Sends session messages for the nodes that changed, and completes the registrations of this commit.
   public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToTell[registration.node] = nil
@@ -272,14 +274,14 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Deadlines
 
-  /// The next of: a batch of writes, a silent node, an assignment message, a day of being down.
+  /// The earliest deadline of a write batch, a heartbeat, an assignments message, or a node's 24 hours of being down.
   public var nextDeadline: Instant? {
     earliest(
       earliest(batch.nextDeadline, heartbeats.first?.instant),
       earliest(assignmentDeadlines.first?.instant, downNodes.first?.instant))
   }
 
-  /// Reports silent nodes, sends assignments that have been quiet for long enough, and lets a batch be written.
+  /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     while let (_, node) = heartbeats.popFirst(upTo: now) { silent(node, in: store, at: now) }
     while let (_, node) = downNodes.popFirst(upTo: now) { batch.orphanTasks(of: node) }
@@ -323,7 +325,7 @@ public struct Dispatcher: LeaderComponent {
 }
 
 extension ControlError {
-  /// A heartbeat or stream of a node without a session.
+  /// The error for a heartbeat or stream from a node without a session.
   static let nodeNotRegistered = ControlError(.notFound, "node not registered")
   /// Another registration has replaced this session.
   public static let sessionInvalid = ControlError(.invalidArgument, "session invalid")

@@ -2,27 +2,26 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A registration whose node is not written READY yet.
+/// An agent's registration, pending until its node is written to the store as READY.
 struct Registration: Sendable {
   var node: NodeID
-  /// The stream of session messages that waits for it.
+  /// The session stream that waits for this registration to be written.
   var ref: CallRef
   var addr: String
   var description: NodeDescription
   var session: SessionID
 }
 
-/// What the dispatcher has yet to write: registrations, statuses of nodes and tasks, and nodes whose tasks are orphaned.
+/// The dispatcher's pending writes: registrations, node and task statuses, and nodes whose tasks must be orphaned.
 ///
-/// What has gathered is due every 100 ms while there is something, on a grid that begins when this manager became the
-/// leader; what does not fit into one transaction is due at once. A later status of the same node or task replaces the
-/// one that waits.
+/// Pending writes are flushed at multiples of 100 ms after this manager became the leader; anything that does not fit
+/// into one transaction follows immediately. A later status for the same node or task replaces a pending status.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `processUpdates`.
 struct DispatcherBatch: Sendable {
   static let interval = Duration.milliseconds(100)
 
-  /// What a new leader writes of each node first, in a transaction of its own.
+  /// The UNKNOWN node statuses that a new leader writes first, in a separate transaction.
   private var unknownStatuses = Table<NodeID, NodeStatus>()
   private var registrations: [Registration] = []
   private var written: [Registration] = []
@@ -32,7 +31,7 @@ struct DispatcherBatch: Sendable {
 
   private let leader: NodeID
   private var startedAt = Instant.zero
-  /// When what has gathered is due; nil while it is due already, or nothing has gathered.
+  /// The time of the next flush; nil if a flush is already due or nothing is pending.
   private(set) var nextDeadline: Instant?
   private var isDue = false
 
@@ -47,10 +46,10 @@ struct DispatcherBatch: Sendable {
 
   // MARK: Gathering
 
-  /// Begins the grid.
+  /// Sets the time from which the flush intervals are counted.
   mutating func start(at now: Instant) { startedAt = now }
 
-  /// A node that registers is READY whatever was to be written of it.
+  /// Queues a registration, which overrides any pending status of the node.
   mutating func add(_ registration: Registration, at now: Instant) {
     registrations.append(registration)
     nodeStatuses[registration.node] = nil
@@ -62,7 +61,7 @@ struct DispatcherBatch: Sendable {
     schedule(at: now)
   }
 
-  /// Adds a status of a node that a new leader has not heard of: due at once, and before whatever gathers.
+  /// Queues a new leader's UNKNOWN status for a node. It is written immediately, before all other pending writes.
   mutating func addUnknown(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
 
   mutating func add(_ reports: [TaskStatusReport], at now: Instant) {
@@ -70,7 +69,7 @@ struct DispatcherBatch: Sendable {
     schedule(at: now)
   }
 
-  /// The tasks of a node that was down for too long are orphaned at once.
+  /// Queues the orphaning of the tasks of a node that has been down for too long. It is written immediately.
   mutating func orphanTasks(of node: NodeID) {
     orphanedNodes.append(node)
     isDue = true
@@ -88,22 +87,22 @@ struct DispatcherBatch: Sendable {
     isDue = true
   }
 
-  /// The stream that waited for a registration has ended.
+  /// Cancels the registrations of a stream that has ended.
   mutating func forget(_ ref: CallRef) {
     registrations.removeAll { $0.ref == ref }
     written.removeAll { $0.ref == ref }
   }
 
-  /// The node's session has ended: what it wanted to register with counts no more.
+  /// Cancels the pending registrations of a node whose session has ended.
   mutating func forget(_ node: NodeID) { registrations.removeAll { $0.node == node } }
 
-  /// The status of a node that waits to be written.
+  /// Returns a node's pending status, if any.
   func status(of node: NodeID) -> NodeStatus? { nodeStatuses[node] }
 
   /// Whether a registration of this node waits to be written.
   func registers(_ node: NodeID) -> Bool { registrations.contains { $0.node == node } }
 
-  /// Takes out the registrations that the last transaction has written, in order.
+  /// Removes and returns the registrations that the last transaction wrote, in order.
   mutating func takeWrittenRegistrations() -> [Registration] {
     defer { written = [] }
     return written

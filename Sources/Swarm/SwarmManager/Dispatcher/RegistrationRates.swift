@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// How often nodes have registered lately: at most three re-registrations in a sliding window of 8 s.
+/// Limits each node to three re-registrations in a sliding window of 8 s.
 ///
 /// The first registration never counts.
 ///
@@ -17,7 +17,7 @@ struct RegistrationRates: Sendable {
 
   private var rates = Table<NodeID, Rate>()
 
-  /// Counts a registration; false if the node has to wait.
+  /// Counts a registration, and returns false if the node exceeds the rate limit.
   mutating func admit(_ node: NodeID, at now: Instant) -> Bool {
     guard var rate = rates[node] else {
       rates[node] = Rate(since: now)
@@ -31,6 +31,6 @@ struct RegistrationRates: Sendable {
     return true
   }
 
-  /// The node was removed.
+  /// Discards the state of a removed node.
   mutating func forget(_ node: NodeID) { rates[node] = nil }
 }

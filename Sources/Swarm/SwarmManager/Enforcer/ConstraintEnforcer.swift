@@ -4,16 +4,16 @@ import SwarmStore
 
 /// Rejects tasks whose node has changed so that it may not run them any more.
 ///
-/// It looks at every active node when a leader starts, and at an active node whenever that is updated, whatever its
-/// status. In the order of their IDs, tasks that are wanted and have not ended must meet the placement constraints of
-/// their service's *present* spec, and fit into what the node has: memory and processors, one reservation after the
-/// other, then the generic resources that they were given. A task that has lost a generic resource ends the look. Paused
-/// nodes are left alone, drained ones are the orchestrators' business. The *observed* state becomes REJECTED, so that the
-/// task's orchestrator restarts it by its policy.
+/// It checks every active node when a leader starts, and an active node whenever that node is updated, whatever its
+/// status. In ID order, unfinished tasks that are desired to run must meet the placement constraints of their service's
+/// *current* spec, and fit into the node's resources: memory and CPU, one reservation after the other, then their
+/// assigned generic resources. A task that has lost a generic resource ends the check for its node. Paused
+/// nodes are skipped, and drained ones are left to the orchestrators. The *observed* state becomes REJECTED, so that
+/// the task's orchestrator restarts it by its policy.
 ///
-/// Nothing is moved towards a node that has become fit.
+/// Tasks are never moved to a node that has become eligible.
 ///
-/// **Differs from Docker:** a task that ends between the look and the write keeps the state that it ended in. There is
+/// **Differs from Docker:** a task that ends between the check and the write keeps the state that it ended in. There is
 /// no volume enforcer: cluster volumes are not kept.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
@@ -21,23 +21,22 @@ public struct ConstraintEnforcer: LeaderComponent {
   private var changedNodes = Pending<NodeID>()
   private var rejected = Line<TaskID>()
 
-  /// An enforcer that has seen nothing.
   public init() {}
 
-  /// Whether nodes are to be looked at or tasks to be rejected.
+  /// Whether there are nodes to check or tasks to reject.
   public var wantsToWrite: Bool { !changedNodes.isEmpty || !rejected.isEmpty }
 
-  /// Notes all active nodes.
+  /// Queues all active nodes for a check.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     for (_, node) in store.nodes { note(node.value) }
   }
 
-  /// Notes updates of active nodes.
+  /// Queues an updated active node for a check.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     if case .node(.some, let new?) = event { note(new.value) }
   }
 
-  /// Looks at the nodes and rejects what does not fit.
+  /// Checks the queued nodes and rejects the tasks that no longer fit.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     reject(in: &tx)
     while !tx.isFull, let id = changedNodes.popFirst() {
@@ -65,7 +64,7 @@ public struct ConstraintEnforcer: LeaderComponent {
   }
 }
 
-/// The node's tasks that its constraints, memory, processors or generic resources do not allow any longer.
+/// Returns the tasks that no longer satisfy their constraints or fit into the node's memory, CPU or generic resources.
 private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
   var free = node.description?.resources ?? Resources()
   var misplaced: [TaskID] = []
@@ -94,7 +93,7 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
   return misplaced
 }
 
-/// Whether a resource that a task was given is still among these. The first of its kind decides between the two forms.
+/// Returns whether an assigned generic resource is still available. The first of its kind decides: discrete or named.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
 private func offers(_ given: GenericResource, in resources: [GenericResource]) -> Bool {
@@ -108,7 +107,7 @@ private func offers(_ given: GenericResource, in resources: [GenericResource]) -
   return false
 }
 
-/// Takes what a task was given out of the node's resources; a number that comes down to zero goes altogether.
+/// Subtracts a task's generic resources from the node's resources, and removes those that reach zero.
 ///
 /// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
 private func claim(_ given: [GenericResource], from resources: inout [GenericResource]) {

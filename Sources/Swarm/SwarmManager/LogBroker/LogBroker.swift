@@ -2,41 +2,40 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Brings the logs of a service's tasks from their nodes to whoever asked for them.
+/// Relays task logs from the agents to the clients that subscribed to them.
 ///
-/// Agents listen. A subscription goes to the nodes that have tasks of the selector; each publishes what its containers have
-/// written and says when it is done. With `follow` nobody is ever done, and nodes that get a matching task later hear of the
-/// subscription then. Lines come out in the order of their arrival.
+/// Agents listen for subscriptions. A subscription goes to the nodes that have tasks matching its selector; each node
+/// publishes its containers' logs and reports when it is done. With `follow` the subscription never ends, and it is
+/// also sent to nodes that get a matching task later. Lines are delivered in order of arrival.
 ///
 /// Source: moby/swarmkit `manager/logbroker/broker.go`, `subscription.go`.
 public struct LogBroker: LeaderComponent {
   private struct Subscription: Sendable {
     var selector: LogSelector
-    /// The nodes that were asked and are not done.
+    /// The nodes that have not finished publishing.
     var asked = Table<NodeID, Bool>()
-    /// The nodes that were asked at all.
+    /// The nodes to which the subscription was sent.
     var told = Table<NodeID, Bool>()
     var complaints: [String] = []
-    /// What is said of tasks without a node, after all else.
+    /// The warnings about unscheduled tasks, which are reported last.
     var unscheduled: [String] = []
   }
 
   private var listeners = Table<NodeID, CallRef>()
   private var subscriptions = Table<CallRef, Subscription>()
-  /// What agents are told; the manager drains it.
+  /// The pending messages for agents, which the manager drains.
   private var toAgents: [(ref: CallRef, reply: DispatcherReply)] = []
   private var toClients: [(ref: CallRef, reply: LogReply)] = []
 
-  /// A broker without listeners.
   public init() {}
 
-  /// Takes out what agents are to be told.
+  /// Removes and returns the pending messages for agents.
   public mutating func drainAgentReplies() -> [(ref: CallRef, reply: DispatcherReply)] {
     defer { toAgents = [] }
     return toAgents
   }
 
-  /// Takes out what those who asked are to be told.
+  /// Removes and returns the pending messages for subscribed clients.
   public mutating func drainClientReplies() -> [(ref: CallRef, reply: LogReply)] {
     defer { toClients = [] }
     return toClients
@@ -44,13 +43,13 @@ public struct LogBroker: LeaderComponent {
 
   // MARK: Calls
 
-  /// An agent listens.
+  /// Registers an agent's stream for subscriptions, and sends it those that are pending for its node.
   public mutating func listen(_ node: NodeID, ref: CallRef) {
     listeners[node] = ref
     for (id, subscription) in subscriptions where subscription.asked.contains(node) { tell(node, of: id) }
   }
 
-  /// An agent has lines for a subscription, and perhaps no more.
+  /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.
   public mutating func publish(_ lines: [TaskLogLine], isDone: Bool, for number: UInt64, from node: NodeID) {
     let id = CallRef(number)
     guard subscriptions.contains(id) else { return }
@@ -61,7 +60,7 @@ public struct LogBroker: LeaderComponent {
     }
   }
 
-  /// Somebody wants logs. The subscription has the call's number.
+  /// Starts a log subscription, whose ID is the call's number.
   public mutating func subscribe(_ selector: LogSelector, ref: CallRef, in store: Store) {
     var subscription = Subscription(selector: selector)
     for task in matching(selector, in: store) {
@@ -83,7 +82,7 @@ public struct LogBroker: LeaderComponent {
     endIfDone(ref)
   }
 
-  /// Whoever wanted logs has gone, or an agent's stream has ended.
+  /// Handles the disconnection of a subscribed client or of an agent's stream.
   public mutating func hangUp(_ ref: CallRef) {
     if let subscription = subscriptions.removeValue(ref) {
       for node in subscription.told.keys {
@@ -101,7 +100,7 @@ public struct LogBroker: LeaderComponent {
     }
   }
 
-  /// Without `follow` only tasks that have run by now count.
+  /// Returns the tasks that match a selector. Without `follow`, a service's tasks count only once they have started.
   private func matching(_ selector: LogSelector, in store: Store) -> [SwarmTask] {
     var tasks = selector.tasks.compactMap { store.tasks[$0]?.value }
     for service in selector.services {
@@ -129,10 +128,10 @@ public struct LogBroker: LeaderComponent {
 
   // MARK: Watching
 
-  /// Nothing to look at: agents listen anew at a new leader.
+  /// Does nothing, because agents reconnect to a new leader.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {}
 
-  /// A followed service's task has got a node: that node hears of the subscription.
+  /// Sends the matching `follow` subscriptions to a node that has just been assigned a task.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     if subscriptions.isEmpty { return }
     guard case .task(let old, let new?) = event, let node = new.value.nodeID, old?.value.nodeID == nil else { return }
@@ -145,8 +144,8 @@ public struct LogBroker: LeaderComponent {
     }
   }
 
-  /// It never writes.
+  /// Always false, because the log broker never writes to the store.
   public var wantsToWrite: Bool { false }
-  /// It never writes.
+  /// Does nothing, because the log broker never writes to the store.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {}
 }

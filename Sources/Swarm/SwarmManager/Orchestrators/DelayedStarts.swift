@@ -1,11 +1,11 @@
 import SimBase
 import SwarmModel
 
-/// Holds replacements back until they may start.
+/// Delays the start of replacement tasks.
 ///
-/// A replacement is created with the desired state READY, so that its node prepares it. Its start waits for the delay of
-/// the restart policy; then, if asked to, for the task that it replaces: until that one has stopped, or its node is down
-/// or gone, or a minute has passed since the *beginning* of the delay. Then it is due, and the next transaction
+/// A replacement is created with the desired state READY, so that its node prepares it. Its start waits for the delay
+/// of the restart policy; then, if asked to, for the task that it replaces: until that one has stopped, or its node is
+/// down or gone, or a minute has passed since the *beginning* of the delay. Then it is due, and the next transaction
 /// desires it to run.
 ///
 ///     delaying ──delay over, nothing to wait for──▶ due ──started──▶ (forgotten)
@@ -22,7 +22,7 @@ struct DelayedStarts: Sendable {
     var service: ServiceID?
     var old: TaskID?
     var oldNode: NodeID?
-    /// When a start that waits for its old task is made without it.
+    /// The time at which the replacement starts even if the old task has not stopped.
     var patienceEnds: Instant
     var isDelayOver = false
     var isDue = false
@@ -34,17 +34,16 @@ struct DelayedStarts: Sendable {
   private var awaiting = Table<TaskID, [TaskID]>()
   private var due = Line<TaskID>()
 
-  /// Nothing is held back.
   init() {}
 
-  /// When the next delay or the next patience ends.
+  /// The time at which the next delay or old-task timeout expires.
   var nextDeadline: Instant? { deadlines.first?.instant }
-  /// Whether a start is due.
+  /// Whether any replacement task is ready to be started.
   var hasDue: Bool { !due.isEmpty }
   /// Whether the start of this replacement is still to come.
   func contains(_ replacement: TaskID) -> Bool { starts.contains(replacement) }
 
-  /// Holds back the replacement. `old` is the task to wait for; nil, or a task that has stopped, is not waited for.
+  /// Delays the start of a replacement task. It also waits for `old`, unless that is nil or has already stopped.
   mutating func add(
     _ replacement: TaskID, of service: ServiceID?, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
@@ -63,14 +62,14 @@ struct DelayedStarts: Sendable {
     }
   }
 
-  /// Forgets the start of this replacement.
+  /// Cancels the delayed start of a replacement task.
   mutating func cancel(_ replacement: TaskID) {
     guard let start = starts.removeValue(replacement) else { return }
     deadlines.cancel(replacement)
     if let old = start.old { stopAwaiting(old, by: replacement) }
   }
 
-  /// Ends delays and patience that have run out.
+  /// Handles the delays and old-task timeouts that have expired.
   mutating func wake(at now: Instant) {
     while let replacement = deadlines.popFirst(upTo: now)?.key {
       if starts[replacement]?.isDelayOver == true {
@@ -81,12 +80,12 @@ struct DelayedStarts: Sendable {
     }
   }
 
-  /// A task has been updated: those that wait for its end need not any longer.
+  /// Releases the replacements that wait for this task, if it has stopped.
   mutating func observe(_ task: SwarmTask) {
     if task.status.state > .running { release(task.id) }
   }
 
-  /// A node is down or gone: nobody waits for its tasks.
+  /// Releases the replacements that wait for tasks on a node that is down or removed.
   mutating func lost(_ node: NodeID) {
     let released = Set(starts.lazy.filter { $0.value.oldNode == node }.compactMap(\.value.old))
     for old in released.sorted() { release(old) }
@@ -95,7 +94,7 @@ struct DelayedStarts: Sendable {
   /// The next replacement to start, and its service; nil if none is due.
   mutating func popDue() -> (replacement: TaskID, service: ServiceID?)? {
     while let replacement = due.popFirst() {
-      // A start that was cancelled, or cancelled and delayed again, has left its place in the line behind.
+      // A start that was cancelled, or cancelled and delayed again, leaves a stale entry in the queue.
       guard let start = starts[replacement], start.isDue else { continue }
       starts[replacement] = nil
       return (replacement, start.service)

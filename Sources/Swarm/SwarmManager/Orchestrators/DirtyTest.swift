@@ -1,12 +1,12 @@
 import SimBase
 import SwarmModel
 
-/// Whether a change of the service is one that replaces this task.
+/// Returns whether a task is out of date with its service's spec and must be replaced.
 ///
-/// A task is clean if it was made from the service's present spec version; or if its placement alone differs and its node
-/// meets the new constraints; or if what it runs and how it is reached are the same. Once the image is on the node,
-/// other credentials for the registry are no difference. So labels, replicas and update settings replace nothing, while
-/// `forceUpdate` replaces everything.
+/// A task is clean if it was made from the service's current spec version; or if its placement alone differs and its
+/// node meets the new constraints; or if what it runs and how it is reached are the same. Once the image is on the
+/// node, other credentials for the registry are no difference. So labels, replicas and update settings replace nothing,
+/// while `forceUpdate` replaces everything.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`IsTaskDirty`).
 func isDirty(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {

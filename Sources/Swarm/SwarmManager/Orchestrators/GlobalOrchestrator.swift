@@ -2,36 +2,36 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Gives global services their tasks: one on every node that is neither drained nor down and meets the constraints.
+/// Orchestrates global services: one task on every node that is neither drained nor down and meets the constraints.
 ///
-/// The node is the slot: tasks carry slot number 0 and are created with their node, which the scheduler only confirms. A
-/// node that it finds unfit (short of memory, say) keeps its task waiting there. Nodes of unknown state count; a paused
-/// node keeps what it has, and gets nothing new.
+/// The node is the slot: tasks have slot number 0 and are created with their node, which the scheduler only confirms.
+/// If the node is unsuitable (short of memory, say), the task stays pending there. Nodes in the unknown state are
+/// eligible; a paused node keeps its tasks and gets no new ones.
 ///
 /// | When | Then |
 /// |---|---|
-/// | a service changes | each node that counts: constraints not met, its tasks are shut down; paused, nothing; no task, one is made; else the tasks go to the updater. Tasks elsewhere are shut down |
-/// | a node changes and is drained or down | its global tasks are shut down; no policy is asked |
+/// | a service changes | each eligible node: constraints not met, its tasks are shut down; paused, nothing; no task, one is made; else the tasks go to the updater. Tasks elsewhere are shut down |
+/// | a node changes and is drained or down | its global tasks are shut down; the restart policy is ignored |
 /// | a node changes and is paused | nothing |
 /// | any other node change | per service that fits: one clean task stays or is made, all others are shut down. The updater has no part in it: this is no rolling update |
 /// | a node is deleted | its global tasks are deleted |
-/// | a task ends that was meant to run | on a node that counts, the restart supervisor replaces it; on a paused or unfit one it is shut down only |
+/// | a task ends that was meant to run | on an eligible node, the restart supervisor replaces it; on a paused or unfit one it is shut down only |
 /// | a service is deleted | its tasks are desired REMOVE |
 ///
-/// Events are taken in the order in which they came; one that comes again before its turn counts once.
+/// Events are handled in order of arrival; an event that is already queued is not queued again.
 ///
-/// **Quirks kept:**
-/// - An update waits without end for a task that was deleted with its node; the next change of the spec ends the wait.
-/// - Where an update is to take a finished task's place, and the node changes before its turn, both make a task. The next
-///   change of the node or the service mends it.
+/// **Swarmkit quirks that are reproduced:**
+/// - An update waits forever for a task that was deleted with its node; the next change of the spec ends the wait.
+/// - If a node changes while an update is about to replace its finished task, both create a task. The next change of
+///   the node or the service removes the duplicate.
 ///
-/// **Differs from Docker:** nodes are taken in the order of their IDs where swarmkit walks Go maps. When a node changes,
-/// swarmkit asks, of tasks that have all ended, the restart policy with whichever global service its map gives next;
-/// here it is always the tasks' own.
+/// **Differs from Docker:** nodes are handled in ID order, where swarmkit iterates over Go maps. When a node changes
+/// and its tasks have all ended, swarmkit evaluates the restart policy with whichever global service its map yields
+/// next; here it is always the tasks' own service.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/global/global.go`.
 public struct GlobalOrchestrator: LeaderComponent {
-  /// What has happened and is still to be dealt with.
+  /// An event that still has to be handled.
   private enum Work: Hashable, Sendable {
     case serviceChanged(ServiceID)
     case serviceDeleted(ServiceID)
@@ -42,13 +42,12 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
-  /// The global services with their constraints, read once.
+  /// The global services with their parsed constraints.
   private var services = Table<ServiceID, [Constraint]>()
   private var line = Line<Work>()
   private var waiting: Set<Work> = []
   private var writes = TaskWrites()
 
-  /// An orchestrator that has seen nothing.
   public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
@@ -59,7 +58,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     restarts.wantsToWrite || !line.isEmpty || !writes.isEmpty || updates.wantsToWrite
   }
 
-  /// Repairs what the last leader left, then looks at every global service.
+  /// Repairs what the previous leader left unfinished, then queues every global service for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
@@ -83,7 +82,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     }
   }
 
-  /// Notes what has happened.
+  /// Queues the work that a store event requires.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     restarts.observe(event)
     updates.observe(event, at: now)
@@ -107,13 +106,13 @@ public struct GlobalOrchestrator: LeaderComponent {
     }
   }
 
-  /// Ends delays.
+  /// Handles the restart and update delays that have expired.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     restarts.wake(at: now)
     updates.wake(at: now)
   }
 
-  /// Starts, restarts, reconciles and updates, as much as fits.
+  /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     for start in restarts.startDue(in: &tx) { updates.startEnded(start.replacement, of: start.service, at: tx.now) }
     writes.write(to: &tx, restarts: &restarts, dice: &dice)
@@ -217,6 +216,6 @@ private func node(of task: SwarmTask, in store: Store) -> Node? {
 }
 
 extension Service {
-  /// Whether it is of the global kind, and not a job.
+  /// Whether the service's mode is `global` (not `global-job`).
   var isGlobal: Bool { spec.value.mode == .global }
 }

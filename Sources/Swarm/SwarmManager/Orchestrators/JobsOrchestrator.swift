@@ -2,27 +2,27 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Gives jobs their tasks: services whose tasks run to completion.
+/// Orchestrates jobs, which are services whose tasks run to completion.
 ///
-/// A job runs in iterations: each update of its service begins the next. Its tasks carry their iteration and are desired
-/// COMPLETE. A job is looked at when a leader starts, when its service changes, and when one of its tasks ends that was
-/// still wanted; what happens to nodes brings nothing about.
+/// A job runs in iterations: each update of its service begins the next. Its tasks carry their iteration and are
+/// desired COMPLETE. A job is reconciled when a leader starts, when its service changes, and when a task ends that was
+/// still desired. Node changes do not trigger a reconciliation.
 ///
-/// A *replicated job* wants so many completions, at most so many tasks at once, each in a slot of its own from 0 on; a
+/// A *replicated job* has a completion count and a concurrency limit, and each task gets its own slot, from 0 on; a
 /// *global job* wants one completion on each node that is ready, active and meets the constraints. Tasks that failed go
 /// to the restart supervisor, tasks of older iterations are desired REMOVE.
 ///
-/// **Quirks kept:**
-/// - A node that joins, or becomes eligible, gets its task of a global job only when something else has the job looked at.
+/// **Swarmkit quirks that are reproduced:**
+/// - A node that joins or becomes eligible gets a global job's task only when something else triggers a reconciliation.
 /// - Draining or losing a node does not move the tasks of a replicated job.
-/// - A task that its policy gives up on frees its slot or node: the next look at the job makes a new one there. So
+/// - A task that its policy gives up on frees its slot or node: the next reconciliation creates a new one there. So
 ///   `none` and a limit of attempts only hold until then.
 /// - A global job's limit of attempts is never reached (`RestartSupervisor`).
 /// - If more tasks of an iteration run than it may have at once, the difference wraps around and does not hold back new
 ///   ones; if more are done or running than wanted, nothing at all happens.
 ///
-/// **Differs from Docker:** swarmkit's job orchestrator is never stopped, and goes on (in vain) after its manager has lost
-/// the leadership. This one ends with it, as the others do.
+/// **Differs from Docker:** swarmkit's job orchestrator is never stopped, and keeps running without effect after its
+/// manager has lost the leadership. This one stops then, like the other components.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs`.
 public struct JobsOrchestrator: LeaderComponent {
@@ -31,24 +31,23 @@ public struct JobsOrchestrator: LeaderComponent {
   private var changedServices = Pending<ServiceID>()
   private var writes = TaskWrites()
 
-  /// An orchestrator that has seen nothing.
   public init() {}
 
   /// When a delay of the restart supervisor ends.
   public var nextDeadline: Instant? { restarts.nextDeadline }
 
-  /// Whether anything is to be started or looked at.
+  /// Whether there are tasks to start or write, or jobs to reconcile.
   public var wantsToWrite: Bool {
     restarts.wantsToWrite || !deletedServices.isEmpty || !changedServices.isEmpty || !writes.isEmpty
   }
 
-  /// Repairs what the last leader left, then looks at every job.
+  /// Repairs what the previous leader left unfinished, then queues every job for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     var stranded: [TaskID] = []
     let orphans = TaskInit.check(
       store, at: now, restarts: &restarts, governs: { $0.spec.value.mode.isJob },
       place: { task, id in
-        // A replicated job's place is its slot, a global job's its node; only one of the two tells tasks apart.
+        // A replicated job's tasks are grouped by slot number, and a global job's tasks by node.
         store.services[id]?.value.spec.value.mode == .globalJob
           ? SlotKey(service: id, node: task.nodeID) : SlotKey(service: id, slot: task.slot)
       },
@@ -62,7 +61,7 @@ public struct JobsOrchestrator: LeaderComponent {
     for (id, service) in store.services where service.value.spec.value.mode.isJob { changedServices.insert(id) }
   }
 
-  /// Notes which jobs to look at.
+  /// Queues the jobs that a store event affects.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     restarts.observe(event)
     switch event {
@@ -84,17 +83,17 @@ public struct JobsOrchestrator: LeaderComponent {
     }
   }
 
-  /// Ends delays.
+  /// Handles the restart delays that have expired.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) { restarts.wake(at: now) }
 
-  /// Starts and reconciles, as much as fits.
+  /// Starts tasks and reconciles jobs until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     _ = restarts.startDue(in: &tx)
     writes.write(to: &tx, restarts: &restarts, dice: &dice)
     while !tx.isFull, decideNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
   }
 
-  /// Decides about the next job; false if none is left.
+  /// Reconciles the next deleted or changed job. Returns false if none is left.
   private mutating func decideNext(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raise(store.tasks(of: id), to: .remove)

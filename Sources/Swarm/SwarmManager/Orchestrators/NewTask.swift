@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// A task of the service as it stands: in state NEW, with the service's spec, desired to run (a job's: to complete).
+/// Creates a NEW task from the service's current spec, with the desired state RUNNING (COMPLETE for a job).
 ///
 /// Only the tasks of global kinds get a node here; others wait for the scheduler.
 ///

@@ -31,8 +31,8 @@ func planReplicatedJob(
     }
   }
 
-  // Both differences wrap around where there is less than nothing left, as swarmkit's unsigned numbers do; if both wrap,
-  // its guard gives the whole pass up.
+  // Both differences wrap around where there is less than nothing left, as swarmkit's unsigned numbers do; if both
+  // wrap, its guard gives the whole pass up.
   let missing = min(maxConcurrent &- running, totalCompletions &- complete &- running)
   if missing > totalCompletions || missing > InputLimits.tasks { return }
   var slot: UInt64 = 0

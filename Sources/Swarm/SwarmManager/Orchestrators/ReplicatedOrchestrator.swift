@@ -2,11 +2,11 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Gives replicated services their tasks: so many slots, in each one task that is meant to run.
+/// Orchestrates replicated services: keeps one slot per replica, each with one task that is desired to run.
 ///
-/// It watches commits and notes what to look at: a service that changed, or that lost a task it still wanted, is to be
-/// *reconciled*; a task that ended, or whose node is down, drained or gone, is to be *restarted*. When the store is free
-/// the restarts go first, so that the count of slots is taken after them.
+/// It watches commits and queues work: a service that changed, or that lost a task it still wanted, is to be
+/// *reconciled*; a task that ended, or whose node is down, drained or gone, is to be *restarted*. When the store is
+/// free the restarts go first, so that the count of slots is taken after them.
 ///
 /// To reconcile a service is to sort its slots. A slot with tasks that are meant to run counts; so does a finished one
 /// that its policy leaves alone; every other is *dead*. With N replicas and R slots that count:
@@ -17,15 +17,16 @@ import SwarmStore
 /// | N = R | the tasks of dead slots are deleted; all R go to the updater |
 /// | N < R | the first N of `scaleDownOrder` go to the updater; the tasks of dead slots are deleted; those of the rest are desired REMOVE |
 ///
-/// A slot that was scaled away is dead from then on: the next reconciliation of its service deletes its tasks even while
-/// they stop, and their agents stop them for want of an assignment. A service that is deleted leaves its tasks desired
-/// REMOVE; the reaper deletes them once they have stopped.
+/// A slot that was scaled away is dead from then on: the next reconciliation of its service deletes its tasks even
+/// while they stop, and their agents stop them because they are no longer assigned. A service that is deleted leaves
+/// its tasks desired REMOVE; the reaper deletes them once they have stopped.
 ///
-/// **Quirk kept:** a slot that its policy would leave alone counts even when it has been scaled away, until the reaper has
-/// deleted its tasks: another change of the service within that time can take a living slot for it, or make none.
+/// **Swarmkit quirk that is reproduced:** a finished slot that is not restarted counts even after a scale-down, until
+/// the reaper deletes its tasks. Another change of the service meanwhile can remove a live slot or create too few.
 ///
-/// **Differs from Docker:** services and tasks that are due together are taken in the order of their IDs, where swarmkit
-/// walks Go maps; and writes that are due together share an entry, where swarmkit proposes one batch after the other.
+/// **Differs from Docker:** services and tasks that are due together are taken in the order of their IDs, where
+/// swarmkit walks Go maps; and writes that are due together share an entry, where swarmkit proposes one batch after the
+/// other.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated`.
 public struct ReplicatedOrchestrator: LeaderComponent {
@@ -36,7 +37,6 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   private var changedServices = Pending<ServiceID>()
   var writes = TaskWrites()
 
-  /// An orchestrator that has seen nothing.
   public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
@@ -48,7 +48,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       || !writes.isEmpty || updates.wantsToWrite
   }
 
-  /// Repairs what the last leader left, then looks at every replicated service.
+  /// Repairs what the previous leader left unfinished, then queues every replicated service for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     var ended = Pending<TaskID>()
     let orphans = TaskInit.check(
@@ -60,7 +60,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     for (id, service) in store.services where service.value.isReplicated { changedServices.insert(id) }
   }
 
-  /// Notes what to restart and what to reconcile.
+  /// Queues the tasks to restart and the services to reconcile after a store event.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     restarts.observe(event)
     updates.observe(event, at: now)
@@ -79,13 +79,13 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     }
   }
 
-  /// Ends delays.
+  /// Handles the restart and update delays that have expired.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     restarts.wake(at: now)
     updates.wake(at: now)
   }
 
-  /// Starts, restarts, reconciles and updates, as much as fits.
+  /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     for start in restarts.startDue(in: &tx) { updates.startEnded(start.replacement, of: start.service, at: tx.now) }
     while !tx.isFull, let id = endedTasks.popFirst() {
@@ -100,7 +100,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   // MARK: Services
 
-  /// Decides about the next service; false if none is left.
+  /// Reconciles the next deleted or changed service. Returns false if none is left.
   private mutating func decideNext(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raise(tx.store.tasks(of: id), to: .remove)
@@ -122,7 +122,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       let updatable = restarts.updatableTasks(in: slot, of: service.value)
       if updatable.isEmpty { dead.append(slot) } else { running.append(updatable) }
     }
-    // Only a lab from before the limit can be beyond it.
+    // Only a lab that was saved before the limit existed can exceed it.
     let wanted = replicas > InputLimits.tasks ? running.count : Int(replicas)
     if wanted > running.count {
       updates.update(service, slots: running, in: &tx)
@@ -182,6 +182,6 @@ private func mustRestart(_ task: SwarmTask, in store: Store) -> Bool {
 }
 
 extension Service {
-  /// Whether it is of the replicated kind, and not a job.
+  /// Whether the service's mode is `replicated` (not `replicated-job`).
   var isReplicated: Bool { if case .replicated = spec.value.mode { true } else { false } }
 }

@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// How often a place has been given a replacement, for policies that limit restarts.
+/// The restarts of one slot, for restart policies that limit the number of attempts.
 ///
 /// Attempts are counted for one spec version: an updated service starts afresh. Nothing but an update or a window
 /// resets the count; a task that has run well for a year does not.
@@ -14,10 +14,9 @@ struct RestartHistory: Sendable {
   private var times: [Instant] = []
   private var specVersion: UInt64 = 0
 
-  /// No restarts yet.
   init() {}
 
-  /// Counts a replacement.
+  /// Records that a replacement task was created.
   mutating func record(_ replacement: SwarmTask, at now: Instant) {
     let version = replacement.specVersion ?? 0
     if version != specVersion {

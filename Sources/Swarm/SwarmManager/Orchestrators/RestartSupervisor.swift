@@ -5,19 +5,19 @@ import SwarmStore
 /// Replaces tasks that ended or lost their node, as the restart policy says.
 ///
 /// A restart, in one transaction: the old task is desired to shut down; if the policy allows, a replacement is created
-/// from the service's present spec in the same place (slot number, or node for global kinds), desired READY, and its
+/// from the service's current spec in the same slot (slot number, or node for global kinds), desired READY, and its
 /// start is held back (`DelayedStarts`). The delay is the old task's policy's, 5 s by default, and none at all if its
 /// node is drained. The start also waits for the old task to stop unless it has stopped already or its node is down.
 ///
-/// A replacement that ends while its own start is held back is not replaced at once: that would be a tight loop where an
-/// image is missing. Its start goes through, which shows as an update of an ended task that is desired to run, and that
-/// is what brings its owner back here. (swarmkit also keeps a waiter for that moment; it comes to the same.)
+/// A replacement that ends while its own start is held back is not replaced at once: that would be a tight loop where
+/// an image is missing. Its start goes through, which shows as an update of an ended task that is desired to run, and
+/// that is what brings its owner back here. (swarmkit also keeps a waiter for that moment; it comes to the same.)
 ///
-/// The policy: `none` never; `on-failure`, and `any` for a job, not after a clean end; then at most `maxAttempts` times,
-/// within the window if there is one. Attempts are counted per place in `RestartHistory`, and only where there is a
-/// limit; a new leader counts the tasks that the store still holds.
+/// The policy: `none` never; `on-failure`, and `any` for a job, not after a clean end; then at most `maxAttempts`
+/// times, within the window if there is one. Attempts are counted per slot in `RestartHistory`, and only where there is
+/// a limit; a new leader counts the tasks that the store still holds.
 ///
-/// **Quirk kept:** attempts of a global job are recorded under service and node, but looked up under the service alone,
+/// **Swarmkit quirk:** attempts of a global job are recorded under service and node, but looked up by service alone,
 /// so their limit is never reached.
 ///
 /// **Differs from Docker:** where swarmkit's updater may hand over an old task as it was minutes ago, whether there is
@@ -28,12 +28,11 @@ struct RestartSupervisor: Sendable {
   private var starts = DelayedStarts()
   private var histories = Table<ServiceID, Table<SlotKey, RestartHistory>>()
 
-  /// Nothing has been restarted.
   init() {}
 
   /// When `wake` is to be called.
   var nextDeadline: Instant? { starts.nextDeadline }
-  /// Whether a start is due.
+  /// Whether any replacement task is ready to be started.
   var wantsToWrite: Bool { starts.hasDue }
 
   // MARK: Restarting
@@ -84,7 +83,7 @@ struct RestartSupervisor: Sendable {
 
   // MARK: Events
 
-  /// Takes note of a change of a task or node.
+  /// Updates the delayed starts after a task or node changed.
   mutating func observe(_ event: StoreEvent) {
     switch event {
     case .task(let old?, nil): starts.cancel(old.value.id)
@@ -95,18 +94,18 @@ struct RestartSupervisor: Sendable {
     }
   }
 
-  /// Ends delays.
+  /// Handles the start delays that have expired.
   mutating func wake(at now: Instant) { starts.wake(at: now) }
 
   // MARK: History
 
-  /// Counts a replacement against its place's limit.
+  /// Counts a replacement task against its slot's limit of restart attempts.
   mutating func record(_ replacement: SwarmTask, in place: SlotKey, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
     histories[place.service, default: Table()][place, default: RestartHistory()].record(replacement, at: now)
   }
 
-  /// Forgets a service's restarts.
+  /// Clears a service's restart history.
   mutating func forget(_ service: ServiceID) { histories[service] = nil }
 
   /// Whether the policy lets the task be replaced.
@@ -120,13 +119,13 @@ struct RestartSupervisor: Sendable {
     }
     guard let limit = policy.maxAttempts, limit > 0 else { return true }
     let place = SlotKey(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
-    return histories.update(service.id) { places in
-      places.update(place) { $0.allowsAnother(after: task, limit: limit, window: policy.window) } ?? true
+    return histories.update(service.id) { slots in
+      slots.update(place) { $0.allowsAnother(after: task, limit: limit, window: policy.window) } ?? true
     } ?? true
   }
 
-  /// The tasks of a slot that the updater should know: those still meant to run; or else the newest, if its policy
-  /// says that it is not to be replaced. None makes the slot a dead one.
+  /// Returns the tasks of a slot that the updater handles: those desired to run, or else the newest task if the restart
+  /// policy will not replace it. An empty result means that the slot is dead.
   ///
   /// The second case keeps a finished slot occupied. It does not hold while the service rolls back, so that a rollback
   /// always ends with every slot alive.

@@ -1,24 +1,23 @@
 import SimBase
 import SwarmModel
 
-/// The tasks that share a place, ascending by ID: mostly one that runs, with its predecessors.
+/// The tasks of one slot in ascending order of ID: usually one running task and its predecessors.
 ///
-/// A place is a slot number of a replicated service, or a node of a global one.
+/// A slot is identified by its number for a replicated service, and by its node for a global service.
 /// Source: moby/swarmkit `manager/orchestrator/slot.go`.
 typealias Slot = [Shared<SwarmTask>]
 
-/// The name of a place. Which of slot number and node is set depends on the service's kind.
+/// Identifies a slot: by slot number for replicated modes, and by node for global modes.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/slot.go` (`SlotTuple`).
 struct SlotKey: Hashable, Comparable, Sendable {
-  /// The service.
   var service: ServiceID
   /// The slot number; 0 for global kinds.
   var slot: UInt64 = 0
   /// The node; nil for replicated kinds.
   var node: NodeID?
 
-  /// By service, then slot number, then node.
+  /// Orders keys by service, then slot number, then node.
   static func < (a: SlotKey, b: SlotKey) -> Bool {
     if a.service != b.service { return a.service < b.service }
     if a.slot != b.slot { return a.slot < b.slot }
@@ -39,14 +38,14 @@ func slotsByNode(_ tasks: [Shared<SwarmTask>]) -> [(node: NodeID?, slot: Slot)] 
 private func group<Key: Hashable & Comparable>(
   _ tasks: [Shared<SwarmTask>], by key: (SwarmTask) -> Key
 ) -> [(key: Key, slot: Slot)] {
-  var places: [Key: Int] = [:]
+  var indexByKey: [Key: Int] = [:]
   var groups: [(key: Key, slot: Slot)] = []
   for task in tasks {
     let key = key(task.value)
-    if let place = places[key] {
-      groups[place].slot.append(task)
+    if let index = indexByKey[key] {
+      groups[index].slot.append(task)
     } else {
-      places[key] = groups.count
+      indexByKey[key] = groups.count
       groups.append((key, [task]))
     }
   }
@@ -55,9 +54,9 @@ private func group<Key: Hashable & Comparable>(
 
 /// The slots of a service that is scaled down, those to keep first: the reverse is the order of removal.
 ///
-/// Running slots come before others, then lower numbers before higher. Each slot in that list is then the first, second,
-/// third … of the service on its node, and lower counts are kept before higher ones: the fullest nodes lose first. A slot
-/// without a node, or in the middle of an update, goes before all others.
+/// Running slots come before others, then lower numbers before higher. Each slot in that list is then the first,
+/// second, third … of the service on its node, and lower counts are kept before higher ones: the fullest nodes lose
+/// first. A slot without a node, or in the middle of an update, goes before all others.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
 func scaleDownOrder(_ slots: [Slot]) -> [Slot] {
@@ -68,16 +67,16 @@ func scaleDownOrder(_ slots: [Slot]) -> [Slot] {
     return aSlot != bSlot ? aSlot < bSlot : a.offset < b.offset
   }
   var onNode: [NodeID: Int] = [:]
-  var ranked: [(rank: Int, place: Int, slot: Slot)] = []
-  for (place, (_, slot)) in preferred.enumerated() {
+  var ranked: [(rank: Int, position: Int, slot: Slot)] = []
+  for (position, (_, slot)) in preferred.enumerated() {
     var rank = Int.max
     if slot.count == 1, let node = slot[0].value.nodeID {
       rank = onNode[node, default: 0] + 1
       onNode[node] = rank
     }
-    ranked.append((rank, place, slot))
+    ranked.append((rank, position, slot))
   }
-  return ranked.sorted { ($0.rank, $0.place) < ($1.rank, $1.place) }.map(\.slot)
+  return ranked.sorted { ($0.rank, $0.position) < ($1.rank, $1.position) }.map(\.slot)
 }
 
 private func isRunning(_ slot: Slot) -> Bool { slot.contains { $0.value.status.state == .running } }

@@ -6,12 +6,12 @@ import SwarmStore
 ///
 /// Tasks without their service are to be deleted. Tasks that are desired READY were waiting for their start: they wait
 /// again for what is left of the policy's delay, counted from the task's last status, but no longer for the task that
-/// they replace. The history of restarts is counted from the tasks that are still there: in each place, all but the
+/// they replace. The history of restarts is counted from the tasks that are still there: in each slot, all but the
 /// oldest of the newest spec version are replacements.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskinit/init.go`.
 enum TaskInit {
-  /// Looks at every task. `fix` is asked about each one that belongs to a service that `governs` accepts.
+  /// Checks every task, and calls `fix` for each task of a service that `governs` accepts.
   ///
   /// Returns the tasks to delete, ascending.
   static func check(

@@ -2,10 +2,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// One write that an orchestrator has decided on. It is checked again when its turn comes, which may be commits later.
+/// A task write that an orchestrator has planned. It is validated again when it is written, possibly commits later.
 enum TaskWrite: Sendable {
-  /// Creates a task of the service in this place. Dropped if the service has another spec by then: that change has
-  /// brought the service before its orchestrator again.
+  /// Creates a task in this slot. Skipped if the service's spec has changed meanwhile, because that change triggers
+  /// another reconciliation.
   case create(Shared<Service>, slot: UInt64, node: NodeID?)
   /// Raises the desired state; nothing happens if the task is gone, or desired that high or higher.
   case raise(TaskID, TaskState)
@@ -15,22 +15,19 @@ enum TaskWrite: Sendable {
   case delete(TaskID)
 }
 
-/// The writes that did not fit into the last batch, in order.
+/// The queue of planned task writes that have not been written yet.
 ///
-/// A decision is taken once, on one state of the store, and written in batches; so a big one is not taken anew halfway,
-/// when the half that is written would make it come out differently.
+/// A reconciliation is planned once, from one state of the store, and then written in batches. Planning it again
+/// halfway would give a different result, because of the part that is already written.
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go` (`Batch`).
 struct TaskWrites: Sendable {
   private var line = Line<TaskWrite>()
 
-  /// Nothing to write.
   init() {}
 
-  /// Whether all is written.
   var isEmpty: Bool { line.isEmpty }
 
-  /// Adds a write at the end.
   mutating func append(_ write: TaskWrite) { line.append(write) }
 
   /// Adds writes that raise the desired state of tasks.
@@ -43,7 +40,7 @@ struct TaskWrites: Sendable {
     for task in tasks { append(.delete(task.value.id)) }
   }
 
-  /// Writes until the batch is full.
+  /// Performs the queued writes until the transaction is full.
   mutating func write(to tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
     while !tx.isFull, let write = line.popFirst() {
       switch write {

@@ -2,26 +2,26 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Deletes tasks that nobody needs: old ones beyond the history limit, and removed ones that have stopped.
+/// Deletes tasks beyond the history limit, and removed tasks that have stopped.
 ///
-/// A *place* (slot, or node of a global service) is looked at after a task was created there. It keeps as many tasks as the
-/// cluster's `taskHistoryRetentionLimit` says, running ones included; a policy with a limit of attempts keeps one more than
-/// that instead, for its attempts are counted from these tasks by the next leader. A negative limit keeps all. Above
-/// the limit the oldest go first, of those that have ended or that were shut down before they had a node. If more
-/// than one other task was met on the way the place stays under observation; otherwise it is looked at again only after
-/// the next creation. Jobs are never trimmed.
+/// A slot (for a global service, a node) is checked after a task was created in it. It keeps as many tasks as the
+/// cluster's `taskHistoryRetentionLimit` says, running ones included. If the restart policy limits attempts, it keeps
+/// that limit plus one instead, because the next leader counts attempts from these tasks. A negative limit keeps all.
+/// Above the limit the oldest are deleted first, if they have ended or were shut down before they had a node. If more
+/// than one other task had to be skipped, the slot stays queued; otherwise it is checked again only after the next
+/// creation. Jobs are never trimmed.
 ///
 /// Tasks desired REMOVE are deleted once they have ended, or at once while they have no node; orphaned tasks without a
 /// service likewise.
 ///
-/// Both wait for 250 ms from the first event after the last look, or until more than a thousand things have come up. A
-/// new leader looks at the second kind once at its start.
+/// Both checks run 250 ms after the first event since the last check, or as soon as more than 1,000 items are queued.
+/// A new leader also checks for removed and orphaned tasks when it starts.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskreaper/task_reaper.go`.
 public struct TaskReaper: LeaderComponent {
   /// How long events are gathered. Source: `reaperBatchingInterval`.
   static let batchingInterval = Duration.milliseconds(250)
-  /// How many things may come up before the interval is over. Source: `maxDirty`.
+  /// The number of queued items above which the reaper runs immediately. Source: `maxDirty`.
   static let gatherLimit = 1000
 
   var limit: Int64 = 0
@@ -29,26 +29,25 @@ public struct TaskReaper: LeaderComponent {
   private var stopped = Pending<TaskID>()
   var doomed = Pending<TaskID>()
 
-  /// When what was gathered is looked at; nil until the next event.
+  /// The time of the next check; nil until the next event.
   public private(set) var nextDeadline: Instant?
   /// Whether tasks are to be deleted.
   public var wantsToWrite: Bool { !doomed.isEmpty }
 
-  /// A reaper that has seen nothing.
   public init() {}
 
-  /// Gathers what was left over by the last leader.
+  /// Queues the stopped tasks that the previous leader did not delete.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
     for (_, task) in store.tasks { noteStopped(task.value) }
     if !stopped.isEmpty { reap(store) }
   }
 
-  /// Notes created tasks and stopped ones.
+  /// Queues the slots of created tasks, and the tasks that have stopped.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .task(nil, let new?):
-      // Tasks without a service have no place.
+      // Tasks without a service have no slot.
       if let service = new.value.serviceID {
         places.insert(SlotKey(service: service, slot: new.value.slot, node: new.value.nodeID))
       }
@@ -64,14 +63,14 @@ public struct TaskReaper: LeaderComponent {
     }
   }
 
-  /// Looks at what was gathered.
+  /// Checks the queued slots and tasks once the batching interval has passed.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
     reap(store)
   }
 
-  /// Deletes as many as fit.
+  /// Deletes tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     while !tx.isFull, let id = doomed.popFirst() { tx.remove(id, by: .reaper) }
   }
@@ -84,7 +83,7 @@ public struct TaskReaper: LeaderComponent {
 
   private mutating func reap(_ store: Store) {
     while let id = stopped.popFirst() { doomed.insert(id) }
-    // One scan per service: a service of thousands of slots has thousands of places that are looked at together.
+    // Scan each service once, because thousands of its slots may be queued together.
     var gathered = places.all[...]
     while let service = gathered.first?.service {
       let own = gathered.prefix { $0.service == service }
@@ -117,7 +116,7 @@ public struct TaskReaper: LeaderComponent {
     }
   }
 
-  /// Dooms the oldest tasks beyond the limit. Returns whether the place is to be looked at again.
+  /// Marks the oldest tasks beyond the limit for deletion. Returns whether the slot must be checked again.
   private mutating func trim(_ slot: Slot, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0

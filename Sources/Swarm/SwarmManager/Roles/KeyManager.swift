@@ -2,11 +2,11 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Keeps the overlay network's keys fresh: three per subsystem from the first leader on, then a new one of each every 12 h
-/// of uninterrupted leadership.
+/// Rotates the overlay network's encryption keys. The first leader creates three per subsystem, and one more per
+/// subsystem follows every 12 h of uninterrupted leadership.
 ///
-/// What is stored is the keys' clock; the keys themselves are derived from the cluster's secret and the clock, and nothing in
-/// the world decrypts with them.
+/// Only the keys' logical clock is stored. The keys are derived from the cluster's secret and that clock, and the
+/// simulation never decrypts with them.
 ///
 /// Source: moby/swarmkit `manager/keymanager/keymanager.go`.
 public struct KeyManager: LeaderComponent {
@@ -17,32 +17,31 @@ public struct KeyManager: LeaderComponent {
   private var dueAt: Instant?
   private var isDue = false
 
-  /// A key manager.
   public init() {}
 
-  /// Makes the first keys if there are none, and begins the 12 h.
+  /// Schedules the first keys if there are none, and starts the 12 h rotation timer.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     dueAt = now + KeyManager.rotation
     isDue = store.cluster.map { $0.value.encryptionKeyClock == 0 } ?? true
   }
 
-  /// Nothing that others write matters here.
+  /// Does nothing, because store events do not affect the keys.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {}
 
-  /// The next rotation.
+  /// The time of the next key rotation.
   public var nextDeadline: Instant? { dueAt }
 
-  /// Rotates.
+  /// Marks a key rotation as due once its time has come.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     guard let due = dueAt, due <= now else { return }
     dueAt = due + KeyManager.rotation
     isDue = true
   }
 
-  /// Whether keys are to be made.
+  /// Whether new keys are due.
   public var wantsToWrite: Bool { isDue }
 
-  /// Moves the clock on by one per key made.
+  /// Advances the cluster's key clock by one for each new key.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false

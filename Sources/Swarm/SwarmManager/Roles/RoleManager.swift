@@ -4,14 +4,14 @@ import SwarmStore
 
 /// Moves each node's observed role towards the desired one, and takes demoted and deleted managers out of Raft.
 ///
-/// A promotion is written at once; the node itself then renews its certificate and joins Raft. A demotion first removes the
-/// Raft member, if a quorum remains; the role follows once the membership is gone, with the node's next change (its agent
-/// soon registers with another manager) or on the next 5 s tick. A leader that is to be demoted hands leadership over, and
-/// its successor finishes.
+/// A promotion is written at once; the node itself then renews its certificate and joins Raft. A demotion first removes
+/// the Raft member, if a quorum remains; the role follows once the membership is gone, with the node's next change (its
+/// agent soon registers with another manager) or on the next 5 s tick. A leader that is to be demoted hands leadership
+/// over, and its successor finishes.
 ///
 /// Source: moby/swarmkit `manager/role_manager.go`.
 public struct RoleManager: LeaderComponent {
-  /// What the driver is to do with Raft.
+  /// A Raft operation that the driver must perform.
   public enum Order: Sendable, Equatable {
     /// Propose the removal of this node's member.
     case removeMember(NodeID)
@@ -26,30 +26,30 @@ public struct RoleManager: LeaderComponent {
   private var removed = Table<NodeID, Bool>()
   private var toWrite = Table<NodeID, NodeRole>()
   private var retryAt: Instant?
-  /// Raft's membership; the driver keeps it current where this is started, woken or told of a node.
+  /// Raft's membership. The driver refreshes it before `start`, `wake` and each node event.
   public var view = RaftView()
-  /// What to do; the driver drains it.
+  /// The pending Raft operations, which the driver drains.
   public private(set) var orders: [Order] = []
 
   private let leader: NodeID
 
-  /// A role manager of a leader on this node.
+  /// Creates the role manager for the given leader node.
   public init(leader: NodeID) { self.leader = leader }
 
-  /// Takes the orders out.
+  /// Removes and returns the pending Raft operations.
   public mutating func drainOrders() -> [Order] {
     defer { orders = [] }
     return orders
   }
 
-  /// Looks at every node, and at members whose node is gone.
+  /// Reconciles every node's role, and removes the Raft members whose nodes were deleted.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     for (id, node) in store.nodes where node.value.role != node.value.spec.desiredRole { pending[id] = false }
     for member in view.members where !store.nodes.contains(member.node) { removed[member.node] = true }
     reconcile(store, at: now)
   }
 
-  /// Notes nodes whose roles differ and nodes that were deleted.
+  /// Handles nodes whose role differs from the desired role, and nodes that were deleted.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     guard case .node(let old, let new) = event else { return }
     if let new {
@@ -65,10 +65,10 @@ public struct RoleManager: LeaderComponent {
     }
   }
 
-  /// The next try while anything is pending.
+  /// The time of the next retry, while a member's removal is pending.
   public var nextDeadline: Instant? { retryAt }
 
-  /// Tries again what could not be done yet.
+  /// Retries the pending role changes and removals.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
@@ -94,12 +94,13 @@ public struct RoleManager: LeaderComponent {
       toWrite[node.id] = .worker
       return
     }
-    // Nothing is certain until Raft has removed the member, so this node is looked at again in any case.
+    // Nothing is certain until Raft has removed the member, so this node is checked again in any case.
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
     if !wasAsked { pending[node.id] = removeMember(on: node.id) }
   }
 
-  /// Only where a quorum remains; until then it is tried again. Returns whether it was asked for.
+  /// Requests a Raft member's removal if a quorum would remain, and returns whether it did. The caller retries
+  /// otherwise.
   @discardableResult
   private mutating func removeMember(on node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }
@@ -119,7 +120,7 @@ public struct RoleManager: LeaderComponent {
   /// Whether a role is to be written.
   public var wantsToWrite: Bool { !toWrite.isEmpty }
 
-  /// Writes observed roles.
+  /// Writes the pending role changes to the store.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     while let (id, role) = toWrite.first, !tx.isFull {
       toWrite[id] = nil

@@ -1,9 +1,9 @@
 import SimBase
 import SwarmModel
 
-/// A node's rank for one group of tasks: the less, the better. Equal ranks go by position, which is by ID.
+/// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
 struct Candidate: Comparable, Sendable {
-  /// Failures from the limit on, tasks of the service, tasks at all: high bits to low.
+  /// Packed from high bits to low: recent failures (if at the limit), the service's tasks, and all tasks.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
@@ -12,27 +12,27 @@ struct Candidate: Comparable, Sendable {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
-  /// Fewer failures of the service and spec in five minutes, once either node has five; then fewer tasks of the service;
-  /// then fewer tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
+  /// Ranks a node: by recent failures of the service and spec (from five on), then by the service's tasks, then by
+  /// all tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
   static func rank(failures: Int, ofService: Int32, all: Int32) -> UInt64 {
     let bad = failures >= FailureLog.limit ? UInt64(min(failures, 0xFFF)) : 0
     return bad << 52 | UInt64(clamping: ofService) << 26 | UInt64(clamping: all)
   }
 }
 
-/// The nodes for one group of tasks, parted by the labels that its tasks are to be spread over.
+/// The candidate nodes for one group of tasks, partitioned by the labels of the spread preferences.
 ///
-/// Each level parts by one label, nodes without it as those with an empty one; a leaf holds the best nodes that pass the
-/// filters, as many as there are tasks. Every part knows how many active tasks of the service all its nodes have, usable or
-/// not. The parts are numbered; 0 is the whole.
+/// Each level splits by one label; a missing label counts as empty. A leaf holds the best nodes that pass the filters,
+/// at most one per task. Every subtree counts the service's active tasks on all its nodes, usable or not. Subtrees are
+/// numbered, and 0 is the root.
 ///
 /// Source: moby/swarmkit `manager/scheduler/decision_tree.go`, `nodeset.go` (`tree`), `nodeheap.go`.
 struct DecisionTree {
-  /// A part of the nodes.
+  /// A subtree, which covers the nodes with the same label values so far.
   struct Part {
-    /// Active tasks of the service in it.
+    /// The number of the service's active tasks on this subtree's nodes.
     var tasks = 0
-    /// Its own parts by label value; empty for a leaf.
+    /// The child subtrees by label value; empty for a leaf.
     var branches = Table<String, Int>()
     /// The best nodes of a leaf; a heap with the worst on top once it is full.
     var candidates: [Candidate] = []
@@ -40,14 +40,14 @@ struct DecisionTree {
     var isUsed = false
   }
 
-  /// The parts; the whole is the first.
+  /// All subtrees, starting with the root.
   private(set) var parts = [Part()]
   /// How many nodes a leaf keeps.
   private let limit: Int
 
   init(limit: Int) { self.limit = limit }
 
-  /// The leaf for these label values, one per level, made where it is missing. Counts `tasks` into each part on the way.
+  /// Returns the leaf for these label values, creating it if needed, and adds `tasks` to each subtree on the path.
   mutating func descend(_ values: [String], counting tasks: Int) -> Int {
     var part = 0
     parts[part].tasks += tasks
@@ -64,12 +64,12 @@ struct DecisionTree {
     return part
   }
 
-  /// Whether a leaf would take a node: while it is not full, and from then on one that is better than its worst.
+  /// Returns whether a leaf accepts a node: if it is not full, or if the node is better than its worst node.
   func hasRoom(for candidate: Candidate, in leaf: Int) -> Bool {
     parts[leaf].candidates.count < limit || candidate.rank < parts[leaf].candidates[0].rank
   }
 
-  /// Takes a node into a leaf that has room for it.
+  /// Inserts a node into a leaf that has room for it, replacing the worst node if the leaf is full.
   mutating func take(_ candidate: Candidate, into leaf: Int) {
     let count = parts[leaf].candidates.count
     if count < limit {
@@ -81,14 +81,14 @@ struct DecisionTree {
     }
   }
 
-  /// Lends a leaf's nodes out, so that they can be changed in place while the tree is in use.
+  /// Moves a leaf's candidates out of the tree, so that they can be mutated in place.
   mutating func lend(_ leaf: Int) -> [Candidate] {
     var lent: [Candidate] = []
     swap(&lent, &parts[leaf].candidates)
     return lent
   }
 
-  /// Takes a leaf's nodes back.
+  /// Puts a leaf's candidates back, and marks the leaf as used.
   mutating func giveBack(_ candidates: [Candidate], to leaf: Int) {
     parts[leaf].candidates = candidates
     parts[leaf].isUsed = true
@@ -96,7 +96,7 @@ struct DecisionTree {
 }
 
 extension [Candidate] {
-  /// Makes it a heap with the worst node on top.
+  /// Arranges the array as a heap with the worst node on top.
   fileprivate mutating func heapify() {
     for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(start) }
   }

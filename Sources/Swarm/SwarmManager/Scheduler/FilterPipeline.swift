@@ -3,8 +3,8 @@ import SwarmModel
 
 /// The filters set up for one task, and how many nodes failed each since a node last passed them all.
 ///
-/// The first filter that a node fails ends its test. **Every node that passes resets all counts**, so an explanation speaks
-/// of the nodes tested last.
+/// A node's test stops at the first filter that it fails. **Every node that passes resets all counts**, so an
+/// explanation covers only the nodes tested last.
 ///
 /// **Differs from Docker**: no storage plugin exists here, so no node can ever reach a cluster volume.
 ///
@@ -15,11 +15,11 @@ struct FilterPipeline: Sendable {
   private let reserves: Bool
   private let maxReplicas: Int32
   private let mountsClusterVolume: Bool
-  /// Filters that ask for more than a node's load; nil where the task needs none of them.
+  /// The requirements beyond CPU and memory; nil if the task has none.
   private let needs: Needs?
   private var failures: SIMD8<Int32> = .zero
 
-  /// The filters that a task needs.
+  /// Sets up the filters that a task needs.
   init(for task: SwarmTask) {
     let spec = task.spec
     let wanted = spec.resources?.reservations ?? Resources()
@@ -31,7 +31,7 @@ struct FilterPipeline: Sendable {
     needs = Needs(of: task, spec)
   }
 
-  /// Whether a node passes all filters; counts the one it fails. `held`: its active tasks of the service.
+  /// Returns whether a node passes all filters, and counts a failure. `held` is the service's active tasks on the node.
   mutating func passes(_ nodes: NodeSet, _ position: Int, held: Int32) -> Bool {
     if let failed = firstFailure(nodes, position, held: held) {
       failures[failed.rawValue] &+= 1
@@ -52,7 +52,7 @@ struct FilterPipeline: Sendable {
     return nil
   }
 
-  /// What stood in the way, the filter that most nodes failed first; empty if nothing did.
+  /// The reasons why nodes were rejected, most frequent first; empty if none was rejected.
   var explanation: String {
     PlacementFilter.allCases.filter { failures[$0.rawValue] > 0 }
       .sorted { a, b in
@@ -64,7 +64,7 @@ struct FilterPipeline: Sendable {
   }
 }
 
-/// What a task asks of a node beside room for it.
+/// A task's requirements beyond CPU and memory: generic resources, plugins, constraints, platforms and host ports.
 private struct Needs: Sendable {
   private var generic: [GenericResource]
   private var volumeDrivers: [String] = []
@@ -74,7 +74,7 @@ private struct Needs: Sendable {
   private var platforms: [Platform]
   private var hostPorts: [HostPort]
 
-  /// What a task asks; nil if nothing.
+  /// Collects a task's requirements; nil if it has none.
   init?(of task: SwarmTask, _ spec: TaskSpec) {
     generic = spec.resources?.reservations?.generic ?? []
     constraints = Constraint.of(spec.placement)
@@ -105,7 +105,7 @@ private struct Needs: Sendable {
     return nil
   }
 
-  /// A node that told nothing of itself is let through, as is one that lists no log plugins at all.
+  /// Checks a node's plugins. A node without a description passes; one that lists no log plugins passes the log check.
   private func hasPlugins(_ node: NodeDescription?) -> Bool {
     guard let plugins = node?.plugins else { return true }
     for name in volumeDrivers where !has(plugins, "Volume", name) { return false }

@@ -1,14 +1,14 @@
 import SwarmModel
 
-/// What a node still has of generic resources, as the scheduler counts it: one number per discrete kind, the free names of
-/// a named kind in the node's order.
+/// The scheduler's accounting of a node's free generic resources: one count per discrete kind, and the free names of
+/// each named kind, in the node's order.
 ///
 /// Source: moby/swarmkit `api/genericresource/resource_management.go`, `helpers.go`, `validate.go`.
 extension [GenericResource] {
-  /// The pieces of one kind.
+  /// Returns the resources of one kind.
   func of(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
-  /// Whether there is enough for one reservation. Tasks reserve numbers only, of named kinds too.
+  /// Returns whether there is enough for one reservation. Tasks reserve only counts, even of named kinds.
   func suffice(for wish: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = wish else { return false }
     let held = of(kind: kind)
@@ -19,7 +19,7 @@ extension [GenericResource] {
     }
   }
 
-  /// Takes what a task reserves and returns it: a number, or the first free names. Takes nothing where a kind is missing.
+  /// Claims and returns the reserved resources: a count, or the first free names. Claims nothing if a kind is missing.
   mutating func claim(_ wishes: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
     for wish in wishes {
@@ -27,7 +27,7 @@ extension [GenericResource] {
       let held = of(kind: kind)
       switch held.first {
       case .discrete(_, let value)?: if value >= wanted && wanted != 0 { claimed.append(wish) }
-      // A wish for none of a named kind takes every name: the original looks for the end behind the first one.
+      // A request for zero of a named kind claims every name: swarmkit tests the count only after taking the first.
       case .named?: claimed += wanted > 0 ? held.prefix(Int(wanted)) : held[...]
       case nil: return []
       }
@@ -36,7 +36,7 @@ extension [GenericResource] {
     return claimed
   }
 
-  /// Takes pieces away. A number that comes to zero goes altogether.
+  /// Subtracts resources, and removes a count that reaches zero.
   mutating func consume(_ pieces: [GenericResource]) {
     var rest: [GenericResource] = []
     next: for var held in self {
@@ -54,17 +54,17 @@ extension [GenericResource] {
     self = rest
   }
 
-  /// Gives pieces back, then fits everything to what the node says it has: its description may have changed meanwhile.
+  /// Adds resources back, then reconciles the list with the node's description, which may have changed meanwhile.
   mutating func reclaim(_ pieces: [GenericResource], on node: [GenericResource]) {
     for piece in pieces {
       switch piece {
       case .named: append(piece)
       case .discrete(let kind, let value):
-        let places = indices.filter { self[$0].kind == kind }
-        if places.isEmpty {
+        let matching = indices.filter { self[$0].kind == kind }
+        if matching.isEmpty {
           append(piece)
-        } else if places.count == 1, case .discrete(_, let have) = self[places[0]] {
-          self[places[0]] = .discrete(kind: kind, value: have + value)
+        } else if matching.count == 1, case .discrete(_, let have) = self[matching[0]] {
+          self[matching[0]] = .discrete(kind: kind, value: have + value)
         }
       }
     }
@@ -90,7 +90,7 @@ extension [GenericResource] {
 }
 
 extension GenericResource {
-  /// Whether a node that has these pieces of the kind can have this one free.
+  /// Returns whether this free resource is consistent with what the node advertises for its kind.
   fileprivate func isPlausible(where described: [GenericResource]) -> Bool {
     switch self {
     case .discrete(_, let value):
@@ -105,7 +105,7 @@ extension GenericResource {
     }
   }
 
-  /// Whether this is a name that a node with names of this kind does not have: it goes, and the others stay.
+  /// Returns whether this named resource is missing from a node that still has other names of its kind.
   fileprivate func isMissingName(where described: [GenericResource]) -> Bool {
     guard case .named = self, !described.isEmpty else { return false }
     return described.allSatisfy { if case .named = $0 { true } else { false } }

@@ -1,20 +1,21 @@
 import SimBase
 import SwarmModel
 
-/// What every placement asks of a node, apart from the rest so that a pass over thousands of nodes touches little memory.
+/// The node data that every placement reads, kept separate so that a pass over thousands of nodes touches little
+/// memory.
 struct NodeLoad: Sendable {
   /// Whether the node takes new tasks at all.
   var isReady: Bool
-  /// Whether tasks failed there lately.
+  /// Whether tasks have failed on the node recently.
   var hasFailures = false
-  /// Tasks that are meant to run.
+  /// The number of tasks that are desired to run.
   var active: Int32 = 0
-  /// Billionths of a processor that are left.
+  /// The unreserved CPU, in billionths of a core.
   var nanoCPUs: Int64
-  /// Bytes that are left.
+  /// The unreserved memory, in bytes.
   var memoryBytes: Int64
 
-  /// A node without tasks.
+  /// Creates the load of a node without tasks.
   init(_ node: Node) {
     isReady = node.status.state == .ready && node.spec.availability == .active
     nanoCPUs = node.description?.resources.nanoCPUs ?? 0
@@ -32,13 +33,12 @@ struct NodeLoad: Sendable {
   }
 }
 
-/// The rest of what the scheduler knows of a node: its object, its tasks, and what they take of it beside the `NodeLoad`.
+/// The scheduler's remaining state for a node besides `NodeLoad`: its object, tasks, generic resources and ports.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeinfo.go`.
 struct NodeInfo: Sendable {
-  /// The node's object.
   var node: Shared<Node>
-  /// Tasks counted in, with the generic resources that they were given.
+  /// The node's tasks, with their assigned generic resources.
   var tasks = Table<TaskID, TaskRecord>()
   /// Generic resources that are left.
   var generic: [GenericResource]
@@ -47,7 +47,7 @@ struct NodeInfo: Sendable {
   /// Failures in the last five minutes, perhaps older ones too.
   var failures = FailureLog()
 
-  /// A node without tasks.
+  /// Creates the state of a node without tasks.
   init(_ node: Shared<Node>) {
     self.node = node
     generic = node.value.description?.resources.generic ?? []
@@ -62,13 +62,13 @@ struct NodeInfo: Sendable {
   }
 }
 
-/// When tasks failed on a node, by service and spec.
+/// The times of recent task failures on a node, by service and spec version.
 ///
 /// Source: moby/swarmkit `nodeinfo.go` (`taskFailed`, `countRecentFailures`).
 struct FailureLog: Sendable {
-  /// Failures count for so long. Source: `monitorFailures`.
+  /// How long a failure counts against a node. Source: `monitorFailures`.
   static let window = Duration.minutes(5)
-  /// From so many failures on, a node is avoided. Source: `maxFailures`.
+  /// The number of recent failures at which a node is avoided. Source: `maxFailures`.
   static let limit = 5
 
   private struct History: Sendable {
@@ -79,12 +79,12 @@ struct FailureLog: Sendable {
 
   private var histories: [History] = []
 
-  /// Notes that a task of this service and spec has failed, and forgets what is too old.
+  /// Records a task failure for this service and spec version, and drops expired failures.
   mutating func note(_ service: ServiceID, specVersion: UInt64, at now: Instant) {
     for index in histories.indices { histories[index].instants.removeAll { now - $0 >= FailureLog.window } }
     histories.removeAll { $0.instants.isEmpty }
-    if let place = histories.firstIndex(where: { $0.service == service && $0.specVersion == specVersion }) {
-      histories[place].instants.append(now)
+    if let index = histories.firstIndex(where: { $0.service == service && $0.specVersion == specVersion }) {
+      histories[index].instants.append(now)
     } else {
       histories.append(History(service: service, specVersion: specVersion, instants: [now]))
     }

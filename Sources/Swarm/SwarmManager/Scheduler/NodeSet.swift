@@ -1,18 +1,18 @@
 import SimBase
 import SwarmModel
 
-/// The nodes that the scheduler knows and the tasks on them, in ascending order of IDs: a position stands for a node while
-/// one pass lasts.
+/// The scheduler's nodes and their tasks, in ascending order of node ID. An array position identifies a node for the
+/// duration of one pass.
 ///
-/// Nodes lie in arrays, not in chunks: a pass that places anything looks at all of them. How many tasks of a service a node
-/// has is kept by service, because a pass asks it of all nodes for one service at a time.
+/// Nodes are stored in plain arrays, not chunks, because a pass visits all of them. Task counts are stored by service,
+/// because a pass reads the counts of all nodes for one service at a time.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go`, `nodeinfo.go` (`addTask`, `removeTask`).
 struct NodeSet: Sendable {
   private(set) var ids: [NodeID] = []
   private(set) var loads: [NodeLoad] = []
   private(set) var infos: [NodeInfo] = []
-  /// Active tasks by service and node; none is zero.
+  /// The active task counts by service and node; zero counts are not stored.
   private var active = Table<ServiceID, Table<NodeID, Int32>>()
 
   var count: Int { ids.count }
@@ -26,7 +26,7 @@ struct NodeSet: Sendable {
 
   // MARK: Nodes
 
-  /// Adds a node, or takes over its changed object and reckons anew what its tasks leave.
+  /// Adds a node, or updates it and recomputes its unreserved resources.
   mutating func put(_ node: Shared<Node>) {
     let id = node.value.id
     let place = place(of: id)
@@ -49,7 +49,7 @@ struct NodeSet: Sendable {
     }
   }
 
-  /// Forgets a node and what it knew of its tasks.
+  /// Removes a node and its task records.
   mutating func remove(_ id: NodeID) {
     guard let place = position(of: id) else { return }
     for (_, record) in infos[place].tasks where record.isActive { count(record.service, at: place, by: -1) }
@@ -60,10 +60,10 @@ struct NodeSet: Sendable {
 
   // MARK: Tasks
 
-  /// Active tasks of a service at a position.
+  /// Returns the number of a service's active tasks on the node at `position`.
   func activeTasks(of service: ServiceID, at position: Int) -> Int32 { active[service]?[ids[position]] ?? 0 }
 
-  /// Active tasks of a service by position.
+  /// Returns the number of a service's active tasks on each node, indexed by position.
   func activeTasks(of service: ServiceID) -> [Int32] {
     var counts = Array(repeating: Int32(0), count: ids.count)
     guard let held = active[service] else { return counts }
@@ -75,7 +75,7 @@ struct NodeSet: Sendable {
     return counts
   }
 
-  /// Counts a task in and takes what it reserves; of a task that is known, only notes whether it is still meant to run.
+  /// Adds a task and reserves its resources. For a known task, only updates whether it is active.
   mutating func add(_ record: inout TaskRecord, at position: Int) {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
@@ -94,7 +94,7 @@ struct NodeSet: Sendable {
     if record.isActive { count(record.service, at: position, by: 1) }
   }
 
-  /// Counts a task out and gives back what it reserved; whether it was counted in.
+  /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
   mutating func remove(_ id: TaskID, at position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
@@ -108,7 +108,7 @@ struct NodeSet: Sendable {
     return true
   }
 
-  /// Notes that a task of this service and spec has failed at a position.
+  /// Records that a task of this service and spec version failed on the node at `position`.
   mutating func noteFailure(of service: ServiceID, specVersion: UInt64, at position: Int, _ now: Instant) {
     infos[position].failures.note(service, specVersion: specVersion, at: now)
     loads[position].hasFailures = true
@@ -132,7 +132,7 @@ struct NodeSet: Sendable {
 }
 
 extension Table<NodeID, Int32> {
-  /// Adds to a node's number and drops it at zero; whether none is left at all.
+  /// Adds to a node's count, and removes it at zero. Returns whether the map became empty.
   fileprivate mutating func add(_ step: Int32, to node: NodeID) -> Bool {
     self[node, default: 0] += step
     if step < 0 && self[node] == 0 {

@@ -1,25 +1,25 @@
-/// What a node must satisfy to take a task, in the order in which it is asked.
+/// The conditions that a node must meet to run a task, in the order in which they are checked.
 ///
 /// Source: moby/swarmkit `manager/scheduler/filter.go`.
 public enum PlacementFilter: Int, Sendable, CaseIterable {
   /// The node is ready and active.
   case ready
-  /// It has what the task reserves.
+  /// The node has the resources that the task reserves.
   case resource
-  /// It has the plugins for the task's networks, volumes and logs.
+  /// The node has the plugins for the task's networks, volumes and logs.
   case plugin
-  /// It satisfies the constraints.
+  /// The node satisfies the placement constraints.
   case constraint
-  /// It can run the image.
+  /// The node's platform can run the image.
   case platform
   /// Ports in host mode are free.
   case hostPort
-  /// It has fewer tasks of the service than allowed.
+  /// The node has fewer tasks of the service than the per-node limit.
   case maxReplicas
-  /// It can reach the cluster volumes that the task mounts.
+  /// The node can reach the cluster volumes that the task mounts.
   case volumes
 
-  /// Why a task is not placed, where so many nodes failed this filter. The words are Docker's.
+  /// Returns Docker's message for `count` nodes that failed this filter.
   public func explanation(nodes count: Int) -> String {
     let nodes = count == 1 ? "1 node" : "\(count) nodes"
     return switch self {

@@ -2,10 +2,11 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// One pass over the tasks that wait: a decision for each.
+/// One scheduling pass, which makes a decision for each pending task.
 ///
-/// Tasks of one service and spec form a group and are placed together. Each member has its place in the pass from the
-/// beginning, by task ID, so that groups are served one after the other and decisions still come out in the order of IDs.
+/// Tasks of one service and spec form a group and are placed together. Each member has its index in the pass from the
+/// beginning, by task ID, so that groups are served one after the other and decisions still come out in the order of
+/// IDs.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`tick`, `scheduleTaskGroup`, `scheduleNTasksOnSubtree`,
 /// `scheduleNTasksOnNodes`, `noSuitableNode`).
@@ -14,30 +15,30 @@ struct PlacementPass {
   private struct Group {
     var service: ServiceID
     var specVersion: UInt64
-    /// Places in the pass, ascending; those before `placed` have their node.
+    /// The tasks' indexes in the pass, ascending; the first `placed` of them have a node.
     var members: [Int] = []
     var placed = 0
   }
 
-  /// The nodes; lent by the scheduler for the pass.
+  /// The scheduler's nodes, moved here for the duration of the pass.
   var nodes = NodeSet()
-  /// Tasks that found no place and are to be tried again.
+  /// The tasks for which no node was found, and which must be retried.
   private(set) var requeued: [Shared<SwarmTask>] = []
 
   private let tasks: [Shared<SwarmTask>]
   private let store: Store
   private let now: Instant
-  /// What became of the tasks, in order of IDs; nil where nothing did, because the service is gone.
+  /// The decisions in task ID order; nil for a task whose service no longer exists.
   private(set) var decisions: [Scheduler.Decision?]
 
-  // Of the group being placed:
+  // The state for the group that is being placed.
   private var group = Group(service: ServiceID(raw: 0), specVersion: 0)
   private var pipeline = FilterPipeline(for: SwarmTask())
   private var tree = DecisionTree(limit: 0)
   /// Active tasks of the group's service by position.
   private var held: [Int32] = []
 
-  /// A pass over these tasks, which ascend by ID.
+  /// Creates a pass over tasks that are sorted by ID.
   init(_ tasks: [Shared<SwarmTask>], _ store: Store, at now: Instant) {
     self.tasks = tasks
     self.store = store
@@ -45,7 +46,8 @@ struct PlacementPass {
     decisions = Array(repeating: nil, count: tasks.count)
   }
 
-  /// Places all groups, in the order of service and spec version; then, one by one, the tasks that have no spec version.
+  /// Places all groups, in the order of service and spec version; then, one by one, the tasks that have no spec
+  /// version.
   mutating func run() {
     for next in groups() {
       group = next
@@ -68,8 +70,8 @@ struct PlacementPass {
         continue
       }
       let key = Key(service: service, specVersion: version)
-      if let place = known[key] {
-        groups[place].members.append(index)
+      if let groupIndex = known[key] {
+        groups[groupIndex].members.append(index)
       } else {
         known[key] = groups.count
         groups.append(Group(service: service, specVersion: version, members: [index]))
@@ -79,7 +81,7 @@ struct PlacementPass {
     return groups + single
   }
 
-  /// Places a group. What cannot be placed gets an explanation.
+  /// Places the current group's tasks on nodes, and records a reason for those that cannot be placed.
   private mutating func placeGroup() {
     guard let first = group.members.first else { return }
     // All members are alike in what the filters ask.
@@ -112,8 +114,8 @@ struct PlacementPass {
     pipeline.passes(nodes, position, held: held[position])
   }
 
-  /// Spreads `count` tasks over a part of the nodes: evenly over its own parts, counting what they had before the pass.
-  /// Returns how many found a place.
+  /// Spreads `count` tasks evenly over a subtree's branches, counting the tasks that they had before the pass.
+  /// Returns the number of tasks placed.
   private mutating func spread(_ count: Int, over part: Int) -> Int {
     let branches = tree.parts[part].branches.values
     if branches.isEmpty { return fill(part, with: count) }
@@ -145,7 +147,7 @@ struct PlacementPass {
     return placed
   }
 
-  /// Fills a leaf's nodes, best first. Returns how many tasks found a place.
+  /// Places tasks on a leaf's nodes, best first. Returns the number of tasks placed.
   private mutating func fill(_ leaf: Int, with count: Int) -> Int {
     let isAgain = tree.parts[leaf].isUsed
     var candidates = tree.lend(leaf)
@@ -156,8 +158,8 @@ struct PlacementPass {
     return placed
   }
 
-  /// The first nodes get tasks until they are no better than the next one; once the last node has its own, all get one in
-  /// turn. A node that no longer passes is passed over from then on.
+  /// Gives each node tasks until it ranks no better than the next node; after the last node, assigns them round-robin.
+  /// A node that no longer passes the filters is skipped from then on.
   private mutating func fill(_ candidates: inout [Candidate], with count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
@@ -189,8 +191,8 @@ struct PlacementPass {
     return placed
   }
 
-  /// Drops the nodes of a leaf that no longer pass. The last one takes a dropped one's place, as in the original: the order
-  /// of the tests shows in the counts.
+  /// Removes the candidates that no longer pass the filters. The last one is swapped into the gap, as in swarmkit,
+  /// because the order of the checks affects the failure counts.
   private mutating func drop(_ candidates: inout [Candidate]) {
     var index = 0
     while index < candidates.count {
@@ -210,7 +212,7 @@ struct PlacementPass {
     decisions[index] = Scheduler.Decision(record: record, outcome: .assign(record.assigned))
   }
 
-  /// Tells the tasks that found no place why, and puts them up again; those of an older spec or without a service it lets go.
+  /// Records why the remaining tasks were not placed and requeues them, except those with an older spec or no service.
   private mutating func explainRest() {
     let reason = pipeline.explanation
     for index in group.members[group.placed...] {
@@ -218,7 +220,7 @@ struct PlacementPass {
       guard let service = box.value.serviceID.flatMap({ store.services[$0] }) else { continue }
       let outcome: Scheduler.Decision.Outcome
       if let version = box.value.specVersion, service.value.specVersion > version {
-        // It comes back only when it changes.
+        // The task is queued again only when it changes.
         let isUnwanted = box.value.status.state == .pending && box.value.desiredState >= .shutdown
         outcome = isUnwanted ? .shutDown : .leave
       } else {
@@ -230,7 +232,7 @@ struct PlacementPass {
   }
 }
 
-/// A label that tasks are spread over: `node.labels.zone`. Anything else is no preference and is passed over.
+/// A spread preference over a node or engine label, such as `node.labels.zone`. Other descriptors are ignored.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go` (`tree`).
 private struct Spread {

@@ -4,22 +4,23 @@ import SwarmStore
 
 /// Chooses a node for each task: PENDING to ASSIGNED, or an explanation why not.
 ///
-/// **When.** A pass comes 50 ms after the last commit, or with the first commit that is more than a second after the one
-/// that began the wait. It takes the tasks that already have a node (global services, attachments) first, and then, if
-/// anything happened that may help, all the others that wait.
+/// **When.** A pass comes 50 ms after the last commit, or with the first commit that is more than a second after the
+/// one that began the wait. It takes the tasks that already have a node (global services, attachments) first, and then,
+/// if anything happened that may help, all the others that wait.
 ///
 /// **How.** Tasks of one service and spec are placed together (`PlacementPass`): nodes pass eight filters
-/// (`PlacementFilter`), are parted by spread preferences (`DecisionTree`), ranked by failures and load (`Candidate`), and
-/// filled so that the least loaded come up to the others first. Nothing is ever moved afterwards.
+/// (`PlacementFilter`), are split by spread preferences (`DecisionTree`), ranked by failures and load
+/// (`NodeCandidate`), and filled so that the least loaded come up to the others first. Nothing is ever moved
+/// afterwards.
 ///
 /// **Commit.** A pass decides on its own view of the cluster and writes task by task, in order of IDs. Until all is
-/// committed, further events wait. A decision about a task that has changed in the store meanwhile is taken back, and the
-/// task queues again.
+/// committed, further events wait. A decision about a task that has changed in the store meanwhile is taken back, and
+/// the task queues again.
 ///
 /// **States.** Idle; writing the tasks with preset nodes; writing the others.
 ///
-/// **Orders.** The original walks maps. Groups are served here in the order of service ID and spec version, tasks, nodes and
-/// label values in ascending order, and of equally good nodes the one with the lowest ID is better.
+/// **Ordering.** Swarmkit iterates over Go maps. Here groups go in order of service ID and spec version, tasks, nodes
+/// and label values in ascending order, and of equally good nodes the one with the lowest ID is better.
 ///
 /// **Differs from Docker**: no cluster volume ever gets ready, as no storage plugin exists.
 ///
@@ -27,23 +28,23 @@ import SwarmStore
 public struct Scheduler: LeaderComponent {
   /// Quiet time after a commit before a pass. Source: `commitDebounceGap`.
   public static let debounceGap = Duration.milliseconds(50)
-  /// A commit later than this after the first one is not waited for any more. Source: `maxLatency`.
+  /// The longest time for which further commits can postpone a pass. Source: `maxLatency`.
   public static let maxLatency = Duration.seconds(1)
   /// The status message of a task that was given a node.
   public static let assignedMessage = "scheduler assigned task to node"
-  /// The status message of a task that came with its node.
+  /// The status message of a task whose node was preassigned.
   public static let confirmedMessage = "scheduler confirmed task can run on preassigned node"
 
-  /// What a pass wants to make of a task.
+  /// The scheduler's decision for one task.
   struct Decision: Sendable {
     enum Outcome: Sendable {
-      /// It runs on this node, holding these generic resources.
+      /// The task is assigned to the record's node, with these generic resources.
       case assign([GenericResource])
-      /// It waits, for this reason.
+      /// The task stays pending, with this error message.
       case explain(String)
-      /// It waits for its own reasons and is written only if something else differs.
+      /// The task keeps its status, and is written only if the stored status differs.
       case leave
-      /// Nobody wants it any more.
+      /// The task is no longer desired, and is marked as shut down.
       case shutDown
     }
 
@@ -67,7 +68,7 @@ public struct Scheduler: LeaderComponent {
   private var preassigned = Table<TaskID, Mark>()
 
   private var stage = Stage.idle
-  /// What the pass decided, by task ID; nil where it decided nothing.
+  /// The current pass's decisions in task ID order; nil for a task without a decision.
   private var decisions: [Decision?] = []
   private var written = 0
   private var failed: [Decision] = []
@@ -80,11 +81,10 @@ public struct Scheduler: LeaderComponent {
   private var debounceStart = Instant.zero
   private var timer: Instant?
 
-  /// A scheduler that knows nothing yet.
   public init() {}
 
-  /// What each node would say to a task now, in ascending order of IDs: the first filter that it fails, or nil if it would
-  /// do. For `explain`; nothing changes.
+  /// Returns the first filter that each node would fail for a task, or nil for a suitable node, in order of node ID.
+  /// It is used by `explain` and changes nothing.
   public func verdicts(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
     let held = nodes.activeTasks(of: task.serviceID ?? ServiceID(raw: 0))
@@ -93,7 +93,7 @@ public struct Scheduler: LeaderComponent {
 
   // MARK: LeaderComponent
 
-  /// Takes in all tasks and nodes and begins a pass at once.
+  /// Loads all tasks and nodes, and starts a pass immediately.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     for (_, node) in store.nodes { nodes.put(node) }
     for (id, box) in store.tasks {
@@ -105,7 +105,7 @@ public struct Scheduler: LeaderComponent {
     beginPass(store, at: now)
   }
 
-  /// Takes note of a change; while a pass is being written it waits.
+  /// Handles a task or node event, or defers it while a pass is being written.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .task, .node: if stage == .idle { handle(event, at: now) } else { held.append(event) }
@@ -141,7 +141,7 @@ public struct Scheduler: LeaderComponent {
   /// Whether a pass has decisions to write.
   public var wantsToWrite: Bool { written < decisions.count }
 
-  /// How many decisions of the present pass are not written yet.
+  /// How many decisions of the current pass are not written yet.
   var decisionsLeft: Int { decisions.count - written }
 
   /// Writes decisions until the transaction is full.
@@ -159,7 +159,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Goes on to the next stage once the last decision is committed.
+  /// Moves to the next stage once the last decision is committed.
   public mutating func written(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { endStage(store, at: now) }
   }
@@ -235,7 +235,7 @@ public struct Scheduler: LeaderComponent {
     let status = status(of: decision)
     let old = stored.value.status
     if old.state == status.state && old.message == status.message && old.error == status.error { return }
-    // Also what has gone past ASSIGNED without us has another version than the one we decided on.
+    // This also catches a task that moved past ASSIGNED meanwhile, because its version changed too.
     if stored.value.meta.version != decision.record.task.value.meta.version {
       failed.append(decision)
       return
@@ -264,7 +264,7 @@ public struct Scheduler: LeaderComponent {
     return status
   }
 
-  /// Undoes what was decided on tasks that had changed in the store.
+  /// Undoes the decisions for tasks that changed in the store during the pass.
   private mutating func takeBackFailures() {
     for decision in failed {
       let id = decision.record.id
@@ -288,7 +288,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Takes note of a task; whether the queue may have to be looked at.
+  /// Handles a created or updated task, and returns whether the queue needs another pass.
   private mutating func changed(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>, at now: Instant) -> Bool {
     let state = new.value.status.state
     if state < .pending { return false }
@@ -303,7 +303,7 @@ public struct Scheduler: LeaderComponent {
     return track(new.value.id, new)
   }
 
-  /// Queues a task that has no node, or counts it in where it is; whether it was queued.
+  /// Queues a task without a node, or records it on its node. Returns whether it was queued.
   private mutating func track(_ id: TaskID, _ box: Shared<SwarmTask>) -> Bool {
     guard let node = box.value.nodeID else {
       queue[id] = box
@@ -325,7 +325,7 @@ public struct Scheduler: LeaderComponent {
       of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, at: position, now)
   }
 
-  /// Drops a task and frees its place; whether it had one. A task in the queue stays there until the next pass finds it gone.
+  /// Removes a task from its node, and returns whether it was on one. A queued task stays until the next pass.
   @discardableResult
   private mutating func forget(_ box: Shared<SwarmTask>) -> Bool {
     forget(box.value.id, on: box.value.nodeID)

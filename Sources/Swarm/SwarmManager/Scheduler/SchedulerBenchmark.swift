@@ -4,17 +4,17 @@ import SwarmStore
 
 /// A scheduler's work without the rest of a swarm, for `make bench`: ready nodes, and services whose tasks all wait.
 ///
-/// Whoever calls it holds the watch: the simulated rooms have no clock.
+/// The caller measures the time, because the simulation modules have no real clock.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler_test.go` (`benchScheduler`).
 public struct SchedulerBenchmark: Sendable {
-  /// The store, to begin with as a leader's scheduler finds it.
+  /// The store, initially as a new leader's scheduler would find it.
   public private(set) var store = Store()
   private var scheduler = Scheduler()
   private var dice = Dice(seed: 1, label: "bench/scheduler")
   private var now = Instant.zero
 
-  /// So many nodes, and tasks in services of a given size.
+  /// Creates a store with `nodes` ready nodes and `tasks` pending tasks, in services of `perService` tasks.
   public init(nodes: Int, tasks: Int, perService: Int) {
     for _ in 0..<nodes {
       var node = Node()
@@ -42,13 +42,13 @@ public struct SchedulerBenchmark: Sendable {
     }
   }
 
-  /// Takes everything in and decides where each task goes: the scheduler alone. Returns how many it decided.
+  /// Loads the store into the scheduler and runs one pass. Returns the number of decisions.
   public mutating func decide() -> Int {
     scheduler.start(store, at: now, dice: &dice)
     return scheduler.decisionsLeft
   }
 
-  /// Writes the decisions in batches, applies them to the store and tells the scheduler. Returns how many tasks have a node.
+  /// Commits the decisions to the store in batches. Returns the number of tasks that have a node.
   public mutating func commit() -> Int {
     var version: UInt64 = 1
     while scheduler.wantsToWrite {

@@ -3,21 +3,21 @@ import SwarmModel
 
 /// A task as the scheduler holds it: the stored object, and what the scheduler decided beyond it.
 struct TaskRecord: Sendable {
-  /// The object as it was stored when it was last seen.
+  /// The task as it was last seen in the store.
   let task: Shared<SwarmTask>
-  /// Its node: stored, or chosen and about to be stored.
+  /// The task's node, either stored or just chosen by the scheduler.
   let node: NodeID?
-  /// The generic resources that it holds.
+  /// The generic resources assigned to the task.
   var assigned: [GenericResource]
 
-  /// A task as it is stored.
+  /// Creates a record from the stored task.
   init(_ task: Shared<SwarmTask>) {
     self.task = task
     node = task.value.nodeID
     assigned = task.value.assignedGenericResources
   }
 
-  /// A task for which a node was chosen.
+  /// Creates a record for a task whose node has just been chosen.
   init(_ task: Shared<SwarmTask>, on node: NodeID) {
     self.task = task
     self.node = node
@@ -25,22 +25,22 @@ struct TaskRecord: Sendable {
   }
 
   var id: TaskID { task.value.id }
-  /// Its service; tasks without one count as of one service of their own.
+  /// The task's service. All tasks without a service share ID 0.
   var service: ServiceID { task.value.serviceID ?? ServiceID(raw: 0) }
-  /// Whether it is meant to run: such tasks are counted.
+  /// Whether the task is desired to run; only such tasks count towards a node's load.
   var isActive: Bool { task.value.desiredState <= .complete }
-  /// What is set aside for it; nil where nothing.
+  /// The task's resource reservations, if any.
   var reservations: Resources? { task.value.spec.resources?.reservations }
-  /// Ports that it opens on its node, those that the node will choose left out.
+  /// The host ports that the task opens, excluding those whose numbers the node chooses.
   var hostPorts: [HostPort] { task.value.endpoint.map(HostPort.opened) ?? [] }
 }
 
-/// A port opened on a node itself.
+/// A port that is published in host mode, directly on a node.
 struct HostPort: Sendable, Equatable {
   var `protocol`: PortProtocol
   var number: UInt32
 
-  /// The ports with numbers that an endpoint opens on its task's node.
+  /// Returns an endpoint's host-mode ports that have a fixed number.
   static func opened(by endpoint: Endpoint) -> [HostPort] {
     if endpoint.ports.isEmpty { return [] }
     return endpoint.ports.filter { $0.mode == .host && $0.publishedPort != 0 }

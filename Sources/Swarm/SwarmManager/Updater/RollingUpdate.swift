@@ -2,10 +2,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Takes the dirty slots of one service to its spec, some at a time.
+/// Updates the dirty (out-of-date) slots of one service to its spec, a few at a time.
 ///
-/// The slots are handed out in order to as many *workers* as the parallelism says (0: one per slot). A worker updates its
-/// slot, sleeps for the configured delay, and takes the next one.
+/// The slots are handed out in order to as many *workers* as the parallelism says (0: one per slot). A worker updates
+/// its slot, sleeps for the configured delay, and takes the next one.
 ///
 ///     idle ──▶ taken ──▶ starting ──▶ coming ──▶ (clearing) ──▶ sleeping ──▶ idle
 ///
@@ -23,18 +23,18 @@ import SwarmStore
 ///          └────────────too many failures────▲                            └──too many failures──▲
 ///
 /// Monitoring lasts as long as a task is watched (5 s by default), or a second more than the delay if that is not
-/// shorter. Then the update is complete. A *failure* is a task of this update that ends, whichever way, before it has run
-/// longer than that; replacements made by the restart supervisor do not count. When failures exceed the tolerated share
-/// of the dirty slots the action is taken: the update is paused, or the service gets its previous spec back, which
-/// cancels this update and begins another. Workers finish the slot they have. Failures that come while the workers are
-/// waited for are judged when the monitoring begins, by the time that it is then.
+/// shorter. Then the update is complete. A *failure* is a task of this update that ends, whichever way, before it has
+/// run longer than that; replacements made by the restart supervisor do not count. When failures exceed the tolerated
+/// share of the dirty slots the action is taken: the update is paused, or the service gets its previous spec back,
+/// which cancels this update and begins another. Workers finish their current slot. Failures that occur while draining
+/// are evaluated when the monitoring begins, against the time at that point.
 ///
-/// **Quirks kept:** too many failures while rolling back (with the action *rollback*) mark the service as paused, but the
-/// update goes on to its monitoring and then overwrites that with "update completed". A rollback without a previous spec
-/// leaves the service "updating". A worker whose new task is deleted waits until the update is cancelled.
+/// **Swarmkit quirks:** too many failures while rolling back (with the action *rollback*) mark the service as paused,
+/// but the update continues to its monitoring and then overwrites that with "update completed". A rollback without a
+/// previous spec leaves the service "updating". A worker whose new task is deleted waits until the update is cancelled.
 ///
-/// **Differs from Docker:** where a failure and an idle worker are there at once, swarmkit takes either; here the failure
-/// is seen first.
+/// **Differs from Docker:** where a failure and an idle worker are there at once, swarmkit takes either; here the
+/// failure is seen first.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`Updater`).
 struct RollingUpdate: Sendable {
@@ -54,9 +54,9 @@ struct RollingUpdate: Sendable {
     case sleeping
   }
 
-  /// What is to follow when a held-back start is over.
+  /// What a worker does once the delayed start of its task has ended.
   private enum Arrival: Sendable {
-    /// A clean task that was there before: nothing.
+    /// The task is an existing clean task, so the worker does not wait for it.
     case notAwaited
     /// A new task, not RUNNING yet when last seen.
     case awaited
@@ -64,11 +64,11 @@ struct RollingUpdate: Sendable {
     case arrived(TaskState)
   }
 
-  /// What came of shutting the old tasks of a slot down.
+  /// The result of shutting down a slot's old tasks.
   private enum ShutDown {
-    /// The last of them; nil if none was wanted any more from the beginning.
+    /// The last task that was shut down; nil if none was desired to run when the update began.
     case stopping(SwarmTask?)
-    /// Somebody else has shut down or deleted each one that was wanted.
+    /// Every task that was desired to run has already been shut down or deleted by another component.
     case tooLate
   }
 
@@ -80,7 +80,7 @@ struct RollingUpdate: Sendable {
   private let isRollback: Bool
   private var monitor: Duration
   private var phase = Phase.handingOut
-  /// Whether an action has ended the update before its time.
+  /// Whether the failure action has ended the update early.
   private var isStopped = false
   private var steps = Line<UpdateStep>()
 
@@ -91,7 +91,7 @@ struct RollingUpdate: Sendable {
   /// Workers that have something to write.
   private var writers = Line<Int>()
   private var sleepers = DeadlineHeap<Int>()
-  /// Workers by the task whose start or arrival they wait for.
+  /// The workers, keyed by the task whose start they wait for.
   private var awaiting = Table<TaskID, Int>()
 
   /// The tasks that this update made, with the instant at which they were seen RUNNING or beyond.
@@ -102,7 +102,7 @@ struct RollingUpdate: Sendable {
   /// How long a rollback lasts that has no slot to replace.
   private static let emptyRun = Duration.milliseconds(50)
 
-  /// An update of these slots, all of them dirty.
+  /// Starts an update of the given dirty slots.
   init(of service: Shared<Service>, slots: [Slot], at now: Instant) {
     let spec = service.value.spec.value
     self.service = service
@@ -117,7 +117,7 @@ struct RollingUpdate: Sendable {
     handOut(at: now)
   }
 
-  /// Whether all is done and written.
+  /// Whether the update has finished and all its writes are done.
   var isOver: Bool { phase == .over && steps.isEmpty }
   /// Whether a worker or the update itself has something to write.
   var wantsToWrite: Bool { !steps.isEmpty || !writers.isEmpty }
@@ -128,7 +128,7 @@ struct RollingUpdate: Sendable {
 
   // MARK: Events
 
-  /// One of the service's tasks has been seen RUNNING or beyond.
+  /// Handles a task of the service that has reached RUNNING or a later state.
   mutating func observe(_ task: SwarmTask, at now: Instant) {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
@@ -146,7 +146,7 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// The held-back start of a task is over.
+  /// Handles the end of a task's delayed start.
   mutating func startEnded(_ task: TaskID, at now: Instant) {
     guard let worker = awaiting[task], case .starting(let slot, let arrival) = workers[worker] else { return }
     switch arrival {
@@ -164,7 +164,7 @@ struct RollingUpdate: Sendable {
     if case .monitoring(let end) = phase, end <= now { complete() }
   }
 
-  /// Writes until the batch is full.
+  /// Writes the update's status changes and task changes until the transaction is full.
   mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
     while let step = steps.popFirst() { step.write(to: service.value.id, in: &tx) }
     while !tx.isFull, let worker = writers.popFirst() {
@@ -214,7 +214,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Failures
 
-  /// Counts the end of a task, once, if it is a failure of this update; takes the action if that is one too many.
+  /// Counts an ended task once if it is a failure of this update, and takes the failure action if the ratio is
+  /// exceeded.
   private mutating func judge(_ task: TaskID, at now: Instant) {
     guard phase != .over, let entry = made[task], !failed.contains(task) else { return }
     if let arrived = entry, now - arrived > monitor { return }
@@ -237,7 +238,7 @@ struct RollingUpdate: Sendable {
 
   // MARK: Workers
 
-  /// The new task runs, or has ended.
+  /// Handles a worker's new task having started or ended.
   private mutating func arrive(_ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant) {
     awaiting[task] = nil
     made[task] = .some(now)
@@ -307,8 +308,8 @@ struct RollingUpdate: Sendable {
   private mutating func replace(
     _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice
   ) {
-    // With the service goes the wish; with the old tasks (somebody else has just shut them down, or they are gone) goes
-    // the place. Then nothing is made, and the worker goes on.
+    // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
+    // component. The worker then continues with the next slot.
     let isStopFirst = config.order == .stopFirst
     guard tx.store.services.contains(service.value.id), !isStopFirst || mayShutDown(slots[slot], in: tx.store) else {
       return sleep(worker, at: tx.now)
@@ -328,7 +329,7 @@ struct RollingUpdate: Sendable {
     restarts.delayStart(of: task, after: .zero, waitingFor: old, at: tx.now)
   }
 
-  /// Desires those of the tasks to shut down that were wanted when the update began.
+  /// Sets the desired state SHUTDOWN on the tasks that were desired to run when the update began.
   private func shutDown(_ tasks: Slot, in tx: inout Transaction) -> ShutDown {
     var (last, isTooLate): (SwarmTask?, Bool) = (nil, false)
     for task in tasks where task.value.desiredState <= .running {
@@ -342,7 +343,7 @@ struct RollingUpdate: Sendable {
     return last == nil && isTooLate ? .tooLate : .stopping(last)
   }
 
-  /// Whether `shutDown` would not be too late.
+  /// Returns whether `shutDown` would return something other than `.tooLate`.
   private func mayShutDown(_ tasks: Slot, in store: Store) -> Bool {
     let wanted = tasks.filter { $0.value.desiredState <= .running }
     return wanted.isEmpty

@@ -1,8 +1,9 @@
-/// How a leader's updates settle what swarmkit leaves to chance.
+/// Selects how rolling updates behave where swarmkit is nondeterministic.
 public enum UpdateManner: Sendable {
-  /// Slots in the order of their numbers, and a rollback without any is complete at once. So went the histories of format 1.
+  /// Slots are updated in numeric order, and a rollback without slots completes immediately. Used by format 1
+  /// histories.
   case plain
-  /// As seen on a real swarm: slots in another order each time (they come out of a map of Go's), and a client sees every
-  /// rollback begin.
+  /// As on a real swarm: slots are updated in random order (swarmkit iterates over a Go map), and clients see every
+  /// rollback start.
   case lifelike
 }

@@ -2,10 +2,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What an update does to its service's object.
+/// A change of a service's update status, written by a rolling update.
 ///
-/// Each write looks at the object as it is: where there is no update status any more, the service has been changed since
-/// and the write comes too late.
+/// Each write checks the current service. If it has no update status any more, it was changed meanwhile and the write
+/// is skipped.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`startUpdate` … `completeUpdate`).
 enum UpdateStep: Sendable {
@@ -18,7 +18,7 @@ enum UpdateStep: Sendable {
   /// The update, or the rollback, is complete.
   case complete
 
-  /// Writes the step.
+  /// Applies this step to the service in the transaction.
   func write(to id: ServiceID, in tx: inout Transaction) {
     guard var service = tx.store.services[id]?.value else { return }
     switch self {

@@ -2,13 +2,12 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Keeps one rolling update per service under way.
+/// Runs at most one rolling update per service.
 ///
-/// An orchestrator hands over the slots of a service whenever it has reconciled it. If an update is under way that works
-/// towards the same spec, that is all; otherwise it is given up where it is, and what the service's state asks for
-/// begins: nothing while the service is paused; nothing if no slot is dirty, save that a running update or rollback is
-/// then complete; else a new update of the dirty slots. So an update that a leader could not finish goes on under the next
-/// one, and a paused one waits for the next change of the service.
+/// An orchestrator passes in a service's slots after each reconciliation. A running update towards the same spec
+/// continues; any other is cancelled. Then nothing starts if the update is paused. If no slot is dirty, a running
+/// update or rollback is marked complete; otherwise a new update of the dirty slots starts. So the next leader resumes
+/// an unfinished update, and a paused update waits for the next change of the service.
 ///
 /// A slot is dirty if it has more than one task, or one that is dirty (`isDirty`).
 ///
@@ -20,7 +19,6 @@ struct UpdateSupervisor: Sendable {
 
   private let manner: UpdateManner
 
-  /// No update is under way.
   init(_ manner: UpdateManner) { self.manner = manner }
 
   /// When `wake` is to be called.
@@ -30,7 +28,7 @@ struct UpdateSupervisor: Sendable {
   /// Whether an update of this service is under way.
   func isUpdating(_ service: ServiceID) -> Bool { updates.contains(service) }
 
-  /// Takes the slots of a service that has just been reconciled.
+  /// Starts, continues or completes the update of a service that has just been reconciled.
   mutating func update(_ service: Shared<Service>, slots: [Slot], in tx: inout Transaction) {
     let id = service.value.id
     if let goal = updates.update(id, { $0.service.value.spec }), goal == service.value.spec { return }
@@ -51,14 +49,14 @@ struct UpdateSupervisor: Sendable {
     settle(id)
   }
 
-  /// Gives the update of a service up where it is. Replacements whose start is held back will still be started.
+  /// Cancels a service's update. Replacement tasks with a delayed start are still started.
   mutating func cancel(_ service: ServiceID) {
     updates[service] = nil
     deadlines.cancel(service)
     writers.remove(service)
   }
 
-  /// Takes note of a task's progress.
+  /// Forwards a task's state change to its service's update.
   mutating func observe(_ event: StoreEvent, at now: Instant) {
     guard case .task(.some, let new?) = event, new.value.status.state >= .running, let id = new.value.serviceID,
       updates.contains(id)
@@ -67,14 +65,14 @@ struct UpdateSupervisor: Sendable {
     settle(id)
   }
 
-  /// The held-back start of a replacement is over.
+  /// Notifies a service's update that the delayed start of a replacement task has ended.
   mutating func startEnded(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
     updates[existing: service].startEnded(replacement, at: now)
     settle(service)
   }
 
-  /// Ends delays and monitoring.
+  /// Wakes the updates whose delay or monitoring period has expired.
   mutating func wake(at now: Instant) {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       if !updates.contains(id) { continue }
@@ -91,7 +89,7 @@ struct UpdateSupervisor: Sendable {
     }
   }
 
-  /// Forgets the update if it is over; otherwise brings its deadline and its wish to write up to date.
+  /// Removes a finished update, or else refreshes its deadline and whether it has writes pending.
   private mutating func settle(_ id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
@@ -110,7 +108,7 @@ struct UpdateSupervisor: Sendable {
 }
 
 extension [Slot] {
-  /// A small map of Go's is walked round from any of its eight places; a larger one in no order at all.
+  /// Mimics Go's map iteration: up to eight entries are rotated from a random offset, and more are shuffled.
   fileprivate mutating func orderAsGoMap(_ dice: inout Dice) {
     if count > 8 { return dice.shuffle(&self) }
     let start = dice.int(in: 0..<8)
