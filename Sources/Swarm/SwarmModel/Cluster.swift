@@ -1,16 +1,12 @@
 import SimBase
 
-/// The two secrets that let nodes join.
+/// The cluster's join tokens for workers and managers.
 public struct JoinTokens: Sendable, Equatable, Archivable {
-  /// For workers.
   public var worker = ""
-  /// For managers.
   public var manager = ""
 
-  /// No tokens.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&worker)
     a.field(&manager)
@@ -25,15 +21,13 @@ public struct RootCA: Sendable, Equatable, Archivable {
   public var subject: [UInt8] = []
   /// The issuer's public key, DER.
   public var publicKey: [UInt8] = []
-  /// The secret that signs: the 32 bytes of a key of P-256, or the PEM of a key that was given.
+  /// The signing key: the 32 bytes of a P-256 key, or the PEM of a user-supplied key.
   public var key: [UInt8] = []
   /// SHA-256 of the PEM, hexadecimal: the digest in join tokens and in issued certificates.
   public var digest = ""
 
-  /// No authority.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&certificate)
     a.field(&subject)
@@ -43,7 +37,7 @@ public struct RootCA: Sendable, Equatable, Archivable {
   }
 }
 
-/// The user's wish for the cluster. Zero and nil are told apart as the Engine API does.
+/// The user's settings for the cluster. Zero and nil are distinguished as in the Engine API.
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`ClusterSpec`).
 public struct ClusterSpec: Sendable, Equatable, Archivable {
@@ -51,39 +45,38 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   public var annotations = Annotations(name: "default")
   /// Tasks kept per slot, running ones included; negative keeps all.
   public var taskHistoryRetentionLimit: Int64 = 5
-  /// Entries between snapshots; 0 takes none.
+  /// The number of log entries between snapshots; 0 disables snapshots.
   public var snapshotInterval: UInt64 = 10_000
-  /// Older snapshots kept.
+  /// The number of older Raft snapshots to keep.
   public var keepOldSnapshots: UInt64 = 0
-  /// Entries kept behind a snapshot.
+  /// The number of log entries to keep before a snapshot, for slow followers.
   public var logEntriesForSlowFollowers: UInt64 = 500
-  /// In ticks; compared only at a manager's start.
+  /// The Raft heartbeat interval in ticks; checked only when a manager starts.
   public var heartbeatTick: UInt64 = 1
-  /// In ticks; compared only at a manager's start.
+  /// The Raft election timeout in ticks; checked only when a manager starts.
   public var electionTick: UInt64 = 10
-  /// Between an agent's heartbeats; nil means 5 s.
+  /// The interval between an agent's heartbeats; nil means 5 s.
   public var heartbeatPeriod: Duration? = .seconds(5)
-  /// Life of a node's certificate; nil means 90 days.
+  /// The validity period of node certificates; nil means 90 days.
   public var nodeCertExpiry: Duration? = .hours(2160)
-  /// Grows to force a new root.
+  /// A counter that is incremented to force a root rotation.
   public var forceRotate: UInt64 = 0
-  /// External authorities, kept as sent, as compact JSON; empty where absent.
+  /// External authorities, kept as sent, as compact JSON; empty if absent.
   public var externalCAs = ""
-  /// The root that each of them signs for, PEM; empty for the present one.
+  /// The PEM root certificate of each external CA; an empty string means the current root.
   public var externalCACerts: [String] = []
   /// The certificate that the user wants as the root, PEM; empty for one of the swarm's own. Never shown.
   public var signingCACert = ""
-  /// That certificate's key, PEM. Never shown.
+  /// The PEM key for `signingCACert`. Never shown to clients.
   public var signingCAKey = ""
-  /// Log driver of tasks that name none; nil where absent.
+  /// Log driver of tasks that name none; nil if absent.
   public var taskLogDriver: Driver?
-  /// Managers need a key after a restart.
+  /// Whether managers need the unlock key after a restart.
   public var autoLockManagers = false
 
-  /// Docker's defaults.
+  /// Creates a spec with Docker's defaults.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&taskHistoryRetentionLimit)
@@ -106,20 +99,16 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
 
 /// A removed node's certificate, refused until it has long expired.
 public struct BlacklistedCertificate: Sendable, Equatable, Archivable {
-  /// The node.
   public var node = NodeID(raw: 0)
-  /// When its certificate expires; nil keeps the entry for ever.
+  /// The certificate's expiry time; nil keeps the entry forever.
   public var expiry: Instant?
 
-  /// No entry.
   public init() {}
-  /// An entry.
   public init(node: NodeID, expiry: Instant?) {
     self.node = node
     self.expiry = expiry
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&node)
     a.field(&expiry)
@@ -128,27 +117,24 @@ public struct BlacklistedCertificate: Sendable, Equatable, Archivable {
 
 /// The cluster object: one per swarm. Source: moby/swarmkit `api/objects.proto` (`Cluster`).
 public struct Cluster: StoreObject {
-  /// Its ID; also the organisation in certificates.
+  /// The cluster's ID, which is also the organisation in its certificates.
   public var id = ClusterID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The user's wish.
   public var spec = ClusterSpec()
-  /// The authority that signs.
+  /// The current root CA.
   public var rootCA = RootCA()
-  /// The authority that is to follow it; nil outside a rotation.
+  /// The new root CA during a root rotation; nil otherwise.
   public var nextRootCA: RootCA?
-  /// The next authority's certificate as the present one signs it, PEM; empty outside a rotation.
+  /// The new root's PEM certificate, cross-signed by the current root; empty outside a rotation.
   public var crossSigned = ""
   /// The `forceRotate` of the last rotation that began.
   public var lastForcedRotation: UInt64 = 0
-  /// Tokens for joining.
   public var joinTokens = JoinTokens()
   /// The unlock key's text; empty when autolock is off.
   public var unlockKey = ""
-  /// Grows by one with every network key.
+  /// A logical clock that is incremented for every new network encryption key.
   public var encryptionKeyClock: UInt64 = 0
-  /// Removed nodes.
+  /// The certificates of removed nodes.
   public var blacklist: [BlacklistedCertificate] = []
   /// Pools that overlay subnets come from, as CIDRs; empty means `10.0.0.0/8`.
   public var defaultAddressPool: [String] = []
@@ -157,13 +143,11 @@ public struct Cluster: StoreObject {
   /// VXLAN's port; 0 means 4789.
   public var dataPathPort: UInt32 = 0
 
-  /// A blank cluster.
   public init() {}
 
-  /// The authority that signs now: the next one while the root is being rotated.
+  /// The CA that signs new certificates: the new root during a rotation, otherwise the current root.
   public var signingCA: RootCA { nextRootCA ?? rootCA }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)

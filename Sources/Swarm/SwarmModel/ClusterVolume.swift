@@ -2,27 +2,23 @@ import SimBase
 
 /// A volume of the whole swarm, which a storage plugin (CSI) is to provide.
 ///
-/// The volume manager asks the driver's plugin to make it. Where no node has such a plugin it waits for good: it can be
-/// looked at, paused and removed by force, and tasks that mount it stay pending.
+/// The volume manager asks the driver's plugin to create the volume. Without such a plugin it stays pending: it can be
+/// inspected, paused and force-removed, and tasks that mount it stay pending.
 ///
-/// **Differs from Docker:** no storage plugin exists here, so a volume never has what a plugin tells of it, and is never
+/// **Differs from Docker:** no storage plugin exists here, so a volume never has plugin-provided info, and is never
 /// published on a node.
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Volume`), `manager/csi/manager.go`.
 public struct ClusterVolume: StoreObject {
-  /// Its ID.
   public var id = VolumeID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The user's wish; only labels and availability may change.
+  /// The volume's spec; only labels and availability may change.
   public var spec = ClusterVolumeSpec()
-  /// Whether a user has removed it: its plugin is to delete it first.
+  /// Whether the volume was removed and is waiting for its plugin to delete it.
   public var isPendingDelete = false
 
-  /// A blank volume.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)
@@ -31,29 +27,27 @@ public struct ClusterVolume: StoreObject {
   }
 }
 
-/// What a user wants of a cluster volume.
+/// The user's specification of a cluster volume.
 public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// Name and labels.
   public var annotations = Annotations()
   /// The group that tasks may ask for instead of the name.
   public var group = ""
-  /// The plugin.
+  /// The CSI plugin.
   public var driver = Driver()
-  /// How many may use it, and in which way; nil where absent.
+  /// How tasks may access the volume; nil if absent.
   public var accessMode: AccessMode?
-  /// What the plugin gets to do its work.
+  /// The secrets that are passed to the plugin.
   public var secrets: [Credential] = []
-  /// Where it must or should be reachable; nil where absent.
+  /// The volume's topology requirements; nil if absent.
   public var topology: Topology?
-  /// Its size; nil where absent.
+  /// The volume's capacity range; nil if absent.
   public var capacity: Capacity?
-  /// Whether tasks may use it.
+  /// Whether tasks may use the volume.
   public var availability = Availability.active
 
-  /// A spec without name and driver.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&group)
@@ -65,11 +59,11 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     a.field(&availability)
   }
 
-  /// How many may use a volume, and in which way.
+  /// A cluster volume's scope, sharing mode and access type.
   public struct AccessMode: Sendable, Equatable, Archivable {
-    /// The form that containers see.
+    /// Whether containers see the volume as a file system or as a block device.
     public enum Form: UInt8, Sendable {
-      /// None was named: no volume is made so.
+      /// No access type was given, which is invalid when creating a volume.
       case unnamed = 0
       /// A file system.
       case mount = 1
@@ -77,21 +71,20 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
       case block = 2
     }
 
-    /// Whether tasks of several nodes may use it.
+    /// Whether tasks on several nodes may use the volume.
     public var isMultiNode = false
-    /// How tasks may share it.
+    /// How tasks may share the volume.
     public var sharing = Sharing.none
-    /// The form that containers see.
+    /// The access type: a file system mount or a block device.
     public var form = Form.unnamed
     /// The file system's type; empty leaves it to the plugin.
     public var fileSystem = ""
     /// Flags of the mount.
     public var mountFlags: [String] = []
 
-    /// One node, one task, no form.
+    /// Creates a mode for a single node, without sharing or an access type.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) {
       a.field(&isMultiNode)
       a.field(&sharing)
@@ -103,16 +96,16 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
 
   /// How tasks may share a volume.
   public enum Sharing: UInt8, Sendable {
-    /// One task alone.
+    /// Only one task may use the volume.
     case none = 0
-    /// Any number, reading.
+    /// Any number of tasks may read the volume.
     case readonly = 1
-    /// Any number, one of them writing.
+    /// Any number of tasks may read the volume, and one may write.
     case onewriter = 2
-    /// Any number.
+    /// Any number of tasks may read and write.
     case all = 3
 
-    /// The word that the Engine API uses.
+    /// The sharing mode's name in the Engine API.
     public var word: String {
       switch self {
       case .none: "none"
@@ -123,63 +116,54 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     }
   }
 
-  /// A secret of the swarm under the name by which the plugin knows it.
+  /// A swarm secret that is passed to a CSI plugin under a key.
   public struct Credential: Sendable, Equatable, Archivable {
-    /// The plugin's name for it.
+    /// The key under which the plugin receives the secret.
     public var key = ""
     /// The secret's ID.
     public var secret = ""
 
-    /// No credential.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) {
       a.field(&key)
       a.field(&secret)
     }
   }
 
-  /// Where a volume must or should be reachable: places as the plugin names them.
+  /// The topologies from which a volume must or should be accessible.
   public struct Topology: Sendable, Equatable, Archivable {
-    /// One of these at least.
+    /// The volume must be accessible from at least one of these topologies.
     public var requisite: [Place] = []
-    /// These rather than others.
+    /// The topologies to prefer.
     public var preferred: [Place] = []
 
-    /// Anywhere.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) {
       a.field(&requisite)
       a.field(&preferred)
     }
   }
 
-  /// A place: segments by name, such as `region`.
+  /// A location in a CSI topology, described by named segments such as `region`.
   public struct Place: Sendable, Equatable, Archivable {
-    /// The segments.
     public var segments = Labels()
 
-    /// Everywhere.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) { a.field(&segments) }
   }
 
-  /// A volume's size in bytes; 0 leaves it open.
+  /// A volume's capacity range in bytes; 0 means unspecified.
   public struct Capacity: Sendable, Equatable, Archivable {
-    /// At least.
+    /// The minimum size.
     public var requiredBytes: Int64 = 0
-    /// At most.
+    /// The maximum size.
     public var limitBytes: Int64 = 0
 
-    /// Any size.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) {
       a.field(&requiredBytes)
       a.field(&limitBytes)

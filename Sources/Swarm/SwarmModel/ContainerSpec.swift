@@ -1,6 +1,6 @@
 import SimBase
 
-/// What a task's container is to be. Absent and empty are told apart where Docker's JSON shows the difference.
+/// The specification of a task's container. Absent and empty values differ where Docker's JSON shows the difference.
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`ContainerSpec`).
 public struct ContainerSpec: Sendable, Equatable, Archivable {
@@ -12,25 +12,25 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var command: [String] = []
   /// Replaces the image's command.
   public var args: [String] = []
-  /// May be a template.
+  /// The container's hostname, which may be a template.
   public var hostname = ""
-  /// `NAME=value`; values may be templates.
+  /// The environment variables as `NAME=value`; values may be templates.
   public var env: [String] = []
   /// The working directory.
   public var dir = ""
   /// User and group, by name or number.
   public var user = ""
-  /// Further groups.
+  /// Supplementary groups.
   public var groups: [String] = []
   /// Credential spec, SELinux, seccomp, AppArmor, no-new-privileges: kept as sent, as compact JSON. Empty where absent.
   public var privileges = ""
-  /// `SIGINT`; empty means the image's.
+  /// The signal that stops the container, such as `SIGINT`; empty means the image's setting.
   public var stopSignal = ""
-  /// A terminal.
+  /// Whether to allocate a TTY.
   public var tty = false
-  /// Standard input stays open.
+  /// Whether standard input stays open.
   public var openStdin = false
-  /// A read-only root.
+  /// Whether the root file system is read-only.
   public var readOnly = false
   /// Volumes, binds and temporary file systems.
   public var mounts: [Mount] = []
@@ -40,15 +40,15 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var healthcheck: HealthConfig?
   /// Lines for `/etc/hosts`, address first.
   public var hosts: [String] = []
-  /// Name servers, search domains and options; nil where absent.
+  /// Name servers, search domains and options; nil if absent.
   public var dns: DNSConfig?
-  /// Secrets to be put in place.
+  /// The secrets to mount in the container.
   public var secrets: [SecretReference] = []
-  /// Configs to be put in place.
+  /// The configs to mount in the container.
   public var configs: [ConfigReference] = []
-  /// `default`, `process` or `hyperv`.
+  /// The isolation technology: `default`, `process` or `hyperv`.
   public var isolation = "default"
-  /// An init process; nil means the engine's default.
+  /// Whether to run an init process; nil means the engine's default.
   public var initProcess: Bool?
   /// Kernel settings.
   public var sysctls = Labels()
@@ -56,17 +56,15 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var capabilityAdd: [String] = []
   /// Capabilities dropped.
   public var capabilityDrop: [String] = []
-  /// Limits of the process.
+  /// The resource limits of the container's process.
   public var ulimits: [Ulimit] = []
-  /// Adjusts whom the kernel kills first.
+  /// The adjustment of the kernel's out-of-memory score.
   public var oomScoreAdj: Int64 = 0
   /// The client's credentials for the registry, as sent.
   public var registryAuth = ""
 
-  /// A container without an image.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&image)
     a.field(&labels)
@@ -100,25 +98,24 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   }
 }
 
-/// How a container's health is judged.
+/// A container's health check settings.
 public struct HealthConfig: Sendable, Equatable, Archivable {
   /// `["NONE"]`, `["CMD", …]`, `["CMD-SHELL", text]`; empty means the image's.
   public var test: [String] = []
-  /// Between checks; zero means the default of 30 s.
+  /// The time between checks; zero means the default of 30 s.
   public var interval = Duration.zero
   /// How long one check may take; zero means 30 s.
   public var timeout = Duration.zero
-  /// Failures do not count this long after the start.
+  /// The period after the start during which failed checks do not count.
   public var startPeriod = Duration.zero
-  /// Between checks during the start period; zero means 5 s.
+  /// The time between checks during the start period; zero means 5 s.
   public var startInterval = Duration.zero
   /// Failures in a row that make a container unhealthy; zero means 3.
   public var retries: Int64 = 0
 
-  /// The image's health check.
+  /// Creates settings that inherit the image's health check.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&test)
     a.field(&interval)
@@ -129,19 +126,15 @@ public struct HealthConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// How a container resolves names.
+/// A container's DNS settings.
 public struct DNSConfig: Sendable, Equatable, Archivable {
-  /// Name servers.
   public var nameservers: [String] = []
-  /// Search domains.
   public var search: [String] = []
-  /// Options.
+  /// Options for `resolv.conf`.
   public var options: [String] = []
 
-  /// The engine's defaults.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&nameservers)
     a.field(&search)
@@ -149,19 +142,15 @@ public struct DNSConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// One limit of a process.
+/// A resource limit (ulimit) of a container's process.
 public struct Ulimit: Sendable, Equatable, Archivable {
-  /// `nofile`, `nproc` …
+  /// The limit's name, such as `nofile` or `nproc`.
   public var name = ""
-  /// What the process starts with.
   public var soft: Int64 = 0
-  /// What it may raise it to.
   public var hard: Int64 = 0
 
-  /// No limit.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.field(&soft)

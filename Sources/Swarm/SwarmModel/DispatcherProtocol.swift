@@ -1,42 +1,37 @@
 import EngineTypes
 import SimBase
 
-// What agents and the dispatcher say to each other. Source: moby/swarmkit `api/dispatcher.proto`.
+// The messages between agents and the dispatcher. Source: moby/swarmkit `api/dispatcher.proto`.
 
-/// A manager as agents know it.
+/// A manager's node ID and address, as sent to agents.
 public struct ManagerPeer: Sendable, Equatable, Archivable {
-  /// Its node; nil while only its address is known.
+  /// The manager's node ID; nil while only its address is known.
   public var node: NodeID?
-  /// `10.99.0.11:2377`.
+  /// The manager's address, such as `10.99.0.11:2377`.
   public var addr = ""
 
-  /// Nobody.
   public init() {}
-  /// A manager.
   public init(node: NodeID?, addr: String) {
     self.node = node
     self.addr = addr
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&node)
     a.field(&addr)
   }
 }
 
-/// What a dispatcher tells an agent at the start of a session and whenever any of it changes.
+/// The message that the dispatcher sends an agent when a session starts and whenever its contents change.
 public struct SessionMessage: Sendable {
-  /// The session.
   public var session: SessionID
   /// The agent's own node object.
   public var node: Shared<Node>
   /// All managers of the swarm.
   public var managers: [ManagerPeer]
-  /// The root that the agent is to trust.
+  /// The root CA certificate that the agent must trust.
   public var trustRoot: String
 
-  /// A message.
   public init(session: SessionID, node: Shared<Node>, managers: [ManagerPeer], trustRoot: String) {
     self.session = session
     self.node = node
@@ -45,34 +40,33 @@ public struct SessionMessage: Sendable {
   }
 }
 
-/// One change of what a node is to run.
+/// One change of a node's assigned tasks, secrets or configs.
 public enum AssignmentChange: Sendable {
-  /// Run or change this task.
+  /// Adds or updates a task.
   case task(Shared<SwarmTask>)
-  /// Stop and forget this task.
+  /// Stops and removes a task.
   case removeTask(TaskID)
-  /// Keep this secret for tasks that need it.
+  /// Adds a secret that the node's tasks need.
   case secret(Shared<Secret>)
-  /// Forget this secret.
+  /// Removes a secret.
   case removeSecret(SecretID)
-  /// Keep this config for tasks that need it.
+  /// Adds a config that the node's tasks need.
   case config(Shared<Config>)
-  /// Forget this config.
+  /// Removes a config.
   case removeConfig(ConfigID)
 }
 
-/// What a node is to run: everything, or what changed since the message before.
+/// The dispatcher's list of a node's tasks, secrets and configs: either complete or incremental.
 public struct Assignments: Sendable {
-  /// Whether what is not listed is to be dropped.
+  /// Whether the list is complete, so that the agent must drop everything that is not listed.
   public var isComplete: Bool
   /// The changes: secrets, then configs, then tasks, each in ID order.
   public var changes: [AssignmentChange]
-  /// The number of the message this one builds on, and its own.
+  /// The sequence number of the message that this message builds on.
   public var appliesTo: UInt64
-  /// The message's own number.
+  /// This message's sequence number.
   public var resultsIn: UInt64
 
-  /// A message.
   public init(isComplete: Bool, changes: [AssignmentChange], appliesTo: UInt64, resultsIn: UInt64) {
     self.isComplete = isComplete
     self.changes = changes
@@ -83,80 +77,74 @@ public struct Assignments: Sendable {
 
 /// One task's status as an agent reports it.
 public struct TaskStatusReport: Sendable {
-  /// The task.
   public var task: TaskID
-  /// Its status.
   public var status: TaskStatus
 
-  /// A report.
   public init(task: TaskID, status: TaskStatus) {
     self.task = task
     self.status = status
   }
 }
 
-/// What an agent asks a dispatcher.
+/// A request from an agent to the dispatcher.
 public enum DispatcherCall: Sendable {
   /// Register, or resume a session; answered by a stream of session messages.
   case session(NodeDescription, resuming: SessionID?)
-  /// Still here; answered with the time until the next.
+  /// A heartbeat; answered with the time until the next heartbeat.
   case heartbeat(SessionID)
-  /// What is this node to run? Answered by a stream of assignments.
+  /// Opens the stream of this node's assignments.
   case assignments(SessionID)
-  /// How tasks are doing.
+  /// Reports task statuses.
   case updateStatus(SessionID, [TaskStatusReport])
-  /// Whose logs does somebody want? Answered by a stream of subscriptions.
+  /// Opens the stream of log subscriptions.
   case listen(SessionID)
   /// Lines for a subscription; `isDone` says that no more will come from this node.
   case publish(SessionID, subscription: UInt64, [TaskLogLine], isDone: Bool)
 }
 
-/// What a dispatcher answers.
+/// A response from the dispatcher to an agent.
 public enum DispatcherReply: Sendable {
-  /// The session's next message; the stream goes on.
+  /// The next session message; the stream stays open.
   case session(SessionMessage)
   /// When to send the next heartbeat.
   case heartbeat(period: Duration)
-  /// The next assignments; the stream goes on.
+  /// The next assignments; the stream stays open.
   case assignments(Assignments)
-  /// The statuses, or the lines of a log, are taken.
+  /// Acknowledges task statuses or log lines.
   case taken
-  /// Somebody wants logs; the stream goes on.
+  /// A new log subscription; the stream stays open.
   case subscription(LogSubscription)
-  /// Nobody wants these logs any more; the stream goes on.
+  /// The end of a log subscription; the stream stays open.
   case unsubscription(UInt64)
-  /// No; a stream ends with this.
+  /// An error, which also ends a stream.
   case refused(ControlError)
 }
 
-/// A call under way at a manager; numbers are the manager's and never repeat.
+/// Identifies a call in progress on a manager. The manager assigns the numbers and never reuses them.
 public struct CallRef: Hashable, Comparable, Sendable {
-  /// Its number.
   public var number: UInt64
-  /// The call with this number.
   public init(_ number: UInt64) { self.number = number }
-  /// By number.
   public static func < (a: CallRef, b: CallRef) -> Bool { a.number < b.number }
 }
 
-/// Whose logs are wanted, and which lines of them. Source: moby/swarmkit `api/logbroker.proto`.
+/// Selects the tasks and lines of a log request. Source: moby/swarmkit `api/logbroker.proto`.
 public struct LogSelector: Sendable {
   /// All tasks of these services.
   public var services: [ServiceID] = []
-  /// These tasks.
+  /// Individually selected tasks.
   public var tasks: [TaskID] = []
-  /// Also what comes later.
+  /// Whether to keep streaming new lines.
   public var follow = false
-  /// Standard output.
+  /// Whether to include standard output.
   public var output = true
-  /// Standard error.
+  /// Whether to include standard error.
   public var error = true
-  /// Only the last so many lines of each task; nil for all.
+  /// The number of most recent lines to return for each task; nil for all.
   public var tail: Int?
-  /// Only lines from then on; nil for all.
+  /// The time of the earliest line to return; nil for all.
   public var since: Instant?
 
-  /// Nobody's logs.
+  /// Creates a selector that matches no tasks.
   public init() {}
 
   /// Whether a task's logs are wanted.
@@ -165,38 +153,34 @@ public struct LogSelector: Sendable {
   }
 }
 
-/// A wish for logs as agents hear of it.
+/// A log subscription, as the leader sends it to agents.
 public struct LogSubscription: Sendable {
-  /// Its number at the leader.
+  /// The subscription's number, assigned by the leader.
   public var id: UInt64
-  /// What is wanted.
   public var selector: LogSelector
 
-  /// A subscription.
   public init(id: UInt64, selector: LogSelector) {
     self.id = id
     self.selector = selector
   }
 }
 
-/// One line of a task's log on its way to whoever wants it.
+/// One line of a task's log, sent from an agent to a subscriber.
 public struct TaskLogLine: Sendable {
-  /// The task, its service and its node.
   public var task: TaskID
-  /// Its service; nil for a task without one.
+  /// The task's service; nil for a task without a service.
   public var service: ServiceID?
-  /// The node it runs on.
+  /// The node that runs the task.
   public var node: NodeID
-  /// When it was written.
+  /// The time at which the line was written.
   public var instant: Instant
-  /// Whether it came on standard error.
+  /// Whether the line came from standard error.
   public var isError: Bool
   /// The line, with its line feed if it has one.
   public var text: String
-  /// What the log driver was told to say of each line.
+  /// The extra attributes that the log driver is configured to add to each line.
   public var attributes = Labels()
 
-  /// A line of this task's.
   public init(_ task: SwarmTask, node: NodeID, at instant: Instant, isError: Bool, text: String) {
     self.task = task.id
     service = task.serviceID
@@ -207,10 +191,10 @@ public struct TaskLogLine: Sendable {
   }
 }
 
-/// What comes of a wish for logs.
+/// A message from the log broker to a subscribed client.
 public enum LogReply: Sendable {
   /// More lines.
   case lines([TaskLogLine])
-  /// There are no more. The text says which logs could not be had; empty if all could.
+  /// The end of the logs. The text lists the logs that could not be retrieved, and is empty if there were none.
   case ended(String)
 }

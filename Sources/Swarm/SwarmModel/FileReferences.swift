@@ -1,20 +1,18 @@
 import SimBase
 
-/// The file that a secret or config becomes.
+/// The file in a container at which a secret or config is mounted.
 public struct FileTarget: Sendable, Equatable, Archivable {
   /// A name below `/run/secrets`, or a path.
   public var name = ""
-  /// Its owner.
+  /// The file's owner.
   public var uid = ""
-  /// Its group.
+  /// The file's group.
   public var gid = ""
-  /// Its mode bits.
+  /// The file's permission bits.
   public var mode: UInt32 = 0
 
-  /// No name.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.field(&uid)
@@ -27,15 +25,13 @@ public struct FileTarget: Sendable, Equatable, Archivable {
 public struct SecretReference: Sendable, Equatable, Archivable {
   /// The secret's ID as text: a client may name one that never existed.
   public var secretID = ""
-  /// Its name; must agree with the ID.
+  /// The secret's name, which must match the ID.
   public var secretName = ""
-  /// Where it goes.
+  /// The file in which the secret is mounted.
   public var file: FileTarget?
 
-  /// A reference to nothing.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&secretID)
     a.field(&secretName)
@@ -47,17 +43,15 @@ public struct SecretReference: Sendable, Equatable, Archivable {
 public struct ConfigReference: Sendable, Equatable, Archivable {
   /// The config's ID as text: a client may name one that never existed.
   public var configID = ""
-  /// Its name; must agree with the ID.
+  /// The config's name, which must match the ID.
   public var configName = ""
-  /// Where it goes; nil for a runtime target.
+  /// The file in which the config is mounted; nil for a runtime target.
   public var file: FileTarget?
-  /// Whether it is used by the runtime (a credential spec) rather than as a file.
+  /// Whether the runtime uses the config (as a credential spec) instead of mounting it as a file.
   public var isRuntime = false
 
-  /// A reference to nothing.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&configID)
     a.field(&configName)

@@ -1,22 +1,14 @@
 import SimBase
 
-/// Tags of the kinds of objects: they exist so that their IDs are different types.
+/// Phantom types that give each kind of object its own ID type.
 public enum ObjectTag {
-  /// The cluster object.
   public enum Cluster {}
-  /// A node.
   public enum Node {}
-  /// A service.
   public enum Service {}
-  /// A task.
   public enum Task {}
-  /// A network.
   public enum Network {}
-  /// A secret.
   public enum Secret {}
-  /// A config.
   public enum Config {}
-  /// A cluster volume.
   public enum Volume {}
   /// An agent's session with a dispatcher.
   public enum Session {}
@@ -41,10 +33,10 @@ public typealias VolumeID = ID<ObjectTag.Volume>
 /// A session's ID.
 public typealias SessionID = ID<ObjectTag.Session>
 
-/// Labels and options: text by text, ordered by key as Go writes its maps.
+/// Labels or options: a string-to-string map, sorted by key as in Go's JSON output.
 public typealias Labels = Table<String, String>
 
-/// What every stored object carries beside its own fields.
+/// The version and timestamps of a stored object.
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Meta`).
 public struct Meta: Sendable, Equatable, Archivable {
@@ -55,10 +47,8 @@ public struct Meta: Sendable, Equatable, Archivable {
   /// The leader's clock at the last write.
   public var updatedAt = Instant.zero
 
-  /// The meta of an object that was never stored.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&version)
     a.field(&createdAt)
@@ -73,28 +63,24 @@ public struct Annotations: Sendable, Equatable, Archivable {
   /// The user's labels.
   public var labels = Labels()
 
-  /// No name, no labels.
   public init() {}
 
-  /// A name with labels.
   public init(name: String, labels: Labels = Labels()) {
     self.name = name
     self.labels = labels
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.field(&labels)
   }
 }
 
-/// What the store keeps: an object with an ID and a meta.
+/// An object in the swarm's store, with an ID and metadata.
 public protocol StoreObject: Archivable, Equatable {
-  /// The tag of its ID.
+  /// The phantom type of the object's ID.
   associatedtype Tag
-  /// Its ID.
   var id: ID<Tag> { get set }
-  /// Version and times.
+  /// The object's version and timestamps.
   var meta: Meta { get set }
 }

@@ -2,7 +2,7 @@
 public struct LoggedError: Sendable, Equatable {
   public let message: String
   public let cause: String
-  /// What stands between the two, with its leading blank: ` backoff=8s`.
+  /// Extra log fields between the message and the cause, with a leading space: ` backoff=8s`.
   public let fields: String
 
   public init(_ message: String, cause: String, fields: String = "") {

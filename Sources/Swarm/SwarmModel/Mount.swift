@@ -1,15 +1,15 @@
 import EngineTypes
 import SimBase
 
-/// Something mounted into a container.
+/// A file system mount of a container.
 public struct Mount: Sendable, Equatable, Archivable {
-  /// What kind of mount.
+  /// The mount type.
   public enum Kind: String, Sendable, CaseIterable {
     /// A path of the host.
     case bind
     /// A named or anonymous volume.
     case volume
-    /// Memory.
+    /// A temporary file system in memory.
     case tmpfs
     /// A Windows pipe.
     case npipe
@@ -19,23 +19,21 @@ public struct Mount: Sendable, Equatable, Archivable {
     case image
   }
 
-  /// Its kind.
   public var kind = Kind.bind
   /// A path, a volume's name or `group:NAME`.
   public var source = ""
-  /// Where in the container.
+  /// The mount point in the container.
   public var target = ""
-  /// Not writable.
   public var readOnly = false
-  /// `default`, `consistent`, `cached` or `delegated`; empty where absent.
+  /// `default`, `consistent`, `cached` or `delegated`; empty if absent.
   public var consistency = ""
-  /// How mounts below are shared (`rprivate` …) for binds; empty where absent.
+  /// The propagation mode of a bind mount, such as `rprivate`; empty if absent.
   public var bindPropagation = ""
   /// The bind's mount is not recursive.
   public var bindNonRecursive = false
-  /// Make the bind's source where it is missing.
+  /// Whether to create a bind mount's source if it is missing.
   public var bindCreateMountpoint = false
-  /// Options of a volume; nil where absent.
+  /// Options of a volume; nil if absent.
   public var volumeOptions: VolumeOptions?
   /// Size in bytes of a temporary file system; nil where no options were given.
   public var tmpfsSize: Int64?
@@ -55,10 +53,8 @@ public struct Mount: Sendable, Equatable, Archivable {
     /// A path below the volume's root.
     public var subpath = ""
 
-    /// No options.
     public init() {}
 
-    /// Lists the fields.
     public mutating func archive(_ a: inout Archive) {
       a.field(&noCopy)
       a.field(&labels)
@@ -67,10 +63,8 @@ public struct Mount: Sendable, Equatable, Archivable {
     }
   }
 
-  /// A bind without paths.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var word = kind.rawValue
     a.field(&word)

@@ -1,20 +1,18 @@
 import SimBase
 
-/// One subnet of a network's address management, as given or as allocated.
+/// The IP address management (IPAM) settings of one subnet, as requested or as allocated.
 public struct IPAMConfig: Sendable, Equatable, Archivable {
   /// `10.0.1.0/24`; empty in a request that leaves the choice to the allocator.
   public var subnet = ""
-  /// The part of the subnet that addresses are drawn from, as a CIDR.
+  /// The part of the subnet from which addresses are allocated, as a CIDR.
   public var range = ""
   /// The gateway's address.
   public var gateway = ""
-  /// Names and addresses that are not to be drawn (`--aux-address`).
+  /// Named addresses that must not be allocated (`--aux-address`).
   public var reserved = Labels()
 
-  /// Everything left open.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&subnet)
     a.field(&range)
@@ -23,46 +21,40 @@ public struct IPAMConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// A driver by name, with options.
+/// A driver's name and options.
 public struct Driver: Sendable, Equatable, Archivable {
-  /// Its name.
   public var name = ""
-  /// Its options; nil where none were given.
+  /// The driver's options; nil if none were given.
   public var options: Labels?
 
-  /// No driver.
   public init() {}
-  /// A driver.
   public init(name: String, options: Labels? = nil) {
     self.name = name
     self.options = options
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
     a.optional(&options, Labels()) { $0.field(&$1) }
   }
 }
 
-/// How a network manages addresses.
+/// A network's IP address management (IPAM) driver and subnets.
 public struct IPAMOptions: Sendable, Equatable, Archivable {
   /// The IPAM driver; an empty name means `default`.
   public var driver = Driver()
-  /// Its subnets.
+  /// The network's subnets.
   public var configs: [IPAMConfig] = []
 
-  /// The default driver, subnets left open.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&driver)
     a.field(&configs)
   }
 }
 
-/// The user's wish for a network.
+/// The user's specification of a network.
 public struct NetworkSpec: Sendable, Equatable, Archivable {
   /// Name and labels.
   public var annotations = Annotations()
@@ -70,21 +62,19 @@ public struct NetworkSpec: Sendable, Equatable, Archivable {
   public var driver: Driver?
   /// Whether IPv6 is on.
   public var ipv6Enabled = false
-  /// No way out to the world.
+  /// Whether the network has no external connectivity.
   public var isInternal = false
   /// Address management; nil means defaults.
   public var ipam: IPAMOptions?
-  /// Whether plain containers may join.
+  /// Whether standalone containers may attach to the network.
   public var isAttachable = false
   /// Whether this is the routing mesh's network.
   public var isIngress = false
   /// The network to copy the configuration from.
   public var configFrom = ""
 
-  /// An unnamed overlay network.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&driver)
@@ -99,21 +89,17 @@ public struct NetworkSpec: Sendable, Equatable, Archivable {
 
 /// A swarm network. Source: moby/swarmkit `api/objects.proto` (`Network`).
 public struct Network: StoreObject {
-  /// Its ID.
   public var id = NetworkID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The user's wish.
   public var spec = NetworkSpec()
   /// The driver in use and its state (VXLAN ids); nil until allocated.
   public var driverState: Driver?
   /// The subnets in use; nil until allocated.
   public var ipam: IPAMOptions?
 
-  /// A blank network.
   public init() {}
 
-  /// The label of networks that the swarm makes itself and lists hide.
+  /// The label of the predefined networks, which the swarm creates itself and hides from lists.
   public static let predefinedLabel = "com.docker.swarm.predefined"
 
   /// Drivers whose networks live on one node: nothing is allocated for them.
@@ -121,10 +107,9 @@ public struct Network: StoreObject {
 
   /// Whether the network lives on each node by itself, without addresses from the swarm.
   public var isNodeLocal: Bool { Network.nodeLocalDrivers.contains(spec.driver?.name ?? "overlay") }
-  /// Whether the swarm made it itself.
+  /// Whether this is a predefined network, which the swarm created itself.
   public var isPredefined: Bool { spec.annotations.labels.contains(Network.predefinedLabel) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)
@@ -134,9 +119,9 @@ public struct Network: StoreObject {
   }
 }
 
-/// A task's or node's place on a network: the network as it was then, and the addresses given.
+/// A task's or node's attachment to a network: a copy of the network and the allocated addresses.
 public struct NetworkAttachment: Sendable, Equatable, Archivable {
-  /// The network.
+  /// The network, as it was when the attachment was allocated.
   public var network = Shared(Network())
   /// Addresses as CIDRs; empty until allocated.
   public var addresses: [String] = []
@@ -145,16 +130,13 @@ public struct NetworkAttachment: Sendable, Equatable, Archivable {
   /// The driver's options for this endpoint.
   public var driverOptions = Labels()
 
-  /// A blank attachment.
   public init() {}
-  /// An attachment to a network.
   public init(network: Shared<Network>, addresses: [String] = [], aliases: [String] = []) {
     self.network = network
     self.addresses = addresses
     self.aliases = aliases
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&network)
     a.field(&addresses)

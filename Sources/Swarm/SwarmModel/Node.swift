@@ -1,13 +1,13 @@
 import SimBase
 
-/// What a node is in the swarm.
+/// A node's role in the swarm.
 public enum NodeRole: UInt8, Sendable {
   /// Runs tasks.
   case worker = 0
-  /// Also keeps the swarm's state.
+  /// Runs tasks and also stores the swarm's state.
   case manager = 1
 
-  /// The word that the Engine API uses.
+  /// The role's name in the Engine API.
   public var word: String { self == .manager ? "manager" : "worker" }
 }
 
@@ -17,10 +17,10 @@ public enum Availability: UInt8, Sendable {
   case active = 0
   /// Keeps its tasks, takes no new ones.
   case pause = 1
-  /// Loses its tasks.
+  /// Takes no new tasks, and its existing tasks are shut down.
   case drain = 2
 
-  /// The word that the Engine API uses.
+  /// The availability's name in the Engine API.
   public var word: String {
     switch self {
     case .active: "active"
@@ -30,26 +30,26 @@ public enum Availability: UInt8, Sendable {
   }
 }
 
-/// Whether a node has been let in. Nothing depends on it but the `membership` filter and pending certificates.
+/// Whether a node has been accepted into the swarm. Only the `membership` filter and pending certificates use it.
 public enum Membership: UInt8, Sendable {
-  /// Waits; also what any node update through the engine leaves behind.
+  /// Not accepted yet. Any node update through the Engine API also resets the membership to this value.
   case pending = 0
-  /// Let in.
+  /// The node has been accepted.
   case accepted = 1
 }
 
-/// What the dispatcher thinks of a node.
+/// A node's state, as the dispatcher determines it.
 public enum NodeState: UInt8, Sendable {
-  /// Not heard of yet, or not since the leader changed.
+  /// The node has not registered yet, or not since the leader changed.
   case unknown = 0
-  /// Its heartbeats stopped.
+  /// The node's heartbeats have stopped.
   case down = 1
-  /// Its session is alive.
+  /// The node has a live session.
   case ready = 2
-  /// Looks for another manager.
+  /// The node is looking for another manager.
   case disconnected = 3
 
-  /// The word that the Engine API uses.
+  /// The state's name in the Engine API.
   public var word: String {
     switch self {
     case .unknown: "unknown"
@@ -60,21 +60,18 @@ public enum NodeState: UInt8, Sendable {
   }
 }
 
-/// The user's wish for a node.
+/// The user's settings for a node.
 public struct NodeSpec: Sendable, Equatable, Archivable {
   /// Name (mostly empty) and labels.
   public var annotations = Annotations()
-  /// What the node is to be.
   public var desiredRole = NodeRole.worker
-  /// Whether it has been let in.
+  /// Whether the node has been accepted into the swarm.
   public var membership = Membership.pending
-  /// Whether it takes tasks.
+  /// Whether the node accepts tasks.
   public var availability = Availability.active
 
-  /// A worker that is not let in yet.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&desiredRole)
@@ -85,37 +82,34 @@ public struct NodeSpec: Sendable, Equatable, Archivable {
 
 /// A plugin that an engine offers.
 public struct EnginePlugin: Sendable, Equatable, Archivable {
-  /// `Log`, `Network` or `Volume`.
+  /// The plugin type: `Log`, `Network` or `Volume`.
   public var type = ""
-  /// Its name, with a tag for managed plugins.
+  /// The plugin's name, with a tag for managed plugins.
   public var name = ""
 
-  /// A plugin without a name.
   public init() {}
-  /// A plugin.
   public init(type: String, name: String) {
     self.type = type
     self.name = name
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&type)
     a.field(&name)
   }
 }
 
-/// What a node tells about itself when it registers.
+/// The information that a node reports about itself when it registers.
 public struct NodeDescription: Sendable, Equatable, Archivable {
-  /// Its hostname; not unique.
+  /// The node's hostname, which need not be unique.
   public var hostname = ""
-  /// `x86_64`, `aarch64`.
+  /// The CPU architecture, such as `x86_64` or `aarch64`.
   public var architecture = ""
-  /// `linux`.
+  /// The operating system, such as `linux`.
   public var os = ""
-  /// What it has.
+  /// The node's total resources.
   public var resources = Resources()
-  /// `28.5.2`.
+  /// The Docker Engine version, such as `28.5.2`.
   public var engineVersion = ""
   /// The engine's own labels, as opposed to the node's.
   public var engineLabels = Labels()
@@ -124,10 +118,8 @@ public struct NodeDescription: Sendable, Equatable, Archivable {
   /// The root certificate that the node trusts and its issuer: which CA signed it.
   public var trust = TrustInfo()
 
-  /// Nothing known.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&hostname)
     a.field(&architecture)
@@ -140,19 +132,16 @@ public struct NodeDescription: Sendable, Equatable, Archivable {
   }
 }
 
-/// What the dispatcher observed of a node.
+/// A node's status, as the dispatcher observes it.
 public struct NodeStatus: Sendable, Equatable, Archivable {
-  /// Its state.
   public var state = NodeState.unknown
-  /// Why, where it is not plain.
+  /// The reason for the state, if there is one.
   public var message = ""
-  /// The peer address that its sessions come from.
+  /// The address from which the node's sessions connect.
   public var addr = ""
 
-  /// Never heard of.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&state)
     a.field(&message)
@@ -164,35 +153,29 @@ public struct NodeStatus: Sendable, Equatable, Archivable {
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Node`). `ManagerStatus` is not stored: it is computed when asked.
 public struct Node: StoreObject {
-  /// Its ID.
   public var id = NodeID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The user's wish.
   public var spec = NodeSpec()
-  /// What it told of itself; nil until it first registered.
+  /// The node's self-reported description; nil until it first registers.
   public var description: NodeDescription?
-  /// What the dispatcher saw.
+  /// The node's status, as the dispatcher determines it.
   public var status = NodeStatus()
-  /// Its certificate.
   public var certificate = NodeCertificate()
-  /// The role it has, which the role manager moves towards the desired one.
+  /// The node's current role, which the role manager moves towards the desired role.
   public var role = NodeRole.worker
-  /// Its load balancer's address on each overlay network.
+  /// The address of the node's load balancer on each overlay network.
   public var attachments: [NetworkAttachment] = []
 
-  /// A blank node.
   public init() {}
 
-  /// Its hostname; empty until it first registered.
+  /// The node's hostname; empty until it first registers.
   public var hostname: String { description?.hostname ?? "" }
 
-  /// Whether orchestrators must move its tasks away: it is down or drained. An unknown or paused node is not invalid.
+  /// Whether the node is down or drained, so that its tasks must move. An unknown or paused node is not invalid.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`InvalidNode`).
   public var isInvalid: Bool { status.state == .down || spec.availability == .drain }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)

@@ -9,10 +9,9 @@ public struct TrustInfo: Sendable, Equatable, Archivable {
   /// The issuer's public key, DER.
   public var issuerPublicKey: [UInt8] = []
 
-  /// Nothing known.
   public init() {}
 
-  /// What a node tells that trusts one root and has its certificate from an authority, maybe the next root.
+  /// Creates a node's trust information from its trusted root and its issuer, which differ during a root rotation.
   public init(root: String, issuer: RootCA) {
     trustRoot = root
     issuerSubject = issuer.subject
@@ -24,7 +23,6 @@ public struct TrustInfo: Sendable, Equatable, Archivable {
     issuerSubject == authority.subject && issuerPublicKey == authority.publicKey
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&trustRoot)
     a.field(&issuerSubject)
@@ -32,39 +30,36 @@ public struct TrustInfo: Sendable, Equatable, Archivable {
   }
 }
 
-/// How far a certificate request has come.
+/// The state of a node's certificate request.
 public enum IssuanceState: UInt8, Sendable {
-  /// Nothing asked.
+  /// No certificate has been requested.
   case unknown = 0
-  /// A known node asks for a new one.
+  /// An existing node has requested a renewal.
   case renew = 1
-  /// A new node asks.
+  /// A new node has requested a certificate.
   case pending = 2
-  /// Signed.
+  /// The certificate has been signed.
   case issued = 3
   /// Refused; the error says why.
   case failed = 4
-  /// The node is to ask for a new one: the root changes.
+  /// The node must request a new certificate, because the root CA is being rotated.
   case rotate = 5
 }
 
 /// A node's certificate as the store keeps it.
 public struct NodeCertificate: Sendable, Equatable, Archivable {
-  /// The role that it grants.
+  /// The role that the certificate grants.
   public var role = NodeRole.worker
-  /// The request's bytes: a node accepts only a certificate for its own request.
+  /// The certificate signing request. A node accepts only a certificate for its own request.
   public var csr: [UInt8] = []
-  /// How far it has come.
   public var state = IssuanceState.unknown
-  /// Why it failed.
+  /// The reason why the request failed.
   public var error = ""
   /// The signed certificate.
   public var issued = Certificate()
 
-  /// No certificate.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&role)
     a.field(&csr)
@@ -74,7 +69,7 @@ public struct NodeCertificate: Sendable, Equatable, Archivable {
   }
 }
 
-/// A certificate as the world sees it: who, what, by whom, how long. Its PEM is made only where a user can see it.
+/// A simulated certificate: subject, role, issuer and validity. A PEM is generated only where a user can see it.
 ///
 /// Source: moby/swarmkit `ca/certificates.go`.
 public struct Certificate: Sendable, Equatable, Archivable {
@@ -86,15 +81,13 @@ public struct Certificate: Sendable, Equatable, Archivable {
   public var cluster = ClusterID(raw: 0)
   /// The digest of the root that signed it, hexadecimal.
   public var issuer = ""
-  /// Not valid before.
+  /// The start of the validity period.
   public var notBefore = Instant.zero
-  /// Not valid after.
+  /// The end of the validity period.
   public var notAfter = Instant.zero
 
-  /// A blank certificate.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&node)
     a.field(&role)

@@ -1,23 +1,22 @@
 import SimBase
 
-/// An amount of one generic resource: a number, or one of several named pieces.
+/// A generic resource, such as GPUs: either a count or one named unit.
 public enum GenericResource: Sendable, Equatable, Archivable {
-  /// So many of a kind.
+  /// A number of interchangeable units.
   case discrete(kind: String, value: Int64)
-  /// One named piece of a kind.
+  /// One named unit.
   case named(kind: String, value: String)
 
-  /// None of nothing.
+  /// Creates a placeholder to decode into.
   public init() { self = .discrete(kind: "", value: 0) }
 
-  /// The kind: `gpu`, `fpga`.
+  /// The kind of resource, such as `gpu` or `fpga`.
   public var kind: String {
     switch self {
     case .discrete(let kind, _), .named(let kind, _): kind
     }
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var (isNamed, kind, number, text) = (false, self.kind, Int64(0), "")
     switch self {
@@ -34,19 +33,16 @@ public enum GenericResource: Sendable, Equatable, Archivable {
 
 /// Processors, memory and generic resources.
 public struct Resources: Sendable, Equatable, Archivable {
-  /// Billionths of a processor.
+  /// CPU in billionths of a core.
   public var nanoCPUs: Int64 = 0
-  /// Bytes.
   public var memoryBytes: Int64 = 0
-  /// Processes at most; 0 is no limit. Only meaningful in limits.
+  /// The maximum number of processes; 0 means no limit. Only meaningful in limits.
   public var pids: Int64 = 0
-  /// Other countable things.
+  /// Generic resources, such as GPUs.
   public var generic: [GenericResource] = []
 
-  /// Nothing.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&nanoCPUs)
     a.field(&memoryBytes)

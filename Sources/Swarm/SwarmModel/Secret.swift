@@ -2,25 +2,21 @@ import SimBase
 
 /// A secret. Its data goes only to nodes whose tasks need it and never back to a user.
 public struct Secret: StoreObject {
-  /// Its ID.
   public var id = SecretID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
   /// Name and labels; only labels may change.
   public var annotations = Annotations()
-  /// 1 to 511,999 bytes; empty with a driver.
+  /// The secret's content: 1 to 511,999 bytes, or empty if a driver provides it.
   public var data: [UInt8] = []
   /// The template engine that expands the data; nil for none.
   public var templating: Driver?
   /// The plugin that holds the data; nil for the swarm itself.
   public var driver: Driver?
-  /// Made by the swarm itself and hidden from lists.
+  /// Whether the swarm created the secret itself and hides it from lists.
   public var isInternal = false
 
-  /// A blank secret.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)
@@ -32,23 +28,19 @@ public struct Secret: StoreObject {
   }
 }
 
-/// A config: as a secret, but its data may be read back.
+/// A swarm config, which is like a secret except that its data can be read back.
 public struct Config: StoreObject {
-  /// Its ID.
   public var id = ConfigID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
   /// Name and labels; only labels may change.
   public var annotations = Annotations()
-  /// 1 to 1,023,999 bytes.
+  /// The config's content: 1 to 1,023,999 bytes.
   public var data: [UInt8] = []
   /// The template engine that expands the data; nil for none.
   public var templating: Driver?
 
-  /// A blank config.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)

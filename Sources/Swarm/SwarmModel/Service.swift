@@ -1,17 +1,17 @@
 import SimBase
 
-/// How many tasks a service has, and of which kind.
+/// A service's mode: replicated or global, and long-running or a job.
 public enum ServiceMode: Sendable, Equatable, Archivable {
-  /// So many, anywhere.
+  /// A fixed number of tasks, on any nodes.
   case replicated(replicas: UInt64)
-  /// One on every eligible node.
+  /// One task on every eligible node.
   case global
-  /// Runs to completion so many times, at most so many at once.
+  /// A job with a total number of completions and a concurrency limit.
   case replicatedJob(maxConcurrent: UInt64, totalCompletions: UInt64)
   /// Runs to completion once on every eligible node.
   case globalJob
 
-  /// One replica.
+  /// Creates the default mode, which is one replica.
   public init() { self = .replicated(replicas: 1) }
 
   /// Whether tasks run to completion.
@@ -22,7 +22,7 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Whether a task's place is its node rather than a slot number.
+  /// Whether tasks are identified by their node rather than by a slot number.
   public var isGlobal: Bool {
     switch self {
     case .global, .globalJob: true
@@ -30,7 +30,7 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
     }
   }
 
-  /// The word that filters and lists use.
+  /// The mode's name in filters and lists.
   public var word: String {
     switch self {
     case .replicated: "replicated"
@@ -40,7 +40,6 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var (kind, first, second): (UInt64, UInt64, UInt64) =
       switch self {
@@ -62,29 +61,26 @@ public enum ServiceMode: Sendable, Equatable, Archivable {
   }
 }
 
-/// The user's wish for a service. Source: moby/swarmkit `api/specs.proto` (`ServiceSpec`).
+/// The user's specification of a service. Source: moby/swarmkit `api/specs.proto` (`ServiceSpec`).
 public struct ServiceSpec: Sendable, Equatable, Archivable {
   /// Name and labels.
   public var annotations = Annotations()
-  /// Its tasks.
+  /// The template for the service's tasks.
   public var task = TaskSpec()
-  /// How many.
   public var mode = ServiceMode()
-  /// How they are replaced; nil means the default.
+  /// How tasks are replaced in an update; nil means the default.
   public var update: UpdateConfig?
-  /// How they are put back; nil means the default.
+  /// How tasks are replaced in a rollback; nil means the default.
   public var rollback: UpdateConfig?
-  /// How the service is reached; nil where absent.
+  /// How the service is reached; nil if absent.
   public var endpoint: EndpointSpec?
-  /// Networks beside the task template: the deprecated place for them, which counts where the template has none.
+  /// The deprecated service-level networks, which apply if the task template has none.
   public var networks: [NetworkAttachmentConfig] = []
 
-  /// One replica of nothing.
   public init() {}
 
-  /// Its name.
   public var name: String { annotations.name }
-  /// The networks that its tasks join and on which it has addresses.
+  /// The networks that the service's tasks attach to, and on which it has virtual IPs.
   ///
   /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator.go` (`serviceNetworks`).
   public var joinedNetworks: [NetworkAttachmentConfig] { task.networks.isEmpty ? networks : task.networks }
@@ -93,7 +89,6 @@ public struct ServiceSpec: Sendable, Equatable, Archivable {
   /// Source: moby/swarmkit `manager/allocator/networkallocator/networkallocator.go` (`IsIngressNetworkNeeded`).
   public var publishesByMesh: Bool { endpoint?.ports.contains { $0.mode == .ingress } ?? false }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&task)
@@ -105,17 +100,15 @@ public struct ServiceSpec: Sendable, Equatable, Archivable {
   }
 }
 
-/// A job's present run.
+/// The current iteration of a job.
 public struct JobStatus: Sendable, Equatable, Archivable {
-  /// Grows by one with every service update.
+  /// The iteration number, which every service update increments.
   public var iteration: UInt64 = 0
-  /// When it began.
+  /// The time at which the iteration began.
   public var lastExecution = Instant.zero
 
-  /// The first run.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&iteration)
     a.field(&lastExecution)
@@ -124,32 +117,26 @@ public struct JobStatus: Sendable, Equatable, Archivable {
 
 /// A service. Source: moby/swarmkit `api/objects.proto` (`Service`).
 public struct Service: StoreObject {
-  /// Its ID.
   public var id = ServiceID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The user's wish; shared with every task made from it.
+  /// The service's spec, which is shared with every task created from it.
   public var spec = Shared(ServiceSpec())
-  /// Which spec this is: the version named by the request that brought it; 0 after creation.
+  /// The spec's version: the service version in the update request that set it, or 0 after creation.
   public var specVersion: UInt64 = 0
-  /// The wish before this one, for a rollback.
+  /// The previous spec, for a rollback.
   public var previousSpec: Shared<ServiceSpec>?
-  /// Its version.
   public var previousSpecVersion: UInt64 = 0
-  /// How it is reached; nil until allocated.
+  /// The allocated ports and virtual IPs; nil until allocated.
   public var endpoint: Endpoint?
-  /// How its last update went; nil if none replaced a task.
+  /// The status of the last update; nil if no update has replaced a task.
   public var updateStatus: UpdateStatus?
-  /// A job's present run; nil for other services.
+  /// The current iteration of a job; nil for other services.
   public var jobStatus: JobStatus?
 
-  /// A blank service.
   public init() {}
 
-  /// Its name.
   public var name: String { spec.value.annotations.name }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)

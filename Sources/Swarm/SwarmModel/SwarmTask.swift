@@ -1,28 +1,28 @@
 import SimBase
 
-/// What was observed of a task. Source: moby/swarmkit `api/types.proto` (`TaskStatus`).
+/// A task's observed status. Source: moby/swarmkit `api/types.proto` (`TaskStatus`).
 public struct TaskStatus: Sendable, Equatable, Archivable {
-  /// The clock of who produced it: agent or manager.
+  /// The time of the status, by the clock of the agent or manager that produced it.
   public var timestamp = Instant.zero
-  /// How far the task has come.
+  /// The task's observed state.
   public var state = TaskState.new
-  /// What happened last.
+  /// A description of the last state change.
   public var message = ""
-  /// What went wrong; empty if nothing did.
+  /// The error message; empty if there was no error.
   public var error = ""
-  /// The container, from its creation on.
+  /// The status of the task's container; nil until there is one.
   public var container: ContainerStatus?
   /// Ports opened on the node (host mode).
   public var hostPorts: [PortConfig] = []
-  /// The leader that stored it.
+  /// The leader that stored this status.
   public var appliedBy: NodeID?
-  /// When that leader stored it.
+  /// The time at which the leader stored this status.
   public var appliedAt: Instant?
 
-  /// A task that was just created.
+  /// Creates the status of a new task.
   public init() {}
 
-  /// A status made by a manager.
+  /// Creates a status as a manager sets it, without container details.
   public init(state: TaskState, message: String, error: String = "", at instant: Instant) {
     self.state = state
     self.message = message
@@ -30,7 +30,6 @@ public struct TaskStatus: Sendable, Equatable, Archivable {
     timestamp = instant
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&timestamp)
     a.field(&state)
@@ -43,19 +42,16 @@ public struct TaskStatus: Sendable, Equatable, Archivable {
   }
 }
 
-/// What was observed of a task's container.
+/// The observed status of a task's container.
 public struct ContainerStatus: Sendable, Equatable, Archivable {
-  /// 64 hexadecimal digits.
+  /// The container's ID, as 64 hexadecimal digits.
   public var containerID = ""
-  /// The main process; 0 when it has ended.
+  /// The ID of the main process; 0 after it has exited.
   public var pid: Int64 = 0
-  /// How it ended.
   public var exitCode: Int64 = 0
 
-  /// No container.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&containerID)
     a.field(&pid)
@@ -65,49 +61,45 @@ public struct ContainerStatus: Sendable, Equatable, Archivable {
 
 /// A task: one container's life on one node. Source: moby/swarmkit `api/objects.proto` (`Task`).
 public struct SwarmTask: StoreObject {
-  /// Its ID.
   public var id = TaskID(raw: 0)
-  /// Version and times.
   public var meta = Meta()
-  /// The service spec it was made from; its task part is what runs.
+  /// The service spec that the task was created from.
   public var serviceSpec = SwarmTask.blankSpec
-  /// Which spec of the service that was; nil for a task without a service.
+  /// The version of `serviceSpec`; nil for a task without a service.
   public var specVersion: UInt64?
-  /// Its service; nil for the attachment of a plain container.
+  /// The task's service; nil for a standalone container's network attachment.
   public var serviceID: ServiceID?
-  /// Its slot, from 1; 0 for global services, whose slot is the node, and for one slot of a replicated job.
+  /// The slot number, from 1. It is 0 for global services, whose slot is the node, and for a job's first slot.
   public var slot: UInt64 = 0
-  /// Its node; nil until scheduled, and then it never changes.
+  /// The task's node; nil until it is scheduled, and never changed afterwards.
   public var nodeID: NodeID?
-  /// What was observed.
   public var status = TaskStatus()
-  /// How far it is meant to come; only rises.
+  /// The state that the task should reach. It only ever advances.
   public var desiredState = TaskState.new
-  /// Its places on networks, the routing mesh's first.
+  /// The task's network attachments, with the ingress network first.
   public var networks: [NetworkAttachment] = []
-  /// How its service is reached, as of its allocation.
+  /// The service's ports and virtual IPs at the time of the task's allocation.
   public var endpoint: Endpoint?
-  /// Its log driver: the spec's, else the cluster's.
+  /// The log driver from the task spec, or else the cluster's default.
   public var logDriver: Driver?
-  /// Generic resources it holds on its node.
+  /// The generic resources that the task holds on its node.
   public var assignedGenericResources: [GenericResource] = []
-  /// A job's run; nil for other tasks.
+  /// The job iteration that the task belongs to; nil if it is not part of a job.
   public var jobIteration: UInt64?
   /// The task spec of an attachment, which has no service spec.
   public var attachmentSpec: Shared<TaskSpec>?
 
-  /// One for all blank tasks.
+  /// The empty spec that all default-initialized tasks share.
   private static let blankSpec = Shared(ServiceSpec())
 
-  /// A blank task.
   public init() {}
 
-  /// What runs; lent, for a copy of it costs more than most that is asked of it.
+  /// The task's spec. It is borrowed with `_read`, because copying it costs more than most uses.
   public var spec: TaskSpec {
     _read { if let attachmentSpec { yield attachmentSpec.value } else { yield serviceSpec.value.task } }
   }
 
-  /// When its state was last stored: what history and restart windows are reckoned from.
+  /// The time at which the task's status was last stored. History trimming and restart windows use it.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`TaskTimestamp`).
   public var timestamp: Instant { status.appliedAt ?? status.timestamp }
@@ -116,11 +108,10 @@ public struct SwarmTask: StoreObject {
   ///
   /// Source: moby/swarmkit `api/naming/naming.go`.
   public var name: String {
-    let place = slot != 0 ? String(slot) : nodeID.map(\.description) ?? ""
-    return "\(serviceSpec.value.annotations.name).\(place).\(id)"
+    let slotOrNode = slot != 0 ? String(slot) : nodeID.map(\.description) ?? ""
+    return "\(serviceSpec.value.annotations.name).\(slotOrNode).\(id)"
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&id)
     a.field(&meta)

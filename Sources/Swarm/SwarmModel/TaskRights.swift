@@ -1,6 +1,6 @@
 import SimBase
 
-/// A component that writes tasks. What each may do is the table `TaskRights.table`, checked at every store write.
+/// A component that writes tasks. `TaskPermissions.table` lists what each may do, and every store write is checked.
 ///
 /// Source: moby/swarmkit `design/tla/Tasks.tla`, `design/task_model.md`, and the code of each component.
 public enum TaskWriter: UInt8, Sendable, CaseIterable {
@@ -19,13 +19,13 @@ public enum TaskWriter: UInt8, Sendable, CaseIterable {
   /// The control API: node removal, attachments, task removal.
   case controlAPI
 
-  /// What it may do.
+  /// The task changes that this component is allowed to make.
   public var rights: TaskRights { TaskRights.table[Int(rawValue)] }
 }
 
-/// What one component may do to tasks.
+/// The task changes that one component is allowed to make.
 ///
-/// | Writer | makes | observed state | desired state | sets | deletes |
+/// | Writer | creates | observed state | desired state | sets | deletes |
 /// |---|---|---|---|---|---|
 /// | orchestrator | yes | | raises | | unwanted tasks |
 /// | allocator | | NEW → PENDING | | addresses | |
@@ -35,10 +35,10 @@ public enum TaskWriter: UInt8, Sendable, CaseIterable {
 /// | reaper | | | | | ended and unwanted tasks |
 /// | control API | attachments | NEW … RUNNING → ORPHANED | | | any task |
 ///
-/// Beside the table: a task is made NEW; states and desired states only rise; a node, once set, stays; what a task was made
-/// from (service, slot, spec) never changes. A scheduler shuts a task down only if nobody wants it any more.
+/// In addition: a task is created NEW; states and desired states only advance; a node, once set, stays; and a task's
+/// service, slot and spec never change. The scheduler shuts a task down only if it is no longer desired to run.
 public struct TaskRights: Sendable {
-  /// A move of the observed state.
+  /// An allowed transition of the observed state.
   struct Move: Sendable {
     var from: ClosedRange<TaskState>
     var to: [TaskState]
@@ -61,7 +61,7 @@ public struct TaskRights: Sendable {
   var setsNode = false
   var deletes = Deletion.none
 
-  /// A row per writer, in the order of their cases.
+  /// The permissions of each `TaskWriter`, in the order of its cases.
   static let table: [TaskRights] = [
     TaskRights(makes: true, raisesDesiredState: true, deletes: .unwanted),
     TaskRights(moves: [Move(from: .new ... .new, to: [.pending])], setsAddresses: true),
@@ -78,33 +78,33 @@ public struct TaskRights: Sendable {
     TaskRights(makes: true, moves: [Move(from: .new ... .running, to: [.orphaned])], deletes: .any),
   ]
 
-  /// Whether the observed state may go from one to the other.
+  /// Returns whether this writer may change the observed state from `old` to `new`.
   public func mayMove(from old: TaskState, to new: TaskState) -> Bool {
     old == new || old < new && moves.contains { $0.from.contains(old) && $0.to.contains(new) }
   }
 
-  /// Why this writer may not make the task; nil if it may.
+  /// Returns why this writer may not create the task, or nil if it may.
   public func objection(toMaking task: SwarmTask) -> String? {
-    if !makes { return "it makes no tasks" }
-    return task.status.state == .new ? nil : "a task is made new, not \(task.status.state.word)"
+    if !makes { return "it may not create tasks" }
+    return task.status.state == .new ? nil : "a task must be created as new, not \(task.status.state.word)"
   }
 
-  /// Why this writer may not change the task so; nil if it may.
+  /// Returns why this writer may not make this change to the task, or nil if it may.
   public func objection(toChanging old: SwarmTask, into new: SwarmTask) -> String? {
     if let broken = Self.brokenPromise(from: old, to: new) { return broken }
     let (from, to) = (old.status.state, new.status.state)
-    if !mayMove(from: from, to: to) { return "the move from \(from.word) to \(to.word) is not its own" }
-    if to == .shutdown && from == .pending && old.desiredState < .shutdown { return "the task is still wanted" }
-    if new.desiredState != old.desiredState && !raisesDesiredState { return "it may not change what is desired" }
-    if new.nodeID != old.nodeID && !setsNode { return "it gives no nodes" }
-    if new.assignedGenericResources != old.assignedGenericResources && !setsNode { return "it gives no resources" }
+    if !mayMove(from: from, to: to) { return "it may not move a task from \(from.word) to \(to.word)" }
+    if to == .shutdown && from == .pending && old.desiredState < .shutdown { return "the task is still desired to run" }
+    if new.desiredState != old.desiredState && !raisesDesiredState { return "it may not change the desired state" }
+    if new.nodeID != old.nodeID && !setsNode { return "it may not assign nodes" }
+    if new.assignedGenericResources != old.assignedGenericResources && !setsNode { return "it may not assign resources" }
     if !setsAddresses && (new.networks != old.networks || new.endpoint != old.endpoint) {
-      return "it gives no addresses"
+      return "it may not assign addresses"
     }
     return nil
   }
 
-  /// What nobody may do to a task; nil if this is not done.
+  /// Returns which rule for all writers a task change violates, or nil if it violates none.
   public static func brokenPromise(from old: SwarmTask, to new: SwarmTask) -> String? {
     if new.status.state < old.status.state {
       return "its state went back from \(old.status.state.word) to \(new.status.state.word)"
@@ -116,15 +116,15 @@ public struct TaskRights: Sendable {
     if new.serviceID != old.serviceID || new.slot != old.slot || new.specVersion != old.specVersion
       || new.serviceSpec !== old.serviceSpec && new.serviceSpec != old.serviceSpec
     {
-      return "what it was made from has changed"
+      return "its service, slot or spec has changed"
     }
     return nil
   }
 
-  /// Why this writer may not delete the task; nil if it may.
+  /// Returns why this writer may not delete the task, or nil if it may.
   public func objection(toDeleting task: SwarmTask, hasService: Bool, hasNode: Bool) -> String? {
     switch deletes {
-    case .none: "it deletes no tasks"
+    case .none: "it may not delete tasks"
     case .any: nil
     // The reaper decides a quarter of a second before it writes: a task may have got a node meanwhile.
     case .ended:
@@ -138,24 +138,22 @@ public struct TaskRights: Sendable {
 }
 
 extension SwarmTask {
-  /// Whether it has stopped for good, or will never run because nobody wanted it before it had a node.
+  /// Whether the task has stopped permanently, or will never run because it was shut down before it had a node.
   public var hasEnded: Bool { status.state.isTerminal || status.state < .assigned && desiredState > .running }
 }
 
-/// A write of a task that its writer had no right to. It was not made.
+/// A task write that was rejected because its writer lacked the permission.
 public struct RefusedMove: Sendable, Equatable, CustomStringConvertible {
-  /// Who wanted to make it.
+  /// The component that attempted the write.
   public var writer: TaskWriter
-  /// The task.
   public var task: TaskID
-  /// Why it was refused.
+  /// The reason why the write was rejected.
   public var objection: String
 
-  /// A refusal.
   public init(_ writer: TaskWriter, _ task: TaskID, _ objection: String) {
     (self.writer, self.task, self.objection) = (writer, task, objection)
   }
 
-  /// `scheduler, task abc…: it gives no addresses`
+  /// The rejection as text, such as `scheduler, task abc…: it may not assign addresses`.
   public var description: String { "\(writer), task \(task): \(objection)" }
 }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// When a task that ended is replaced.
+/// The condition under which an ended task is replaced.
 public enum RestartCondition: UInt8, Sendable {
   /// Never.
   case none = 0
@@ -9,7 +9,7 @@ public enum RestartCondition: UInt8, Sendable {
   /// Always.
   case any = 2
 
-  /// The word that the Engine API uses.
+  /// The condition's name in the Engine API.
   public var word: String {
     switch self {
     case .none: "none"
@@ -21,19 +21,17 @@ public enum RestartCondition: UInt8, Sendable {
 
 /// Whether and how tasks are replaced when they end. An absent policy is `any`, 5 s, without limits.
 public struct RestartPolicy: Sendable, Equatable, Archivable {
-  /// After which ends.
   public var condition = RestartCondition.any
-  /// Before a replacement starts; nil means 5 s.
+  /// The delay before a replacement starts; nil means 5 s.
   public var delay: Duration?
-  /// Restarts at most; 0 is no limit. Nil where absent, which counts as 0.
+  /// The maximum number of restarts; 0 or nil means no limit.
   public var maxAttempts: UInt64?
-  /// Attempts count only within this span; nil or zero counts all.
+  /// The period within which attempts are counted; nil or zero counts all attempts.
   public var window: Duration?
 
   /// The default policy.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&condition)
     a.field(&delay)
@@ -44,20 +42,17 @@ public struct RestartPolicy: Sendable, Equatable, Archivable {
 
 /// A platform that an image runs on; empty fields match all.
 public struct Platform: Sendable, Equatable, Archivable {
-  /// `amd64`, `x86_64`, `arm64` …
+  /// The CPU architecture, such as `amd64`, `x86_64` or `arm64`.
   public var architecture = ""
-  /// `linux`.
+  /// The operating system, such as `linux`.
   public var os = ""
 
-  /// Any platform.
   public init() {}
-  /// A platform.
   public init(architecture: String, os: String) {
     self.architecture = architecture
     self.os = os
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&architecture)
     a.field(&os)
@@ -66,19 +61,17 @@ public struct Platform: Sendable, Equatable, Archivable {
 
 /// Where tasks may and should run.
 public struct Placement: Sendable, Equatable, Archivable {
-  /// `node.labels.disk==ssd` …; all must hold.
+  /// Constraint expressions such as `node.labels.disk==ssd`, all of which must match.
   public var constraints: [String] = []
   /// Labels to spread over, outermost first: `node.labels.zone`.
   public var preferences: [String] = []
-  /// Tasks of the service on one node at most; 0 is no limit.
+  /// The maximum number of the service's tasks per node; 0 means no limit.
   public var maxReplicas: UInt64 = 0
   /// Platforms of the image.
   public var platforms: [Platform] = []
 
-  /// Anywhere.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&constraints)
     a.field(&preferences)
@@ -87,21 +80,19 @@ public struct Placement: Sendable, Equatable, Archivable {
   }
 }
 
-/// What a task may use and what is kept free for it.
+/// A task's resource limits and reservations.
 public struct ResourceRequirements: Sendable, Equatable, Archivable {
-  /// Upper limits; nil where absent.
+  /// Upper limits; nil if absent.
   public var limits: Resources?
-  /// What the scheduler sets aside; nil where absent.
+  /// What the scheduler sets aside; nil if absent.
   public var reservations: Resources?
-  /// Memory plus swap, bytes; nil where absent.
+  /// Memory plus swap, bytes; nil if absent.
   public var swapBytes: Int64?
-  /// How eagerly memory is swapped out; nil where absent.
+  /// How eagerly memory is swapped out; nil if absent.
   public var memorySwappiness: Int64?
 
-  /// No requirements.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&limits)
     a.field(&reservations)
@@ -114,17 +105,15 @@ public struct ResourceRequirements: Sendable, Equatable, Archivable {
 public struct NetworkAttachmentConfig: Sendable, Equatable, Archivable {
   /// The network's ID as text.
   public var target = ""
-  /// Further names there.
+  /// Additional DNS names on this network.
   public var aliases: [String] = []
   /// Requested addresses.
   public var addresses: [String] = []
   /// Options for the driver.
   public var driverOptions = Labels()
 
-  /// No network.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&target)
     a.field(&aliases)
@@ -137,13 +126,11 @@ public struct NetworkAttachmentConfig: Sendable, Equatable, Archivable {
 public enum TaskRuntime: Sendable, Equatable, Archivable {
   /// A container.
   case container(ContainerSpec)
-  /// The place of a plain container on an attachable network; holds the container's ID.
+  /// A standalone container's attachment to an attachable network, with the container's ID.
   case attachment(String)
 
-  /// A container without an image.
   public init() { self = .container(ContainerSpec()) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     var kind: UInt64 = if case .container = self { 0 } else { 1 }
     a.field(&kind)
@@ -159,13 +146,12 @@ public enum TaskRuntime: Sendable, Equatable, Archivable {
   }
 }
 
-/// The user's wish for a service's tasks; each task keeps the one it was made with.
+/// The user's specification of a service's tasks. Each task keeps the spec that it was created with.
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`TaskSpec`).
 public struct TaskSpec: Sendable, Equatable, Archivable {
-  /// What runs.
   public var runtime = TaskRuntime()
-  /// Limits and reservations; nil where absent.
+  /// Limits and reservations; nil if absent.
   public var resources: ResourceRequirements?
   /// Restart policy; nil means the default.
   public var restart: RestartPolicy?
@@ -175,19 +161,17 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   public var logDriver: Driver?
   /// Networks to join.
   public var networks: [NetworkAttachmentConfig] = []
-  /// Grows to replace tasks that would otherwise stay (`--force`).
+  /// A counter whose change forces all tasks to be replaced (`--force`).
   public var forceUpdate: UInt64 = 0
 
-  /// A container without an image.
   public init() {}
 
-  /// The container, where that is what runs.
+  /// The container spec, or nil if the task is a network attachment.
   public var container: ContainerSpec? { if case .container(let spec) = runtime { spec } else { nil } }
 
   /// The delay before a replacement starts, the default of 5 s included.
   public var restartDelay: Duration { restart?.delay ?? .seconds(5) }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&runtime)
     a.field(&resources)

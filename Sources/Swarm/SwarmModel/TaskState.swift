@@ -1,16 +1,16 @@
 import SimBase
 
-/// How far a task has come, or is meant to come. States only rise.
+/// A task's observed or desired state. States only ever advance.
 ///
-/// The numbers matter: comparisons decide. Source: moby/swarmkit `api/types.proto`.
+/// The raw values define the order that comparisons rely on. Source: moby/swarmkit `api/types.proto`.
 public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   /// Created by an orchestrator; has no addresses yet.
   case new = 0
   /// Has its addresses and waits for a node.
   case pending = 64
-  /// Has a node.
+  /// Assigned to a node by the scheduler.
   case assigned = 192
-  /// The agent knows it.
+  /// Accepted by the node's agent.
   case accepted = 256
   /// The agent pulls the image and makes the container.
   case preparing = 320
@@ -18,7 +18,7 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   case ready = 384
   /// Being started; with a health check it stays here until healthy.
   case starting = 448
-  /// Runs.
+  /// The container is running.
   case running = 512
   /// Ended with exit code 0.
   case complete = 576
@@ -28,15 +28,15 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   case failed = 704
   /// Could not be started on its node.
   case rejected = 768
-  /// Only ever desired: stop, then forget the task.
+  /// Used only as a desired state: stop the task, then delete it.
   case remove = 800
-  /// Its node is gone for good.
+  /// The task's node was removed or has been down for too long.
   case orphaned = 832
 
   /// Lower states come first.
   public static func < (a: TaskState, b: TaskState) -> Bool { a.rawValue < b.rawValue }
 
-  /// The word that the Engine API uses.
+  /// The state's name in the Engine API.
   public var word: String {
     switch self {
     case .new: "new"
@@ -56,6 +56,6 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
     }
   }
 
-  /// Whether a task in this state has stopped for good.
+  /// Whether a task in this state has stopped permanently.
   public var isTerminal: Bool { self > .running }
 }

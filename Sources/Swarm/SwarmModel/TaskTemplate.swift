@@ -1,7 +1,7 @@
 import GoTemplate
 import SimBase
 
-/// What a template of a task may name, `{{.Service.Name}}-{{.Task.Slot}}`: its service, its node and itself.
+/// The service, node and task values for expanding templates in a task, such as `{{.Service.Name}}-{{.Task.Slot}}`.
 ///
 /// Source: moby/swarmkit `template/context.go`, `template/template.go`, `template/expand.go`.
 public struct TaskTemplate: Sendable {
@@ -26,7 +26,7 @@ public struct TaskTemplate: Sendable {
   /// The task's slot, or its node's ID where it has none.
   public var slot = ""
 
-  /// A stand-in with names but nothing behind them, to try a spec's templates on before there is any task.
+  /// Placeholder values for validating a spec's templates before any task exists.
   public static let trial: TaskTemplate = {
     var trial = TaskTemplate()
     (trial.serviceID, trial.serviceName) = ("serviceid", "servicename")
@@ -38,7 +38,7 @@ public struct TaskTemplate: Sendable {
 
   private init() {}
 
-  /// What the templates of a task on this node may name.
+  /// Collects the template values for a task on a node.
   public init(_ task: SwarmTask, on node: NodeDescription?) {
     let annotations = task.serviceSpec.value.annotations
     serviceID = task.serviceID?.description ?? ""
@@ -50,17 +50,17 @@ public struct TaskTemplate: Sendable {
     slot = task.slot != 0 ? String(task.slot) : nodeID
   }
 
-  /// A container spec with its templates filled in: environment, then mounts, then the hostname.
+  /// Expands the templates in a container spec: in the environment, then the mounts, then the hostname.
   public func expand(_ container: ContainerSpec) throws(TemplateError) -> ContainerSpec {
     var result = container
-    for place in result.env.indices {
-      let entry = result.env[place]
+    for index in result.env.indices {
+      let entry = result.env[index]
       guard let equals = entry.firstIndex(of: "=") else { continue }
       let value = try expand(
         String(entry[entry.index(after: equals)...]), of: { "expanding env failed: expanding env \(entry.goQuoted)" })
-      result.env[place] = entry[...equals] + value
+      result.env[index] = entry[...equals] + value
     }
-    for place in result.mounts.indices { try expand(&result.mounts[place]) }
+    for index in result.mounts.indices { try expand(&result.mounts[index]) }
     result.hostname = try expand(result.hostname, of: { "expanding hostname failed" })
     return result
   }
@@ -85,7 +85,7 @@ public struct TaskTemplate: Sendable {
     return result
   }
 
-  /// A text with its templates filled in; an error begins with where the text stands.
+  /// Expands the templates in a string. An error's message is prefixed with the result of `place`.
   private func expand(_ text: String, of place: () -> String) throws(TemplateError) -> String {
     if !text.includes("{{") { return text }
     do throws(TemplateError) {
@@ -95,13 +95,14 @@ public struct TaskTemplate: Sendable {
     }
   }
 
-  /// A text with its templates filled in.
+  /// Expands the templates in a string.
   func expand(_ text: String) throws(TemplateError) -> String {
     return try Template(text, name: "expansion", functions: TaskTemplateFunctions())
       .run(on: .pointer(.structure(Self.context), context(Self.context)), missingKeyIsError: true)
   }
 
-  /// The data of a secret or config with its templates filled in, which may also look into what the task was given.
+  /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and
+  /// variables.
   public func expand(_ data: [UInt8], payload: TaskPayload) throws(TemplateError) -> [UInt8] {
     let text = String(decoding: data, as: UTF8.self)
     let template = try Template(text, name: "expansion", functions: payload)
@@ -145,7 +146,7 @@ private struct TaskTemplateFunctions: TemplateFunctions {
 
   func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
     var texts: [String] = []
-    for place in call.arguments.indices { texts.append(try call.text(place)) }
+    for index in call.arguments.indices { texts.append(try call.text(index)) }
     guard let separator = texts.first else {
       throw TemplateTrouble(message: "runtime error: slice bounds out of range [1:0]")
     }
@@ -153,7 +154,7 @@ private struct TaskTemplateFunctions: TemplateFunctions {
   }
 }
 
-/// What the template of a secret or config may look into beside the context: what its task was given.
+/// The task's secrets, configs and environment, as functions for the template of a secret or config.
 public struct TaskPayload: TemplateFunctions {
   /// The data of the task's secrets by their file's name.
   public var secrets: [(target: String, data: [UInt8])] = []
@@ -162,13 +163,13 @@ public struct TaskPayload: TemplateFunctions {
   /// The environment of the task's spec, `K=V`.
   public var environment: [String]
 
-  /// Nothing but an environment.
+  /// Creates the functions with an environment, but without secrets or configs.
   public init(environment: [String]) { self.environment = environment }
 
-  /// `secret`, `config`, `env`, and `join`.
+  /// The names of the available template functions.
   public let names = ["join", "secret", "config", "env"]
 
-  /// The data of a secret or config, or a variable's value; empty for a variable that is not set.
+  /// Evaluates a call: returns a secret's or config's data, or a variable's value (empty if it is not set).
   public func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
     if call.name == "join" { return try TaskTemplateFunctions().result(of: call) }
     _ = try call.one()

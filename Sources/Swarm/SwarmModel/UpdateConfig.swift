@@ -2,14 +2,14 @@ import SimBase
 
 /// What an update does when too many tasks fail.
 public enum FailureAction: UInt8, Sendable {
-  /// Stops where it is.
+  /// Pauses the update.
   case pause = 0
-  /// Goes on.
+  /// Continues the update.
   case `continue` = 1
-  /// Goes back to the previous spec.
+  /// Rolls back to the previous spec.
   case rollback = 2
 
-  /// The word that the Engine API uses.
+  /// The action's name in the Engine API.
   public var word: String {
     switch self {
     case .pause: "pause"
@@ -21,34 +21,33 @@ public enum FailureAction: UInt8, Sendable {
 
 /// Whether a slot's old task stops before or after its new one starts.
 public enum UpdateOrder: UInt8, Sendable {
-  /// The old one first.
+  /// The old task stops before the new task starts.
   case stopFirst = 0
-  /// The new one first.
+  /// The new task starts before the old task stops.
   case startFirst = 1
 
-  /// The word that the Engine API uses.
+  /// The order's name in the Engine API.
   public var word: String { self == .startFirst ? "start-first" : "stop-first" }
 }
 
 /// How tasks are replaced when a service changes.
 public struct UpdateConfig: Sendable, Equatable, Archivable {
-  /// Slots at a time; 0 is all at once.
+  /// The number of slots updated at a time; 0 means all at once.
   public var parallelism: UInt64 = 1
-  /// Between slots.
+  /// The delay between slot updates.
   public var delay = Duration.zero
-  /// On too many failures.
+  /// The action to take when too many tasks fail.
   public var failureAction = FailureAction.pause
   /// How long a new task is watched; nil means 5 s.
   public var monitor: Duration?
-  /// Failures tolerated, 0 to 1 of the slots that change.
+  /// The fraction of the updated slots that may fail, from 0 to 1.
   public var maxFailureRatio: Float = 0
-  /// Old or new first.
+  /// Whether the old task stops or the new task starts first.
   public var order = UpdateOrder.stopFirst
 
-  /// One at a time, without delay.
+  /// Creates the default settings: one slot at a time, without delay.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&parallelism)
     a.field(&delay)
@@ -59,24 +58,24 @@ public struct UpdateConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// How an update stands.
+/// The state of a service update.
 public enum UpdateState: UInt8, Sendable {
-  /// Never set.
+  /// No state has been set.
   case unknown = 0
-  /// Under way.
+  /// The update is in progress.
   case updating = 1
-  /// Stopped after failures.
+  /// The update was paused after failures.
   case paused = 2
-  /// Done.
+  /// The update has completed.
   case completed = 3
-  /// Going back.
+  /// A rollback is in progress.
   case rollbackStarted = 4
-  /// Stopped while going back.
+  /// The rollback was paused after failures.
   case rollbackPaused = 5
-  /// Gone back.
+  /// The rollback has completed.
   case rollbackCompleted = 6
 
-  /// The word that the Engine API uses.
+  /// The state's name in the Engine API.
   public var word: String {
     switch self {
     case .unknown: "unknown"
@@ -90,21 +89,17 @@ public enum UpdateState: UInt8, Sendable {
   }
 }
 
-/// How the last update of a service went.
+/// The status of a service's last update.
 public struct UpdateStatus: Sendable, Equatable, Archivable {
-  /// How it stands.
   public var state = UpdateState.unknown
-  /// When it began.
   public var startedAt: Instant?
-  /// When it ended; nil while under way.
+  /// The time at which the update completed; nil while it is in progress.
   public var completedAt: Instant?
-  /// In words.
+  /// A human-readable description of the state.
   public var message = ""
 
-  /// Never set.
   public init() {}
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&state)
     a.field(&startedAt)
