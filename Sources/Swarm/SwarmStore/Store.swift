@@ -4,8 +4,8 @@ import SwarmModel
 /// The replicated state of a swarm as one manager has applied it: tables of shared objects, with the indexes that the
 /// control plane scans.
 ///
-/// Objects are boxes that never change; a write puts another box. So a copy of the store is a snapshot for a reader, and
-/// three managers of one world share their objects. Every scan is in ascending order of IDs.
+/// Objects are immutable boxes, and a write replaces the box. So a copy of the store is a snapshot for a reader, and
+/// the managers of one simulation share their objects. Every scan is in ascending order of IDs.
 ///
 /// Source: moby/swarmkit `manager/state/store`.
 public struct Store: Sendable {
@@ -47,23 +47,23 @@ public struct Store: Sendable {
     scan(tasksByNode, Pair(node, TaskID(raw: 0))) { $0.major == node }
   }
 
-  /// The service of this name in any case, or nil.
+  /// Returns the service with this name, ignoring case.
   public func service(named name: String) -> Shared<Service>? {
     serviceNames[name.lowercased()].flatMap { services[$0] }
   }
-  /// The network of this name in any case, or nil.
+  /// Returns the network with this name, ignoring case.
   public func network(named name: String) -> Shared<Network>? {
     networkNames[name.lowercased()].flatMap { networks[$0] }
   }
-  /// The secret of this name in any case, or nil.
+  /// Returns the secret with this name, ignoring case.
   public func secret(named name: String) -> Shared<Secret>? {
     secretNames[name.lowercased()].flatMap { secrets[$0] }
   }
-  /// The config of this name in any case, or nil.
+  /// Returns the config with this name, ignoring case.
   public func config(named name: String) -> Shared<Config>? {
     configNames[name.lowercased()].flatMap { configs[$0] }
   }
-  /// The cluster volume of this name in any case, or nil.
+  /// Returns the cluster volume with this name, ignoring case.
   public func volume(named name: String) -> Shared<ClusterVolume>? {
     volumeNames[name.lowercased()].flatMap { volumes[$0] }
   }
@@ -74,7 +74,7 @@ public struct Store: Sendable {
     return nil
   }
 
-  /// Applies one change and says what it did; nil for the removal of what is not there.
+  /// Applies one change and returns its event, or nil for the removal of an object that does not exist.
   public mutating func apply(_ change: StoreChange) -> StoreEvent? {
     switch change {
     case .putCluster(let new):
@@ -128,7 +128,7 @@ public struct Store: Sendable {
     }
   }
 
-  /// Every object as a change that would create it: what a snapshot holds.
+  /// All objects, as the changes that would create them. A snapshot consists of these.
   public var contents: [StoreChange] {
     var changes: [StoreChange] = []
     if let cluster { changes.append(.putCluster(cluster)) }
@@ -142,7 +142,7 @@ public struct Store: Sendable {
     return changes
   }
 
-  /// A store with these contents.
+  /// Restores a store from a snapshot's changes.
   public init(contents: [StoreChange]) {
     for change in contents { _ = apply(change) }
   }
@@ -175,7 +175,7 @@ public struct Store: Sendable {
   }
 }
 
-/// A key of an index: what is indexed, then the ID.
+/// A secondary index key: the indexed value, followed by the object's ID.
 struct Pair<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Comparable, Sendable {
   let major: Major
   let minor: Minor

@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// One change of one object: what a transaction proposes, what a log entry carries, what every manager applies.
+/// A change of one store object. Transactions propose these, Raft entries carry them, and every manager applies them.
 public enum StoreChange: Sendable, Archivable {
   /// Creates or replaces the cluster object.
   case putCluster(Shared<Cluster>)
@@ -34,10 +34,10 @@ public enum StoreChange: Sendable, Archivable {
   /// Removes a cluster volume.
   case removeVolume(VolumeID)
 
-  /// A blank change, for an archive to fill.
+  /// Creates a placeholder to decode into.
   public init() { self = .removeNode(NodeID(raw: 0)) }
 
-  /// Lists the fields: the kind's number, then the object or its ID.
+  /// Encodes or decodes a tag for the kind of change, followed by the object or its ID.
   public mutating func archive(_ a: inout Archive) {
     var kind = number
     a.field(&kind)

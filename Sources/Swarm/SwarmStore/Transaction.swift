@@ -3,8 +3,9 @@ import SwarmModel
 
 /// A set of writes that are proposed together. Reads see the transaction's own writes.
 ///
-/// A transaction works on a copy of the store. Nobody else sees its writes until the entry that carries them is applied;
-/// then every manager applies the same changes. All objects written get the same version: the commit index at its start.
+/// A transaction works on a copy of the store. Its writes are invisible elsewhere until the entry that carries them is
+/// applied; then every manager applies the same changes. All objects written get the same version: the commit index at
+/// its start.
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go`.
 public struct Transaction: Sendable {
@@ -12,17 +13,17 @@ public struct Transaction: Sendable {
   public private(set) var store: Store
   /// The writes so far, in order.
   public private(set) var changes: [StoreChange] = []
-  /// Writes of tasks that were not made, because their writer had no right to them: a fault of ours, and a broken law.
+  /// The task writes that were rejected for lack of permission. Each is a bug in swarmlab and an invariant violation.
   public private(set) var refused: [RefusedMove] = []
   /// The version that written objects get.
   public let version: UInt64
   /// The leader's clock.
   public let now: Instant
 
-  /// Changes after which a batch ends. Source: `MaxChangesPerTransaction`.
+  /// The maximum number of changes in one transaction. Source: `MaxChangesPerTransaction`.
   public static let changeLimit = 200
 
-  /// A transaction over the store as it is.
+  /// Starts a transaction on a copy of the store.
   public init(_ store: Store, version: UInt64, at now: Instant) {
     self.store = store
     self.version = version
@@ -61,8 +62,8 @@ public struct Transaction: Sendable {
     record(.putVolume(stamped(volume, isNew: !store.volumes.contains(volume.id))))
   }
 
-  /// Creates or updates a task on behalf of a component, which must have the right to it (`TaskRights`): what it has no
-  /// right to is not written, and noted in `refused`.
+  /// Creates or updates a task on behalf of a component. If the component lacks the permission (`TaskPermissions`), the
+  /// write is skipped and recorded in `refused`.
   public mutating func put(_ task: SwarmTask, by writer: TaskWriter) {
     let old = store.tasks[task.id]
     let objection =
@@ -78,7 +79,7 @@ public struct Transaction: Sendable {
   public mutating func remove(_ id: NodeID) { record(.removeNode(id)) }
   /// Removes a service.
   public mutating func remove(_ id: ServiceID) { record(.removeService(id)) }
-  /// Removes a task on behalf of a component, which must have the right to it; nothing happens if it is gone.
+  /// Removes a task on behalf of a component, which needs the permission. Does nothing if the task does not exist.
   public mutating func remove(_ id: TaskID, by writer: TaskWriter) {
     guard let task = store.tasks[id]?.value else { return }
     let objection = writer.rights.objection(
@@ -99,7 +100,7 @@ public struct Transaction: Sendable {
   /// Removes a cluster volume.
   public mutating func remove(_ id: VolumeID) { record(.removeVolume(id)) }
 
-  /// Changes a task in place of reading, changing and putting it; nothing happens if it is gone.
+  /// Reads, modifies and writes a task. Does nothing if the task does not exist.
   public mutating func update(_ id: TaskID, by writer: TaskWriter, _ change: (inout SwarmTask) -> Void) {
     guard var task = store.tasks[id]?.value else { return }
     change(&task)
