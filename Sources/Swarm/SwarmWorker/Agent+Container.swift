@@ -6,7 +6,7 @@ import SimSockets
 import SwarmModel
 import Workloads
 
-/// What the engine is asked for on behalf of a task.
+/// Converts a task into the engine's container configuration.
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/container.go`, `validate.go`.
 extension Agent {
@@ -15,7 +15,7 @@ extension Agent {
     try TaskTemplate(task, on: nodeObject?.value.description).expand(task.spec.container ?? TaskContainer())
   }
 
-  /// The container of a task whose spec has been filled in.
+  /// Builds the engine's container spec for a task whose templates have been expanded.
   func containerSpec(for task: SwarmTask, _ spec: TaskContainer) -> EngineContainerSpec {
     var config = ContainerConfig()
     config.image = spec.image
@@ -37,15 +37,15 @@ extension Agent {
     var container = EngineContainerSpec(name: name, config: config, host: hostConfig(for: task, spec))
     for attachment in task.networks {
       let network = attachment.network.value
-      // The engine has twins of `bridge` and `host`.
+      // The predefined `bridge` and `host` networks map to the engine's own networks.
       if network.isPredefined {
         container.networks.append(EngineNetworkRequest(network.spec.annotations.name))
         continue
       }
       var settings = EngineEndpointSettings()
       settings.address = attachment.addresses.first.flatMap { IPv4Address(String($0.prefix { $0 != "/" })) }
-      // Aliases are the service's: its names lead to all tasks, and no container wears them itself.
-      // Of two places on one network the container wears the last.
+      // Aliases belong to the service and resolve to all its tasks, so they are not set on the container.
+      // If a network is attached twice, the container uses the last attachment.
       container.networks.removeAll { $0.network == network.id.description }
       container.networks.append(EngineNetworkRequest(network.id.description, settings: settings))
     }
@@ -69,7 +69,7 @@ extension Agent {
       host.dnsSearch = dns.search.isEmpty ? nil : dns.search
       host.dnsOptions = dns.options.isEmpty ? nil : dns.options
     }
-    // A spec has lines of a hosts file, an engine has `name:address`.
+    // The spec has hosts-file lines, while the engine expects `name:address`.
     let hosts = spec.hosts.map { $0.split(separator: " ", omittingEmptySubsequences: true) }.filter { $0.count > 1 }
     if !hosts.isEmpty { host.extraHosts = hosts.map { "\($0[1]):\($0[0])" } }
     host.limits = spec.ulimits.map { ResourceLimit($0.name, soft: $0.soft, hard: $0.hard) }
@@ -118,10 +118,10 @@ extension Agent {
     return result
   }
 
-  /// The secrets and configs of a task as files in its container. They never reach the node's disk. One that the node was
-  /// not given, as a service can be rolled back to what has been removed since, is missed only here, at the start.
+  /// Returns a task's secrets and configs as files for its container; they never reach the node's disk. A missing one
+  /// (after a rollback to a spec whose secret was removed, say) is detected only here, when the container starts.
   ///
-  /// A templated one sees its task but not its node: the engine hands it no description.
+  /// Their templates can see the task but not the node, because Docker passes them no node description.
   ///
   /// Source: moby/moby `daemon/container_operations_unix.go` (`setupSecretDir`), `daemon/cluster/convert/container.go`,
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
@@ -159,14 +159,14 @@ extension Agent {
         if engine.name != "golang" { throw TemplateError(message: "unrecognized template type") }
         return try template.expand(data, payload: payload)
       } catch {
-        let place = "unable to get \(kind) from \(kind) store: failed to expand templated \(kind) \(id)"
-        throw TemplateError(message: "\(place): \(error.message)")
+        let prefix = "unable to get \(kind) from \(kind) store: failed to expand templated \(kind) \(id)"
+        throw TemplateError(message: "\(prefix): \(error.message)")
       }
     }
     var files: [HandedFile] = []
     for (target, secret) in secrets {
       let bytes = try data(secret.data, secret.templating, "secret", secret.id.description)
-      // One secret is one file, however often it is mounted: it looks as the last reference wants it.
+      // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
       files.append(try HandedFile(target, in: "/run/secrets/", bytes, as: last))
     }
@@ -178,7 +178,7 @@ extension Agent {
     return files
   }
 
-  /// Why a task's container cannot even be described; nil if it can.
+  /// Returns why a task's container spec is invalid, or nil if it is valid.
   func objection(to task: SwarmTask, _ spec: TaskContainer) -> String? {
     if spec.image.isEmpty { return "dockerexec: image required" }
     for mount in spec.mounts {
@@ -201,7 +201,7 @@ extension Agent {
     return nil
   }
 
-  /// The host-mode ports that a container has open; one on both IPv4 and IPv6 stands twice, as the engine reports it.
+  /// Returns a container's open host-mode ports. A port on both IPv4 and IPv6 is listed twice, as Docker reports it.
   func hostPorts(of container: EngineContainer) -> [PortConfig] {
     var ports: [PortConfig] = []
     for bound in container.boundPorts {
@@ -217,7 +217,7 @@ extension Agent {
 }
 
 extension HandedFile {
-  /// The file that a service wants at a place, a relative one below `folder`, with the owner and mode of `look`.
+  /// Creates the file for a target, whose relative path is resolved below `folder`, with the owner and mode of `look`.
   init(
     _ target: FileTarget, in folder: String, _ bytes: [UInt8], as look: FileTarget
   ) throws(TemplateError) {
@@ -234,7 +234,7 @@ extension HandedFile {
 }
 
 extension NetworkRecord {
-  /// A network of the swarm as an engine keeps it.
+  /// Converts a swarm network into the engine's network record.
   public init(_ network: Network) {
     self.init(
       EngineNetworkID(network.id), name: network.spec.annotations.name, driver: network.driverState?.name ?? "overlay",
@@ -251,7 +251,7 @@ extension NetworkRecord {
 }
 
 extension TaskContainer {
-  /// Why no engine but one on Windows makes a container of it: a credential spec becomes a security option there.
+  /// The error for a credential spec, which becomes a security option that only Windows engines accept; nil if none.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`applyPrivileges`), `daemon/daemon_unix.go`.
   var credentialFault: String? {
@@ -272,7 +272,7 @@ extension PortConfig {
 }
 
 extension PortProtocol {
-  /// The engine's protocol as a service has it.
+  /// Converts the engine's transport protocol into a service's port protocol.
   init(_ transport: ContainerPort.Transport) {
     self =
       switch transport {
@@ -284,7 +284,7 @@ extension PortProtocol {
 }
 
 extension HealthCheck {
-  /// A service's health check as the engine has it.
+  /// Converts a service's health check into the engine's form.
   init(_ config: HealthConfig) {
     self.init(
       test: config.test, interval: config.interval, timeout: config.timeout, startPeriod: config.startPeriod,
@@ -293,7 +293,7 @@ extension HealthCheck {
 }
 
 extension [GenericResource] {
-  /// What a container is told of the things that its task holds: `DOCKER_RESOURCE_GPU=UUID1,UUID2`, a variable per kind.
+  /// The environment variables for a task's generic resources, one per kind: `DOCKER_RESOURCE_GPU=UUID1,UUID2`.
   ///
   /// Source: moby/swarmkit `api/genericresource/helpers.go` (`EnvFormat`).
   fileprivate var environment: [String] {

@@ -2,11 +2,11 @@ import Engine
 import SimBase
 import SwarmModel
 
-/// What the engine tells the agent of its containers, and what a task makes of it.
+/// Handles the engine's notifications about the containers of the agent's tasks.
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `Wait`, `checkHealth`.
 extension Agent {
-  /// What a call of the agent's own has brought about.
+  /// Forwards and handles the notifications that the agent's own engine call produced.
   mutating func pass(
     _ notices: inout Outbox<EngineNotice>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentOrder>

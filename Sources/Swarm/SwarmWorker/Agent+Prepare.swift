@@ -5,7 +5,7 @@ import SimBase
 import SwarmModel
 import Workloads
 
-/// A task's first step on the engine: its networks, its image, its container.
+/// Prepares a task on the engine: waits for its networks, pulls its image and creates its container.
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go` (`Prepare`), `adapter.go`.
 extension Agent {
@@ -14,7 +14,7 @@ extension Agent {
   ) {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
-      // The place of a plain container on a network: there is nothing to run.
+      // A standalone container's network attachment has nothing to run.
       move(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
       return
     }
@@ -44,7 +44,7 @@ extension Agent {
     tasks.update(id) { $0.work = .pulling(pull) }
   }
 
-  /// The node has no address yet on a network of the task's: it looks again soon, and gives up in the end.
+  /// Polls until the node has an address on each of the task's networks, and fails the task after a timeout.
   private mutating func awaitAddresses(
     _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -60,7 +60,7 @@ extension Agent {
     deadlines.set(id, to: now + Agent.networkPoll)
   }
 
-  /// The pull has ended; an error matters only if the image is not here, and then it is the creation's.
+  /// Creates the task's container after the pull. A failed pull matters only if the image is missing locally.
   mutating func create(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -72,7 +72,7 @@ extension Agent {
     } catch {
       return fail(id, error.message, at: now, engine: engine, into: &out)
     }
-    if let fault = spec.credentialFault { return fail(id, fault, at: now, engine: engine, into: &out) }
+    if let error = spec.credentialFault { return fail(id, error, at: now, engine: engine, into: &out) }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
@@ -98,8 +98,8 @@ extension Agent {
     }
   }
 
-  /// The node's own address on the routing mesh brings that network here before any task does, and the bridge by which
-  /// its sandbox reaches the machine. Without that address the network goes.
+  /// Creates the ingress network and the gateway bridge on the engine once the node has an ingress address, before any
+  /// task needs them. Removes an unused ingress network if the node has no address on it any more.
   mutating func followIngress(
     _ node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -110,7 +110,7 @@ extension Agent {
     }
     for attachment in node.attachments where attachment.network.value.spec.isIngress {
       var notices = Outbox<EngineNotice>()
-      // A block that overlaps leaves the node without the mesh, as on a real one.
+      // An overlapping subnet leaves the node without the routing mesh, as in Docker.
       try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
       pass(&notices, at: now, engine: &engine, into: &out)

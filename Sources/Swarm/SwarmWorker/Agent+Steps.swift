@@ -4,7 +4,7 @@ import SimBase
 import SwarmModel
 import Workloads
 
-/// A task's steps on the engine: start, wait, shut down, remove; `+Prepare` has the first.
+/// Starts, waits for, shuts down and removes a task's container. See `Agent+Prepare.swift` for the first step.
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `adapter.go`.
 extension Agent {
@@ -31,7 +31,7 @@ extension Agent {
     }
   }
 
-  /// A step has succeeded: the state rises and the error is cleared.
+  /// Advances a task's state after a successful step, and clears its error.
   mutating func move(
     _ id: TaskID, to state: TaskState, _ message: String, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentOrder>
@@ -43,7 +43,7 @@ extension Agent {
     }
   }
 
-  /// A step has failed for good: REJECTED before the start, FAILED after it. The message stays.
+  /// Marks a task as REJECTED (before the start) or FAILED (after it), and keeps its status message.
   mutating func fail(
     _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -121,7 +121,7 @@ extension Agent {
       tasks.update(id) { $0.work = .starting }
       return
     }
-    // Others find it by name before anybody calls it running.
+    // Enable service discovery before the task is reported as running.
     if let task = tasks[id]?.task.value { engine.enable(container.id, as: task.endpointServices) }
     tasks.update(id) { $0.work = .idle }
     move(id, to: .running, "started", at: now, engine: engine, into: &out)
@@ -175,13 +175,13 @@ extension Agent {
     }
   }
 
-  /// Takes a container out of its service's rotation, so that it gets nothing new while all nodes hear of that, and then
-  /// stops it.
+  /// Removes a container from load balancing and service discovery, waits for gossip to spread that, and then stops
+  /// the container.
   mutating func retire(
     _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
-    // A container that is being started is not up yet and will be: it has to be stopped all the same.
+    // A container that is still starting must be stopped too.
     let isHurried = isUnhealthy && engine.config.behavesAsInFormat1
     if runner.task.value.networks.isEmpty || !container.state.isRunning || isHurried {
       stop(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
@@ -203,7 +203,7 @@ extension Agent {
       try engine.stop(
         .id(container), timeout: runner.task.value.spec.container?.stopGracePeriod, at: now, into: &notices)
     } catch {
-      // It has stopped by itself: what was to come is here.
+      // The container has already exited, so no notification will follow.
       let code = engine.container(container)?.state.exitCode ?? 0
       stopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     }
@@ -216,7 +216,7 @@ extension Agent {
   ) {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
-        // An unhealthy container that ends well counts as started, and then as finished.
+        // An unhealthy container that exits with code 0 counts as started, and then as finished.
         move(id, to: .running, "started", at: now, engine: engine, into: &out)
         ended(id, code: 0, cause: "", at: now, engine: engine, into: &out)
       } else {
@@ -238,7 +238,7 @@ extension Agent {
     }
   }
 
-  /// The assignment is gone and the container has stopped: the container goes, and networks that nobody needs.
+  /// Removes the stopped container of an unassigned task, and any networks that are no longer used.
   private mutating func removeContainer(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -246,7 +246,7 @@ extension Agent {
     deadlines.cancel(id)
     networkWaits[id] = nil
     var notices = Outbox<EngineNotice>()
-    // One that was rejected has none, and yet may have brought its networks here.
+    // A rejected task has no container, but may still have created networks on this node.
     if let container = runner.container {
       byContainer[container] = nil
       // A container that a user has removed is gone already.

@@ -2,17 +2,18 @@ import Engine
 import SimBase
 import SwarmModel
 
-/// A node's agent: keeps a session with the swarm's dispatcher, runs what it is assigned on the node's engine, and reports.
+/// A node's agent: keeps a session with the swarm's dispatcher, runs what it is assigned on the node's engine, and
+/// reports.
 ///
-/// It never stops a task for want of a manager. What it knows of its tasks is on the node's disk, so an agent that comes
-/// back goes on where it was; a container that died meanwhile is noticed and reported.
+/// The agent never stops a task because no manager is reachable. Its task state is persisted on the node's disk, so a
+/// restarted agent resumes its tasks, and reports any container that died meanwhile.
 ///
 /// Source: moby/swarmkit `agent/agent.go`, `agent/worker.go`, `agent/task.go`;
 /// moby/moby `daemon/cluster/executor/container/controller.go`.
 public struct Agent: Sendable {
-  /// Its session with a dispatcher.
+  /// The agent's session with a dispatcher.
   public private(set) var session: AgentSession
-  /// Its node.
+  /// The node that the agent runs on.
   public let node: NodeID
 
   var tasks = Table<TaskID, TaskRunner>()
@@ -21,21 +22,22 @@ public struct Agent: Sendable {
   var deadlines = DeadlineHeap<TaskID>()
   var secrets = Table<SecretID, Shared<Secret>>()
   var configs = Table<ConfigID, Shared<Config>>()
-  /// The node as the dispatcher last told it: its addresses on networks, its name and platform.
+  /// The node object from the dispatcher's last session message, with its network addresses, name and platform.
   var nodeObject: Shared<Node>?
-  /// Since when a task has waited for its node's addresses.
+  /// The time at which each task began to wait for the node's network addresses.
   var networkWaits = Table<TaskID, Instant>()
   private var recordCount = 0
   private var logs = LogPublisher()
 
-  /// How long a shutting-down container stays unreachable by name before it is stopped. Source: `defaultGossipConvergeDelay`.
+  /// How long a shutting-down container stays unreachable by name before it is stopped. Source:
+  /// `defaultGossipConvergeDelay`.
   static let gossipDelay = Duration.seconds(2)
   static let networkPatience = Duration.seconds(30)
   static let networkPoll = Duration.milliseconds(100)
-  /// How long a task's runner waits after a step that was cut short by a new wish. Source: moby/swarmkit `agent/task.go`.
+  /// The delay after a step was interrupted by a new desired state. Source: moby/swarmkit `agent/task.go`.
   static let retryDelay = Duration.seconds(1)
 
-  /// An agent with what its disk remembers.
+  /// Creates an agent and restores its tasks from the persisted records.
   public init(node: NodeID, description: NodeDescription, records: [[UInt8]], engine: Engine) {
     self.node = node
     session = AgentSession(description: description)
@@ -58,29 +60,29 @@ public struct Agent: Sendable {
     }
   }
 
-  /// How many tasks it keeps.
+  /// The number of tasks that the agent tracks.
   public var taskCount: Int { tasks.count }
 
-  /// The container of a task here; nil if it has none.
+  /// Returns a task's container on this node, or nil if it has none.
   public func container(of task: TaskID) -> ContainerID? { tasks[task]?.container }
 
-  /// The networks on which its node has an address of its own, as the dispatcher last told.
+  /// The node's own network attachments, from the dispatcher's last session message.
   public var attachments: [NetworkAttachment] { nodeObject?.value.attachments ?? [] }
 
-  /// What it knows of a task and does about it, in words, for reports; nil for a task that it does not keep.
+  /// Returns a description of a task's state and current work for reports, or nil for an unknown task.
   public func summary(of task: TaskID) -> String? {
     tasks[task].map { "\($0.status.state.word), desired \($0.desired.word), \($0.work), session \(session.isActive)" }
   }
 
-  /// The secrets that it holds, for checkers: none but those its tasks need.
+  /// The secrets that the agent holds, for invariant checks: it must hold only those that its tasks need.
   public var heldSecrets: [SecretID] { secrets.keys }
 
-  /// When something is due next.
+  /// The earliest deadline of the session or of a task.
   public var nextDeadline: Instant? { earliest(session.nextDeadline, deadlines.first?.instant) }
 
   // MARK: Inputs
 
-  /// Begins: resumes the tasks that it remembers, and looks for a manager.
+  /// Starts the agent: resumes the persisted tasks and connects to a manager.
   public mutating func start(
     at now: Instant, engine: inout Engine, dice: inout Dice, into out: inout Outbox<AgentOrder>
   ) {
@@ -90,25 +92,25 @@ public struct Agent: Sendable {
     sessionDo(into: &out) { $0.start(at: now, into: &$1) }
   }
 
-  /// The node has something else to tell of itself.
+  /// Updates the node's description, which restarts the session if it has changed.
   public mutating func describe(
     _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>
   ) {
     sessionDo(into: &out) { $0.describe(description, at: now, dice: &dice, into: &$1) }
   }
 
-  /// The connection to a manager is up.
+  /// Handles an established connection to a manager.
   public mutating func connected(at now: Instant, into out: inout Outbox<AgentOrder>) {
     sessionDo(into: &out) { $0.connected(at: now, into: &$1) }
   }
 
-  /// The connection to a manager could not be made or has broken.
+  /// Handles a connection to a manager that failed or broke.
   public mutating func disconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
     sessionDo(into: &out) { $0.disconnected(at: now, dice: &dice, into: &$1) }
   }
 
-  /// A dispatcher's answer. What follows from it goes to `heed`; nothing does from most, and then nobody need lend the
-  /// engine.
+  /// Handles a dispatcher's reply. Pass the resulting actions to `perform`; most replies produce none, and then the
+  /// caller does not need to borrow the engine.
   public mutating func answered(
     _ activity: AgentSession.Activity, _ reply: DispatcherReply, at now: Instant, dice: inout Dice,
     into orders: inout Outbox<AgentSession.Order>
@@ -116,7 +118,7 @@ public struct Agent: Sendable {
     session.answered(activity, reply, at: now, dice: &dice, into: &orders)
   }
 
-  /// Does what an answer asks for.
+  /// Performs the session's actions that resulted from a dispatcher's reply.
   public mutating func heed(
     _ orders: inout Outbox<AgentSession.Order>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentOrder>
@@ -140,7 +142,7 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Something has happened in the engine.
+  /// Handles a notification from the engine.
   public mutating func noticed(
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, dice: inout Dice,
     into out: inout Outbox<AgentOrder>
@@ -154,14 +156,14 @@ public struct Agent: Sendable {
     sessionDo(into: &out) { $0.publish(lines, isDone: isDone, for: subscription, into: &$1) }
   }
 
-  /// A container has new lines, which somebody may follow.
+  /// Publishes a container's new log lines to the subscriptions that follow it.
   mutating func logged(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentOrder>) {
     for (subscription, lines) in logs.logged(container, tasks, node: node, engine: engine) {
       publish(lines, isDone: false, for: subscription, into: &out)
     }
   }
 
-  /// A task has its container: who follows its service's logs follows it, too.
+  /// Adds a task's new container to the log subscriptions that match the task.
   mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentOrder>) {
     guard let runner = tasks[id] else { return }
     for (subscription, lines) in logs.attach(runner, node: node, engine: &engine) {
@@ -169,10 +171,10 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Whether a task is due. What else is due is the session's business, and does not touch the engine.
+  /// Returns whether a task's deadline has passed. Session deadlines are separate and do not need the engine.
   public func hasTasksDue(at now: Instant) -> Bool { deadlines.first.map { $0.instant <= now } ?? false }
 
-  /// Goes on with the tasks that are due.
+  /// Resumes the tasks whose deadlines have passed.
   public mutating func wakeTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>) {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       tasks.update(id) { runner in
@@ -188,7 +190,7 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Goes on with the session, if it is due.
+  /// Wakes the session if its deadline has passed.
   public mutating func wakeSession(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
     if let due = session.nextDeadline, due <= now {
       sessionDo(into: &out) { $0.wake(at: now, dice: &dice, into: &$1) }
@@ -251,7 +253,7 @@ public struct Agent: Sendable {
       advance(id, at: now, engine: &engine, into: &out)
       return
     }
-    // A desired state lower than the present one is old news.
+    // A desired state lower than the current one is stale.
     if task.value.desiredState < known.task.value.desiredState || known.isRemoved { return }
     let hasRisen = task.value.desiredState > known.task.value.desiredState
     tasks.update(id) { $0.task = task }
@@ -276,7 +278,7 @@ public struct Agent: Sendable {
     advance(id, at: now, engine: &engine, into: &out)
   }
 
-  /// A new desired state ends what was being waited for; a container that stops goes on stopping.
+  /// Interrupts a task's current step after its desired state changed. A container that is stopping continues to stop.
   private mutating func cancelWork(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
@@ -288,7 +290,7 @@ public struct Agent: Sendable {
       byPull[pull] = nil
       tasks.update(id) { $0.work = .idle }
     case .running:
-      // A wait goes on unless the task is to end, and its end is taken for a step that failed for now.
+      // The wait is interrupted only if the task must stop, and that counts as a temporary failure of the step.
       if runner.desired < .shutdown { return }
       if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
@@ -299,7 +301,7 @@ public struct Agent: Sendable {
     }
   }
 
-  /// A wait that is broken off is reported too: the task still runs, with -1 for an exit code, and its ports cannot be asked.
+  /// Reports an interrupted wait as swarmkit does: the task is still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   private mutating func reportBrokenWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
@@ -349,7 +351,7 @@ public struct Agent: Sendable {
     out.post(.rewriteRecords(records))
   }
 
-  /// Reports a status to the dispatcher, unless the task is not the swarm's business any more.
+  /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
   mutating func report(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     recordStatus(id, into: &out)

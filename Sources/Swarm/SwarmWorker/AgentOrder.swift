@@ -2,23 +2,23 @@ import Engine
 import SimBase
 import SwarmModel
 
-/// What an agent wants its node to do.
+/// An action that an agent asks its node to perform.
 public enum AgentOrder: Sendable {
-  /// Pick a manager and connect to it; `connected` or `disconnected` follows.
+  /// Pick a manager and connect to it; `handleConnected` or `handleDisconnected` follows.
   case connect
   /// Make this call on the connection.
   case call(AgentSession.Activity, DispatcherCall)
-  /// Give the connection up.
+  /// Close the connection.
   case disconnect
   /// A dispatcher has registered this node.
   case registered
-  /// The dispatcher's news of the node, of the managers and of the root.
+  /// A session message with the node object, the managers and the trust root.
   case message(SessionMessage)
-  /// Add this to the file of tasks.
+  /// Append this record to the agent's task file.
   case record([UInt8])
-  /// The file of tasks is to hold these records.
+  /// Replace the agent's task file with these records.
   case rewriteRecords([[UInt8]])
-  /// Something has happened in the engine at the agent's own doing; others may wait for it.
+  /// Forward an engine notification that the agent's own call caused, because clients may be waiting for it.
   case noticed(EngineNotice)
   /// Write this to the engine's log.
   case log(LoggedError)

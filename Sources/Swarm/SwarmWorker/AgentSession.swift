@@ -4,16 +4,16 @@ import SwarmModel
 
 /// An agent's session with a manager's dispatcher: registration, heartbeats, the assignment stream and status reports.
 ///
-/// Four activities share a session, and any error in any of them ends it. Then the agent waits (at random below a growing
-/// bound), picks a manager anew and registers again; tasks run on meanwhile. After every registration all known statuses are
-/// reported again.
+/// Four activities share a session, and any error in any of them ends it. Then the agent waits (at random below a
+/// growing bound), picks a manager anew and registers again; tasks run on meanwhile. After every registration all known
+/// statuses are reported again.
 ///
 ///     idle ──connect──▶ connecting ──up──▶ registering ──first message──▶ active
 ///       ▲                    └───────────────── any error ──────────────────┘
 ///
 /// Source: moby/swarmkit `agent/agent.go`, `agent/session.go`, `agent/reporter.go`.
 public struct AgentSession: Sendable {
-  /// Which of a session's calls an answer belongs to.
+  /// The kind of session call that a reply belongs to.
   public enum Activity: UInt8, Sendable, Comparable {
     /// The stream of session messages.
     case session
@@ -28,27 +28,27 @@ public struct AgentSession: Sendable {
     /// Lines of a log.
     case publication
 
-    /// In the order of their opening.
+    /// Orders the kinds as the session opens them.
     public static func < (a: Activity, b: Activity) -> Bool { a.rawValue < b.rawValue }
   }
 
-  /// What the node is to do.
+  /// An action that the session asks the agent to perform.
   public enum Order: Sendable {
     /// Pick a manager and connect to it.
     case connect
     /// Make this call on the connection.
     case call(Activity, DispatcherCall)
-    /// Give the connection up: the session has failed.
+    /// Close the connection, because the session has failed.
     case disconnect
     /// The first message of a session has come.
     case registered
-    /// The dispatcher's news of the node itself, of the managers and of the root.
+    /// A session message with the node object, the managers and the trust root.
     case message(SessionMessage)
-    /// What to run.
+    /// New assignments from the dispatcher.
     case assignments(Assignments)
-    /// Somebody wants logs.
+    /// A new log subscription.
     case subscription(LogSubscription)
-    /// Nobody wants these logs any more.
+    /// The end of a log subscription.
     case unsubscription(UInt64)
   }
 
@@ -67,7 +67,7 @@ public struct AgentSession: Sendable {
   private var phase = Phase.idle
   private var session: SessionID?
   public private(set) var backoff = Duration.zero
-  /// The end of waiting, or of patience with a registration.
+  /// The end of the backoff, or the timeout for connecting or registering.
   private var phaseDeadline: Instant?
   private var nextHeartbeat: Instant?
   private var heartbeatTimeout: Instant?
@@ -78,30 +78,30 @@ public struct AgentSession: Sendable {
   private var unreported = Table<TaskID, Bool>()
   private var reporting: TaskID?
 
-  /// A session that has not begun.
+  /// Creates an idle session.
   public init(description: NodeDescription) { self.description = description }
 
   /// Whether a dispatcher has registered this node and nothing has failed since.
   public var isActive: Bool { phase == .active }
 
-  /// When something is due next.
+  /// The earliest deadline of a backoff, heartbeat or call timeout.
   public var nextDeadline: Instant? {
     earliest(earliest(phaseDeadline, nextHeartbeat), earliest(heartbeatTimeout, reportTimeout))
   }
 
-  /// Begins: connects at once.
+  /// Starts the session by connecting immediately.
   public mutating func start(at now: Instant, into out: inout Outbox<Order>) {
     if phase == .idle { connect(at: now, into: &out) }
   }
 
-  /// Ends for good: the node leaves or stops.
+  /// Ends the session permanently, when the node leaves the swarm or stops.
   public mutating func stop(into out: inout Outbox<Order>) {
     if phase != .idle { out.post(.disconnect) }
     reset()
     phase = .idle
   }
 
-  /// The node has something else to tell about itself: the session is opened anew if it differs.
+  /// Updates the node's description, and reopens the session if it has changed.
   public mutating func describe(
     _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
   ) {
@@ -110,7 +110,7 @@ public struct AgentSession: Sendable {
     if phase == .active || phase == .registering { fail(at: now, dice: &dice, into: &out) }
   }
 
-  /// The connection is up.
+  /// Registers with the dispatcher once the connection is established.
   public mutating func connected(at now: Instant, into out: inout Outbox<Order>) {
     guard phase == .connecting else { return }
     phase = .registering
@@ -118,13 +118,13 @@ public struct AgentSession: Sendable {
     out.post(.call(.session, .session(description, resuming: session)))
   }
 
-  /// The connection could not be made or has broken.
+  /// Handles a connection that failed or broke, by backing off and retrying.
   public mutating func disconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
     if phase == .idle || phase == .waiting { return }
     fail(at: now, dice: &dice, into: &out)
   }
 
-  /// An answer to one of the session's calls.
+  /// Handles the reply to one of the session's calls.
   public mutating func answered(
     _ activity: Activity, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
   ) {
@@ -156,7 +156,7 @@ public struct AgentSession: Sendable {
     }
   }
 
-  /// A task's status has changed: it is reported when its turn comes. An older state than the last is ignored.
+  /// Queues a task's new status for reporting. A state older than the last known state is ignored.
   public mutating func changed(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Order>) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status
@@ -164,7 +164,7 @@ public struct AgentSession: Sendable {
     report(at: now, into: &out)
   }
 
-  /// Lines of a log go out at once; what cannot be sent is lost, as on a broken connection.
+  /// Sends log lines immediately. They are dropped if the session is not active.
   public mutating func publish(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<Order>
   ) {
@@ -172,13 +172,13 @@ public struct AgentSession: Sendable {
     out.post(.call(.publication, .publish(session, subscription: subscription, lines, isDone: isDone)))
   }
 
-  /// A task is gone: nothing more is reported of it.
+  /// Stops reporting the status of a removed task.
   public mutating func forget(_ task: TaskID) {
     known[task] = nil
     unreported[task] = nil
   }
 
-  /// Something is due.
+  /// Handles the session's expired deadlines: backoff, timeouts and heartbeats.
   public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
@@ -222,7 +222,7 @@ public struct AgentSession: Sendable {
     out.post(.call(.heartbeat, .heartbeat(session)))
   }
 
-  /// One status per call, one call at a time.
+  /// Sends the next unreported task status. Each call carries one status, and only one call is in flight.
   private mutating func report(at now: Instant, into out: inout Outbox<Order>) {
     guard phase == .active, reporting == nil, let session, let (task, _) = unreported.first, let status = known[task]
     else { return }

@@ -1,7 +1,7 @@
 import Engine
 
-// The engine and the swarm both have containers' specs, mounts and endpoints. In this room, where the two meet, the
-// engine's go by these names.
+// The engine and the swarm model both define container specs, mounts and endpoints. This module uses both, so it
+// refers to the engine's types by these aliases.
 
 typealias EngineContainerSpec = ContainerSpec
 typealias EngineMount = Mount

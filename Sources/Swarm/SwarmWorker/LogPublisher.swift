@@ -5,7 +5,8 @@ import Workloads
 
 /// An agent's part in `service logs`: reads the logs of matching tasks from the engine and publishes them.
 ///
-/// Source: moby/swarmkit `agent/worker.go` (`Subscribe`); moby/moby `daemon/cluster/executor/container/controller.go` (`Logs`).
+/// Source: moby/swarmkit `agent/worker.go` (`Subscribe`); moby/moby `daemon/cluster/executor/container/controller.go`
+/// (`Logs`).
 struct LogPublisher: Sendable {
   private struct Follower: Sendable {
     var subscription: UInt64
@@ -16,7 +17,7 @@ struct LogPublisher: Sendable {
   private var subscriptions = Table<UInt64, LogSelector>()
   private var followers = Table<ContainerID, [Follower]>()
 
-  /// Begins to serve a subscription; returns the lines there are now.
+  /// Starts serving a subscription, and returns the existing log lines.
   mutating func begin(
     _ subscription: LogSubscription, _ tasks: Table<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
@@ -28,7 +29,7 @@ struct LogPublisher: Sendable {
     return lines
   }
 
-  /// A task has got its container: followers of its service follow it, too.
+  /// Adds a task's new container to the matching subscriptions, and returns its existing lines for each.
   mutating func attach(
     _ runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
@@ -39,26 +40,26 @@ struct LogPublisher: Sendable {
     return published
   }
 
-  /// A container has new lines.
+  /// Returns a container's new log lines for each subscription that follows it.
   mutating func logged(
     _ container: ContainerID, _ tasks: Table<TaskID, TaskRunner>, node: NodeID, engine: Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     guard var list = followers[container] else { return [] }
-    for place in list.indices {
-      guard let selector = subscriptions[list[place].subscription], let runner = tasks[list[place].task] else {
+    for index in list.indices {
+      guard let selector = subscriptions[list[index].subscription], let runner = tasks[list[index].task] else {
         continue
       }
-      let fresh = engine.log(of: container, from: list[place].next)
-      list[place].next = engine.logEnd(of: container)
+      let fresh = engine.log(of: container, from: list[index].next)
+      list[index].next = engine.logEnd(of: container)
       published.append(
-        (list[place].subscription, convert(fresh, selector, runner, node, engine.logAttributes(of: container))))
+        (list[index].subscription, convert(fresh, selector, runner, node, engine.logAttributes(of: container))))
     }
     followers[container] = list
     return published
   }
 
-  /// Nobody wants these logs any more.
+  /// Ends a subscription, and stops following its containers.
   mutating func end(_ id: UInt64, engine: inout Engine) {
     subscriptions[id] = nil
     for container in followers.keys {
@@ -68,7 +69,7 @@ struct LogPublisher: Sendable {
     }
   }
 
-  /// The session has ended: a new leader knows nothing of old subscriptions.
+  /// Ends all subscriptions when the session ends, because a new leader does not know them.
   mutating func endAll(engine: inout Engine) { for id in subscriptions.keys { end(id, engine: &engine) } }
 
   private mutating func read(

@@ -1,8 +1,8 @@
 import SimBase
 import SwarmModel
 
-/// The managers that a node knows, each with a weight by which it is chosen: more for those that were listed, less for those
-/// that failed.
+/// The managers that a node knows, with weights for choosing one. A weight rises when the dispatcher lists the manager,
+/// and falls when a connection to it fails.
 ///
 /// Source: moby/swarmkit `remotes/remotes.go`.
 public struct Remotes: Sendable, Equatable, Archivable {
@@ -18,32 +18,31 @@ public struct Remotes: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Ascending by address.
+  /// The known managers with their weights, sorted by address.
   private var entries: [Entry] = []
 
-  /// Nobody known.
   public init() {}
 
   /// The known managers, ascending by address.
   public var peers: [ManagerPeer] { entries.map(\.peer) }
 
-  /// A manager was listed: it gains weight.
+  /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
   public mutating func listed(_ peer: ManagerPeer) { observe(peer, Remotes.observation) }
 
-  /// A dial or a session failed: the manager loses weight.
+  /// Lowers a manager's weight after a failed connection or session.
   public mutating func failed(_ peer: ManagerPeer) {
     if entries.contains(where: { $0.peer.addr == peer.addr }) { observe(peer, -Remotes.observation) }
   }
 
-  /// Forgets those that are not among `peers`.
+  /// Removes the managers that are not among `peers`.
   public mutating func keepOnly(_ peers: [ManagerPeer]) {
     entries.removeAll { entry in !peers.contains { $0.addr == entry.peer.addr } }
   }
 
-  /// One of the managers, by weight, without the ones at `excluded` addresses; nil if none is known.
+  /// Picks a random manager by weight, except the one at the `excluded` address. Returns nil if there is none.
   public func select(dice: inout Dice, excluding excluded: String? = nil) -> ManagerPeer? {
     let candidates = entries.filter { $0.peer.addr != excluded }
-    // Weights in thousandths: a clipped-away manager keeps the bias of 0.001, so that it is not lost for ever.
+    // Weights are in thousandths, plus one, so that a manager with a negative weight can still be picked.
     let weights = candidates.map { UInt64(max($0.weight, 0)) * 1000 + 1 }
     let total = weights.reduce(0, +)
     if total == 0 { return nil }
@@ -57,17 +56,16 @@ public struct Remotes: Sendable, Equatable, Archivable {
 
   /// The new weight is the mean of the old one and the observation, rounded up, within ±256.
   private mutating func observe(_ peer: ManagerPeer, _ weight: Int64) {
-    let place = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
-    if place < entries.count && entries[place].peer.addr == peer.addr {
-      if peer.node != nil { entries[place].peer.node = peer.node }
+    let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
+    if index < entries.count && entries[index].peer.addr == peer.addr {
+      if peer.node != nil { entries[index].peer.node = peer.node }
     } else {
-      entries.insert(Entry(peer: peer), at: place)
+      entries.insert(Entry(peer: peer), at: index)
     }
-    let sum = weight + entries[place].weight
+    let sum = weight + entries[index].weight
     let mean = sum >= 0 ? (sum + 1) / 2 : sum / 2
-    entries[place].weight = min(max(mean, -Remotes.limit), Remotes.limit)
+    entries[index].weight = min(max(mean, -Remotes.limit), Remotes.limit)
   }
 
-  /// Lists the fields.
   public mutating func archive(_ a: inout Archive) { a.field(&entries) }
 }

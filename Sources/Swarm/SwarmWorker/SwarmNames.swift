@@ -1,6 +1,6 @@
 import SwarmModel
 
-// The swarm's side of the names that the engine has, too.
+// Aliases for the swarm model's types whose names the engine also uses.
 
 typealias TaskContainer = ContainerSpec
 typealias TaskMount = Mount

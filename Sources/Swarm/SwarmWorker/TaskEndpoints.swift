@@ -4,8 +4,8 @@ import SimSockets
 import SwarmModel
 
 extension SwarmTask {
-  /// The task's service as its containers' records tell of it, by network: names where there are names, ports on the routing
-  /// mesh.
+  /// The task's service discovery record for each network: DNS names on ordinary networks, and published ports on the
+  /// ingress network.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`serviceConfig`, `virtualIP`).
   var endpointServices: Table<EngineNetworkID, ServiceRecord> {
@@ -33,6 +33,6 @@ extension SwarmTask {
 }
 
 extension EngineNetworkID {
-  /// A network of the swarm.
+  /// Converts a swarm network's ID into the engine's network ID.
   public init(_ id: NetworkID) { self = .swarm(ID(raw: id.raw)) }
 }

@@ -2,20 +2,20 @@ import Engine
 import SimBase
 import SwarmModel
 
-/// One task on its node: what it is to be, how far it is, and what is being done about it.
+/// The agent's state for one task: its assignment, its status and the step in progress.
 ///
-/// Which step comes next follows from observed and desired state alone; a step that takes time leaves `work` behind, and its
-/// end comes as an engine's notice or a deadline. A new desired state cancels what is under way.
+/// The next step depends only on the observed and desired state. A step that takes time sets `work`, and ends with an
+/// engine notification or a deadline. A new desired state cancels the step in progress.
 ///
 /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`), `agent/task.go`.
 struct TaskRunner: Sendable {
-  /// What is under way.
+  /// The step in progress.
   enum Work: Sendable, Equatable {
     /// Nothing: the next step may be taken.
     case idle
     /// The node has no address yet on a network that the task joins.
     case awaitingNetworks(since: Instant)
-    /// The image comes.
+    /// The image is being pulled.
     case pulling(PullID)
     /// The container starts, or runs and is not healthy yet.
     case starting
@@ -23,13 +23,13 @@ struct TaskRunner: Sendable {
     case running
     /// The container is taken out of service discovery before it stops.
     case leavingNetworks(until: Instant, isUnhealthy: Bool)
-    /// The container was asked to stop. The cause is set if it was because of its health.
+    /// The container was asked to stop; `isUnhealthy` is true if a failed health check was the reason.
     case stopping(isUnhealthy: Bool)
     /// The last step was cut short; the next one comes soon.
     case retrying
   }
 
-  /// What the next step is.
+  /// The next step to take for a task.
   enum Step: Sendable, Equatable {
     case none
     case shutdown
@@ -53,7 +53,7 @@ struct TaskRunner: Sendable {
 
   var desired: TaskState { isRemoved ? .remove : task.value.desiredState }
 
-  /// The next step, from top to bottom of a table.
+  /// The next step, derived from the observed and desired state.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   var nextStep: Step {
@@ -76,7 +76,7 @@ struct TaskRunner: Sendable {
   }
 }
 
-/// What the agent keeps of a task on its disk.
+/// A record in the agent's persisted task file.
 struct TaskRecord: Sendable, Archivable {
   var id = TaskID(raw: 0)
   var task: Shared<SwarmTask>?
