@@ -3,7 +3,7 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// The invariants that a single change can break, asked of the state at the end of its transaction.
+/// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
 extension SwarmRecord {
   func check(_ event: StoreEvent, at now: Instant, _ findings: inout Findings) {
     guard case .task(let old, let new?) = event else { return }
@@ -14,7 +14,8 @@ extension SwarmRecord {
     }
   }
 
-  /// Who made the move is not in the log: here it is enough that somebody may. The leader's own store asks who.
+  /// Checks a task's transition. The log does not record the writer, so any writer's permission is enough here; the
+  /// leader's own transaction checks the actual writer.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
   private func checkMove(from old: SwarmTask?, to new: SwarmTask, _ findings: inout Findings) {
@@ -35,11 +36,11 @@ extension SwarmRecord {
     }
   }
 
-  /// A place has one wanted task, or as many as it had before; one more comes only with a task that a start-first update
-  /// made, once for each spec that an update worked towards while there was more than one.
+  /// Checks that a slot has at most one desired task, or no more than it had before. Only a start-first update may add
+  /// another, once for each spec that was an update's target while the slot had more than one task.
   ///
-  /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update too,
-  /// and an update that finds a task of its own spec makes none.
+  /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
+  /// too, and an update that finds a task of its own spec makes none.
   mutating func checkPlace(_ place: Place, before: Int, made: [TaskID], _ findings: inout Findings) {
     guard var occupancy = places[place] else { return }
     defer { places[place] = occupancy.count == 0 ? nil : occupancy }
@@ -64,17 +65,19 @@ extension SwarmRecord {
     findings.broken.append((.slots, "\(place.text) of \(tasks[0].serviceSpec.value.name): \(listed)"))
   }
 
-  /// Whether an update may have made a global service's task for one that had ended, and found another there.
+  /// Returns whether the updater may have created this global task to replace an ended one, alongside another
+  /// replacement.
   ///
-  /// As in Docker: the updater decides on what it saw when it began. If the node changes before its turn, the orchestrator
-  /// makes a task too, one that is to run at once. The node's next change mends it.
+  /// As in Docker, the updater acts on the state at its start. If the node changes before the updater reaches it, the
+  /// orchestrator also creates a task, which runs immediately. The node's next change removes the duplicate.
   ///
-  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`worker`), `manager/orchestrator/global/global.go`.
+  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`worker`),
+  /// `manager/orchestrator/global/global.go`.
   private func tookAnEndedPlace(_ task: SwarmTask) -> Bool {
     task.desiredState == .ready && task.serviceSpec.value.mode == .global
   }
 
-  /// Whether the update that made a task may have started it before it stopped the old one.
+  /// Returns whether the update that created a task may have started it before stopping the old task.
   private func startsFirst(_ task: SwarmTask) -> Bool {
     let spec = task.serviceSpec.value
     let (update, rollback) = (spec.update?.order == .startFirst, spec.rollback?.order == .startFirst)
@@ -86,8 +89,9 @@ extension SwarmRecord {
     }
   }
 
-  /// The scheduler decides on the node as it was when its pass began, and does not look again when it writes. A task's time
-  /// is that of its half of the pass: before, the tasks that have a node already may have been waiting for their commit.
+  /// Checks that a task's node passed the scheduler's filters. The scheduler uses the node as it was at the start of
+  /// its pass, so recent versions of the node are accepted too. The task's timestamp is from its own stage of the pass,
+  /// before which the stage for preassigned tasks may have been waiting for its commit.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
   private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout Findings) {
@@ -100,12 +104,12 @@ extension SwarmRecord {
     let halfPass = SwarmRecord.halfPass(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
     if earlier.contains(where: { load.objections(to: task, on: $0.node.value).isEmpty }) { return }
-    let place = node.map { " on \($0.hostname)" } ?? ""
-    findings.broken.append((.placement, "\(name)\(place): \(objections.joined(separator: ", "))"))
+    let location = node.map { " on \($0.hostname)" } ?? ""
+    findings.broken.append((.placement, "\(name)\(location): \(objections.joined(separator: ", "))"))
   }
 }
 
-/// What the tasks of a node hold there.
+/// The replicas and resources that a node's tasks use.
 private struct Load {
   private var replicas = 0
   private var nanoCPUs: Int64 = 0
@@ -129,7 +133,7 @@ private struct Load {
     }
   }
 
-  /// Why the task may not be on this node beside the others, itself among them.
+  /// Returns the reasons why the task may not run on this node. The usage already includes the task itself.
   func objections(to task: SwarmTask, on node: Node) -> [String] {
     var found: [String] = []
     if node.status.state != .ready { found.append("the node is \(node.status.state.word)") }
@@ -139,7 +143,7 @@ private struct Load {
     if let limit = placement?.maxReplicas, limit > 0, replicas > limit {
       found.append("it is one of \(replicas) replicas, limit \(limit)")
     }
-    // A task that reserves nothing is let in however full the node is.
+    // A task that reserves nothing is accepted however full the node is.
     guard let wanted = task.spec.resources?.reservations, let resources = node.description?.resources else {
       return found
     }
@@ -155,7 +159,7 @@ private struct Load {
     return found
   }
 
-  /// Whether what all tasks hold of a kind is there.
+  /// Returns whether the node offers enough of a generic resource for all tasks that hold it.
   private func suffices(_ offered: [GenericResource], for given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1

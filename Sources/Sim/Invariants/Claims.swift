@@ -1,9 +1,9 @@
 import SimBase
 import SwarmModel
 
-/// Who has what of which there is only one: addresses of networks, ports of the routing mesh, ports of nodes.
+/// Tracks the owners of exclusive resources (IP addresses, published ports and host ports) to detect conflicts.
 struct Claims: Sendable {
-  /// A thing that one object may have at a time.
+  /// A resource that only one object may own at a time.
   private enum Good: Hashable, Comparable, Sendable {
     case address(NetworkID, String)
     case publishedPort(PortProtocol, UInt32)
@@ -18,7 +18,7 @@ struct Claims: Sendable {
     }
   }
 
-  /// Who has it.
+  /// The object that owns a resource.
   private enum Owner: Equatable, Sendable, CustomStringConvertible {
     case task(TaskID)
     case service(ServiceID)
@@ -43,14 +43,14 @@ struct Claims: Sendable {
   mutating func release(_ service: Service) { for good in goods(of: service) { release(good, .service(service.id)) } }
   mutating func release(_ node: Node) { for good in goods(of: node) { release(good, .node(node.id)) } }
 
-  /// Whether a task has the same before and after a change. Most changes are of this kind.
+  /// Returns whether a task holds the same resources before and after a change, as it does for most changes.
   static func areAlike(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
     (old.status.state > .running) == (new.status.state > .running)
       && (old.status.state >= .assigned) == (new.status.state >= .assigned)
       && old.nodeID == new.nodeID && old.networks == new.networks && old.endpoint == new.endpoint
   }
 
-  /// What has been claimed twice since the last call.
+  /// Returns and clears the conflicts found since the last call.
   mutating func takeConflicts() -> [(Invariant, String)] {
     defer { conflicts = [] }
     return conflicts
@@ -71,7 +71,7 @@ struct Claims: Sendable {
     if owners[good]?.isEmpty == true { owners[good] = nil }
   }
 
-  /// A task has its addresses and host ports until it has ended.
+  /// Returns a task's addresses and host ports, which it holds until it has ended.
   private func goods(of task: SwarmTask) -> [Good] {
     if task.status.state > .running { return [] }
     var goods = addresses(task.networks)
@@ -101,6 +101,6 @@ struct Claims: Sendable {
     }
   }
 
-  /// An address without its subnet's length.
+  /// Returns an address without its prefix length.
   private func bare(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
 }

@@ -8,15 +8,15 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Whether a swarm has reached what its users wish: what is asked once faults have been healed.
+/// Checks whether a swarm has reached its desired state, as it must after all faults have been healed.
 ///
-/// The nodes that are up agree on one leader and have applied all it has; every node is Ready; every service has the tasks that
-/// its spec asks for, all running, on the engines too; no engine runs a task's container that the swarm does not want; secrets
-/// are with those alone who need them now.
+/// The nodes that are up agree on one leader and have applied all it has; every node is Ready; every service has the
+/// tasks that its spec asks for, all running, on the engines too; no engine runs a task's container that the swarm does
+/// not want; secrets are only on the nodes that currently need them.
 ///
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
 public enum Convergence {
-  /// What is still missing, in words; empty once the swarm is as desired. Worlds with several swarms are asked as a whole.
+  /// Describes each convergence condition that is not met; empty once converged. All swarms in the world are checked.
   public static func unmet(in world: World) -> [String] {
     var missing: [String] = []
     let up = world.hosts.filter { world[$0].isUp }
@@ -27,8 +27,7 @@ public enum Convergence {
     return missing
   }
 
-  /// What a manager without a leader believes, or a node believes that is on its way to become one or to cease to be; nil
-  /// for a worker.
+  /// Describes the Raft state of a manager without a leader, or of a node that is changing roles; nil for a worker.
   private static func standing(of host: HostID, in world: World) -> String? {
     let node = world[host]
     guard let status = node.raftStatus else {
@@ -69,12 +68,12 @@ public enum Convergence {
     return missing
   }
 
-  /// What a service is short of.
+  /// Describes how a service differs from its desired state; empty if it has converged.
   public static func unmet(_ service: Service, in store: Store) -> [String] {
     let spec = service.spec.value
     let tasks = store.tasks(of: service.id).map(\.value)
     let running = tasks.filter { $0.desiredState == .running && $0.status.state == .running }
-    // A job has no updater: one that was rolled back says for ever that its rollback has begun.
+    // A job has no updater, so a rolled-back job stays in the state `rollback_started` forever.
     if !spec.mode.isJob, let state = service.updateStatus?.state, state == .updating || state == .rollbackStarted {
       let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(text)
       return ["service \(spec.name) is \(state.word), with \(running.count) running and \(open)"]
@@ -83,7 +82,7 @@ public enum Convergence {
     case .replicated(let replicas):
       let forgotten = tasks.filter { isForgotten($0, by: service) }
       let slots = Set(running.map(\.slot)).union(forgotten.map(\.slot))
-      // A forgotten task may also stand beside one that runs: the replacement of a task that ended in the meantime.
+      // A permanently pending task may share its slot with a running one, which replaced a task that ended meanwhile.
       let isOnce = Set(running.map(\.slot)).count == running.count
       if isOnce && slots.count == Int(clamping: replicas) { return [] }
       let wanted = tasks.filter { $0.desiredState <= .running }.map(text)
@@ -100,7 +99,7 @@ public enum Convergence {
       let done = tasks.count { $0.jobIteration == service.jobStatus?.iteration && $0.status.state == .complete }
       return UInt64(done) >= total ? [] : ["job \(spec.name) has completed \(done) of \(total)"]
     case .globalJob:
-      // No more can be asked: a node that came later gets no task until something else has the job looked at.
+      // Only existing tasks are checked: a node that joined later gets no task until the job is reconciled again.
       let open = tasks.filter { task in
         guard task.jobIteration == service.jobStatus?.iteration, task.desiredState <= .complete,
           task.status.state != .complete, let node = task.nodeID.flatMap({ store.nodes[$0]?.value })
@@ -116,14 +115,14 @@ public enum Convergence {
     "\(task.slot): \(task.status.state.word), desired \(task.desiredState.word) \(task.status.error)"
   }
 
-  /// Whether Docker leaves a task pending for good.
+  /// Returns whether Docker would leave a task pending forever.
   ///
-  /// A task that found no node while its service had a newer version is never looked at again by the scheduler, nor replaced by
-  /// the updater if what it runs has not changed. A rollback takes the service's version back, and not the forgetting. (A new
-  /// leader's scheduler does not forget.)
+  /// The scheduler never retries a task that found no node while its service had a newer version, and the updater does
+  /// not replace it if its task spec is unchanged. A rollback restores the service's version but does not requeue the
+  /// task. (A new leader's scheduler does retry it.)
   ///
-  /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`noSuitableNode`), `manager/orchestrator/task.go` (`IsTaskDirty`),
-  /// `manager/orchestrator/update/updater.go` (`rollbackUpdate`).
+  /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`noSuitableNode`), `manager/orchestrator/task.go`
+  /// (`IsTaskDirty`), `manager/orchestrator/update/updater.go` (`rollbackUpdate`).
   private static func isForgotten(_ task: SwarmTask, by service: Service) -> Bool {
     guard task.status.state == .pending, task.nodeID == nil, task.desiredState == .running,
       task.spec == service.spec.value.task
@@ -136,7 +135,7 @@ public enum Convergence {
     }
   }
 
-  /// Tasks that the store says run and whose engine does not run them.
+  /// Describes the tasks that are running according to the store but have no running container.
   private static func unrun(_ store: Store, _ hosts: Table<NodeID, HostID>, in world: World) -> [String] {
     store.tasks.values.compactMap { box in
       let task = box.value
@@ -150,7 +149,7 @@ public enum Convergence {
     }
   }
 
-  /// Containers and secrets at a node that none of its tasks asks for.
+  /// Describes the containers and secrets on a node that none of its tasks needs.
   private static func unwanted(at host: HostID, _ store: Store, in world: World) -> [String] {
     var missing: [String] = []
     let name = world[host].hostname

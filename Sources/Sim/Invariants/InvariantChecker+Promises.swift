@@ -2,25 +2,24 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What the answer to a request tells its client, as far as the log can be held to it.
+/// A write that a successful API response has acknowledged, and that must therefore be in the Raft log.
 public enum Promise: Sendable, Equatable {
-  /// This object was made.
+  /// The object was created.
   case made(ObjectName)
-  /// This object was changed; before it had this version.
+  /// The object was updated from this version.
   case changed(ObjectName, from: UInt64)
-  /// This node was changed; before it had this version.
+  /// The node was updated from this version.
   case changedNode(NodeID, from: UInt64)
-  /// This object was removed.
+  /// The object was removed.
   case removed(ObjectName)
 }
 
-/// Acknowledged writes: an answer that says that something is done is compared with what is committed. What is committed
-/// stays so by another invariant.
+/// Checks acknowledged writes against the committed state. A separate invariant checks that committed entries persist.
 extension InvariantChecker {
-  /// A client was told this.
+  /// Reports a violation if a write that was acknowledged to a client is not committed.
   public mutating func heard(_ promise: Promise, in cluster: ClusterID, at now: Instant) {
-    guard let fault = fault(of: promise, in: cluster) else { return }
-    report(.acknowledged, now, fault)
+    guard let facts = fault(of: promise, in: cluster) else { return }
+    report(.acknowledged, now, facts)
   }
 
   private func fault(of promise: Promise, in cluster: ClusterID) -> String? {
@@ -43,7 +42,7 @@ extension InvariantChecker {
 }
 
 extension Store {
-  /// The version of an object; nil if there is none.
+  /// Returns an object's version, or nil if it does not exist.
   func version(of object: ObjectName) -> UInt64? {
     switch object {
     case .service(let id): services[id]?.value.meta.version

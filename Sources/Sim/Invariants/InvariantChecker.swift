@@ -6,37 +6,36 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Watches a world from outside and reports what the invariants forbid.
+/// Observes a simulation from outside and reports violations of the swarm's invariants.
 ///
-/// It is fed after every event and every input, and looks at the one node that was touched. What Raft commits is read off the
-/// managers' logs, once: the checker keeps a store of its own, to which it applies each entry as soon as any manager knows it to
-/// be committed, and checks the invariants of the swarm's objects at exactly the changes that could break them. A sweep each
-/// virtual second, and at the end, asks what shows only in the whole: that the managers' stores are that store, who holds
-/// which secrets, how long histories are.
+/// The checker runs after every event and input, and examines only the affected node. It keeps its own store, applies
+/// each Raft entry to it once, as soon as any manager knows the entry to be committed, and checks the object invariants
+/// at exactly the changes that could violate them. A full sweep, every virtual second and at the end, checks the rest:
+/// that the managers' stores equal the checker's store, which nodes hold which secrets, and the task history lengths.
 ///
 /// | Changes | Invariants that they can break |
 /// |---|---|
-/// | a vote: somebody leads in a new term | one leader per term, leader completeness |
-/// | a commit: somebody knows more entries to be committed | committed for good |
-/// | an apply: somebody has caught up with the log | stores agree |
+/// | a manager becomes the leader of a new term | one leader per term, leader completeness |
+/// | a manager's commit index advances | committed entries never change |
+/// | a manager applies entries | stores agree |
 /// | a task write | task states, task moves, task node, slots |
 /// | an assignment | placement, host ports |
 /// | an address or a port | addresses, published ports |
 /// | an answer to a client | acknowledged |
-/// | a connection dealt out, a name answered | rotation, names |
-/// | time, which no change stands for | history, secrets, stores agree: in the sweep |
+/// | a load-balanced connection, a DNS answer | rotation, names |
+/// | the passing of time | history, secrets, stores agree: in the sweep |
 ///
-/// The checker changes nothing and draws no dice: a watched history is the unwatched one. A swarm that is made anew by
-/// `--force-new-cluster` may forget what was committed, and then so does the checker. If the other managers go on
-/// beside it, the user has made two histories of one swarm, and once they differ the checker leaves that swarm alone.
+/// The checker changes nothing and uses no randomness, so it does not affect the simulation. A swarm recreated by
+/// `--force-new-cluster` may lose committed entries, so the checker then discards its state too. If the other managers
+/// keep running, the swarm has two histories, and once they diverge the checker stops checking that swarm.
 ///
 /// Source: tigerbeetle/tigerbeetle `src/testing/cluster/state_checker.zig` (checkers that follow commits from outside).
 public struct InvariantChecker: Sendable {
-  /// What broke, in order; it stops counting at `limit`.
+  /// The violations found so far, in order, up to `limit`.
   public private(set) var violations: [Violation] = []
   /// How many violations are kept.
   public static let limit = 50
-  /// How many looks and sweeps there were, entries that were checked, and tasks that were placed.
+  /// Statistics about the checks performed.
   public private(set) var counts = CheckCounts()
 
   private let mode: Mode
@@ -44,26 +43,26 @@ public struct InvariantChecker: Sendable {
   private let sweepLimit: Int
   private let sweepInterval: Duration
   private var forcedClusters: Int = 0
-  /// The swarms that were forced while other managers ran, and whether their histories have parted since.
+  /// The swarms that were force-recreated while other managers ran, and whether their histories have diverged since.
   private var splits: Table<ClusterID, Bool> = Table()
   private var seen = Table<HostID, RaftStatus>()
-  /// How many refused moves of a manager have been reported.
+  /// The number of each manager's rejected task writes that have been reported.
   private var refused = Table<HostID, Int>()
-  /// At which index a manager's store was last compared whole.
+  /// The log index at which each manager's store was last compared in full.
   private var compared = Table<HostID, UInt64>()
   private var swarms = Table<ClusterID, SwarmRecord>()
   private var nextSweep = Instant.zero
 
-  /// What a checker does about a broken invariant.
+  /// How the checker responds to an invariant violation.
   public enum Mode: Sendable {
-    /// It keeps the violation for whoever asks.
+    /// Collects violations in `violations`.
     case collects
-    /// It stops the program at once, with the violation as the message: in tests nobody has to ask.
+    /// Traps at the first violation, so that tests do not have to check for violations.
     case traps
   }
 
-  /// A checker that has seen nothing yet. One that sweeps always looks at everything after each event, and should find
-  /// nothing that the other does not. It does not sweep by itself while there are more nodes and slots than `sweepLimit`.
+  /// Creates a checker. With `sweepsAlways` it sweeps after every event, which should find no additional violations.
+  /// Automatic sweeps are skipped while there are more nodes and slots than `sweepLimit`.
   public init(
     _ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
   ) {
@@ -72,7 +71,7 @@ public struct InvariantChecker: Sendable {
     self.sweepsAlways = sweepsAlways
   }
 
-  /// Forgets the swarms, not the violations: what comes is looked at afresh.
+  /// Discards the recorded state of all swarms, but keeps the violations.
   public mutating func forget() {
     seen.removeAll()
     swarms.removeAll()
@@ -82,15 +81,15 @@ public struct InvariantChecker: Sendable {
   /// The swarm's state as far as it is known to be committed; nil for a swarm that was never seen.
   public func committedStore(of cluster: ClusterID) -> Store? { swarms[cluster]?.store }
 
-  /// Whether the object was ever committed.
+  /// Returns whether the object was ever committed.
   func hasEverHad(_ object: ObjectName, in cluster: ClusterID) -> Bool {
     swarms[cluster]?.hasEverHad(object) ?? (splits[cluster] == true)
   }
 
-  /// How far the swarm's log is known to be committed.
+  /// Returns the highest log index of a swarm that is known to be committed.
   public func committedIndex(of cluster: ClusterID) -> UInt64 { swarms[cluster]?.committed ?? 0 }
 
-  /// Looks at what the last event or input may have changed.
+  /// Checks the invariants that the last event or input may have affected.
   public mutating func look(at world: World) {
     if forcedClusters != world.forcedClusters {
       forget()
@@ -105,7 +104,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  /// Looks at everything.
+  /// Checks all invariants on all nodes.
   public mutating func sweep(_ world: World) {
     counts.sweeps += 1
     for host in world.hosts { look(at: host, in: world) }
@@ -150,7 +149,7 @@ public struct InvariantChecker: Sendable {
     for secret in held where !swarms[existing: cluster].hasNeeded(node, secret) {
       report(.secrets, at: host, in: world, "no task of the node ever used secret \(secret)")
     }
-    // Nobody else tells a node what it is to give up: without a leader that is at work the minute does not run.
+    // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
     for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, isLed: isLed, at: world.now) {
       report(.secrets, at: host, in: world, "no task of the node has used secret \(secret) for a minute")
@@ -179,14 +178,14 @@ public struct InvariantChecker: Sendable {
     if status.role == .leader && (last?.role != .leader || last?.term != status.term) {
       noteLeader(host, status, cluster, in: world)
     }
-    // A manager that came back begins with less than it had: all of it is compared again.
+    // A restarted manager has a lower commit index than before, so all its entries are compared again.
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
     if status.committed > known { noteCommits(host, after: known, status, cluster, in: world) }
     if splits[cluster] == true { return swarms[cluster] = nil }
     if let last, status.applied > last.applied { checkApplied(host, after: last.applied, status, cluster, in: world) }
   }
 
-  /// What an entry has changed must have come out alike at the manager that has just applied it.
+  /// Checks that a manager's newly applied entries produced the same objects as in the checker's store.
   private mutating func checkApplied(
     _ host: HostID, after known: UInt64, _ status: RaftStatus, _ cluster: ClusterID, in world: World
   ) {
@@ -195,7 +194,7 @@ public struct InvariantChecker: Sendable {
     for index in (known + 1)...status.applied {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
       for change in changes where !store.agrees(with: record.store, on: change) {
-        report(.storesAgree, at: host, in: world, "entry \(index) was applied otherwise than elsewhere")
+        report(.storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
         return
       }
     }
@@ -209,7 +208,7 @@ public struct InvariantChecker: Sendable {
       report(.oneLeaderPerTerm, at: host, in: world, "\(id) leads in term \(status.term), and so did \(other)")
     }
     swarms[existing: cluster].noteLeader(id, term: status.term, at: world.now)
-    // A candidate may hear of its election after a later leader's: it owes nothing to terms above its own.
+    // A candidate may learn that it won only after a later election; it need not have the entries of later terms.
     guard let newest = record.log.last, newest.value.term < status.term else { return }
     if status.lastIndex < newest.key {
       report(
@@ -239,7 +238,7 @@ public struct InvariantChecker: Sendable {
         continue
       }
       if index != swarms[existing: cluster].committed + 1 {
-        // Nobody has the entries between any more: the invariants go on from the state that this manager has.
+        // The entries in between were compacted everywhere, so checking continues from this manager's state.
         swarms[cluster] = SwarmRecord(startingFrom: world[host])
         return
       }
@@ -272,16 +271,16 @@ public struct InvariantChecker: Sendable {
       return
     }
     let violation = Violation(invariant: invariant, instant: now, node: node, facts: facts)
-    if mode == .traps { preconditionFailure("a law is broken: \(violation)") }
+    if mode == .traps { preconditionFailure("invariant violated: \(violation)") }
     violations.append(violation)
   }
 }
 
-/// What a checker has done: one that did nothing has shown nothing.
+/// Counts the checks performed, so that tests can verify that the checker did real work.
 public struct CheckCounts: Sendable, Equatable {
-  /// Looks at a manager whose Raft had moved.
+  /// The number of times that a manager was checked because its Raft status changed.
   public var looks = 0
-  /// Sweeps.
+  /// The number of full sweeps.
   public var sweeps = 0
   /// Committed entries whose changes were checked.
   public var entries = 0
@@ -292,6 +291,5 @@ public struct CheckCounts: Sendable, Equatable {
   /// Tasks that were given a node.
   public var placements = 0
 
-  /// Nothing.
   public init() {}
 }

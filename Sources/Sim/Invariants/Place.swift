@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// A slot of a replicated service, or the place of a global one on a node.
+/// Identifies a slot: a slot number of a replicated service, or a node of a global service.
 struct Place: Comparable, Sendable {
   var service: ServiceID
   var slot: UInt64
@@ -13,7 +13,7 @@ struct Place: Comparable, Sendable {
     self.node = node
   }
 
-  /// The place of a replicated or global service's task; nil for any other.
+  /// Creates the slot of a replicated or global service's task; nil for any other task.
   init?(of task: SwarmTask) {
     guard let service = task.serviceID else { return nil }
     switch task.serviceSpec.value.mode {
@@ -23,7 +23,7 @@ struct Place: Comparable, Sendable {
     }
   }
 
-  /// `slot 3`, or the node.
+  /// A description such as `slot 3`, or the node's ID for a global service.
   var text: String { node.map { "node \($0)" } ?? "slot \(slot)" }
 
   static func < (a: Place, b: Place) -> Bool {
@@ -32,37 +32,33 @@ struct Place: Comparable, Sendable {
   }
 }
 
-/// The tasks of a place.
+/// The tasks of one slot.
 struct Occupancy: Sendable {
-  /// How many there are, those that have ended included.
+  /// The number of tasks, including those that have ended.
   var count = 0
-  /// Those that are meant to run.
+  /// The tasks that are desired to run.
   var tasks: [TaskID] = []
-  /// The updates that have put one more task here since there was one at most.
+  /// The updates that have added an extra task since the slot last had at most one.
   var overlaps: [Overlap] = []
 
-  /// An update by the spec that it works towards; a rollback may work towards one that an update worked towards before.
+  /// Identifies an update by its target spec version, and by whether it is a rollback, which may reuse a version.
   struct Overlap: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool
   }
 }
 
-/// An object that users make, by its kind and ID.
+/// Identifies a user-created object by its kind and ID.
 public enum ObjectName: Hashable, Comparable, Sendable {
-  /// A service.
   case service(ServiceID)
-  /// A network.
   case network(NetworkID)
-  /// A secret.
   case secret(SecretID)
-  /// A config.
   case config(ConfigID)
 }
 
 extension SwarmTask {
-  /// Whether it is meant to run.
+  /// Whether the task is desired to run.
   var isWanted: Bool { desiredState <= .running }
-  /// Whether it is wanted and has not ended.
+  /// Whether the task is desired to run and has not ended.
   var isLive: Bool { isWanted && status.state <= .running }
 }

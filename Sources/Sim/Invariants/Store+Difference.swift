@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 extension Store {
-  /// Where two stores differ first, in words; nil if they are equal. Shared objects cost no look inside.
+  /// Describes the first difference from another store, or returns nil if they are equal. Shared objects are skipped.
   func difference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
     return firstDifference(nodes, other.nodes, "node") ?? firstDifference(services, other.services, "service")
@@ -12,7 +12,7 @@ extension Store {
       ?? firstDifference(volumes, other.volumes, "volume")
   }
 
-  /// Whether both stores hold the same where this change has written.
+  /// Returns whether both stores have the same version of the object that a change wrote.
   func agrees(with other: Store, on change: StoreChange) -> Bool {
     switch change {
     case .putCluster: cluster == other.cluster

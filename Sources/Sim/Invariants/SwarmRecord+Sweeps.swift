@@ -2,12 +2,12 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What shows only in time, and is asked in a sweep.
+/// The time-dependent invariants, which are checked in sweeps.
 extension SwarmRecord {
-  /// Slots that keep more ended tasks than they may although the leader has had time to tidy up.
+  /// Describes the slots that exceed the task history limit although the reaper has had time to trim them.
   ///
-  /// The reaper looks at a slot only after a task was created there, and what it has noted ends with its leadership: a
-  /// slot counts if its newest task was made under the present leader and limit, and commits went through meanwhile.
+  /// The reaper checks a slot only after a task was created there, and loses its queue with the leadership. So a slot
+  /// counts only if its newest task was created under the current leader and limit, and commits have succeeded since.
   mutating func overlongHistories(at now: Instant) -> [String] {
     var found: [String] = []
     var present = Table<Place, Bool>()
@@ -20,7 +20,7 @@ extension SwarmRecord {
         overlong[place] = Overlong(since: now, commits: commits)
         continue
       }
-      // Twelve parts take turns in writing, one proposal each.
+      // Twelve leader components take turns to write, one proposal each.
       if now - since.since >= .seconds(5) && commits - since.commits > 24 {
         found.append("\(occupancy.count) tasks in \(place.text) of \(spec.name), limit \(limit)")
       }
@@ -29,15 +29,14 @@ extension SwarmRecord {
     return found
   }
 
-  /// Forgets since when a place kept too much if it does so no longer: what is trimmed and filled again between two sweeps
-  /// is in order.
+  /// Resets a slot's over-limit timer once it is trimmed, so that trimming and refilling between two sweeps is allowed.
   mutating func noteTrimmed(_ place: Place) {
     if overlong.contains(place), let limit = historyLimit(place), (places[place]?.count ?? 0) <= limit {
       overlong[place] = nil
     }
   }
 
-  /// How many tasks a place may keep; nil without a limit.
+  /// Returns the number of tasks that a slot may keep, or nil if there is no limit.
   private func historyLimit(_ place: Place) -> Int? {
     guard let cluster = store.cluster?.value, cluster.spec.taskHistoryRetentionLimit >= 0 else { return nil }
     var limit = cluster.spec.taskHistoryRetentionLimit
@@ -46,7 +45,7 @@ extension SwarmRecord {
     return max(Int(clamping: limit), 1)
   }
 
-  /// Whether the reaper should have looked at a place, and could have deleted something there.
+  /// Returns whether the reaper should have checked a slot and could have deleted a task there.
   private func isOverlong(_ place: Place) -> Bool {
     let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { Place(of: $0) == place }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {
@@ -55,10 +54,10 @@ extension SwarmRecord {
     return tasks.count { !$0.hasEnded } <= 1
   }
 
-  /// The secrets that a node holds though it was told long ago that no task of its needs them any more.
+  /// Returns the secrets that a node still holds long after its tasks stopped needing them.
   ///
-  /// A node that cannot be reached keeps what it has, and a new leader needs a while to see who is there: what counts is a
-  /// minute in which one leader saw the node Ready all along.
+  /// An unreachable node keeps its secrets, and a new leader needs time to find its nodes. So a secret is overdue only
+  /// after a full minute in which the node was Ready under one leader.
   mutating func overdueSecrets(
     of node: NodeID, holding held: [SecretID], isLed: Bool, at now: Instant
   ) -> [SecretID] {
@@ -77,13 +76,13 @@ extension SwarmRecord {
   }
 }
 
-/// A place that keeps too much: since when, and since which commit.
+/// The time and commit count at which a slot was first seen to exceed the history limit.
 struct Overlong: Sendable {
   var since: Instant
   var commits: Int
 }
 
-/// A secret as a task of a node uses it.
+/// A map key for one node's use of one secret.
 struct SecretUse: Comparable, Sendable {
   let node: NodeID
   let secret: SecretID

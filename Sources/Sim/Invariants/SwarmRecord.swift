@@ -5,7 +5,7 @@ import SwarmModel
 import SwarmNode
 import SwarmStore
 
-/// An entry as it was first seen to be committed.
+/// A Raft entry as it was when the checker first saw it committed.
 struct CommittedEntry: Sendable {
   let term: UInt64
   let kind: RaftEntryKind
@@ -25,9 +25,9 @@ struct CommittedEntry: Sendable {
   }
 }
 
-/// What a checker knows of one swarm: who led when, what was committed, and the state that follows from it.
+/// The invariant checker's state for one swarm: its leaders, its committed entries and the resulting store.
 struct SwarmRecord: Sendable {
-  /// What checking an entry brought to light.
+  /// The results of checking one committed entry.
   struct Findings {
     var broken: [(Invariant, String)] = []
     var placements = 0
@@ -37,7 +37,7 @@ struct SwarmRecord: Sendable {
   private(set) var leaders = Table<UInt64, RaftID>()
   /// The newest entries, by index.
   private(set) var log = Table<UInt64, CommittedEntry>()
-  /// How far the log is committed.
+  /// The index of the last committed entry.
   private(set) var committed: UInt64
   /// The first index that is still compared.
   private(set) var firstKept: UInt64
@@ -46,14 +46,14 @@ struct SwarmRecord: Sendable {
   var claims = Claims()
   /// Tasks by slot of a replicated service or node of a global one.
   var places = Table<Place, Occupancy>()
-  /// What nodes were until lately: a scheduler's pass may have seen them so.
+  /// The recent former versions of each node, which a scheduling pass may still have used.
   private(set) var nodeVersions = Table<NodeID, [(until: Instant, node: Shared<Node>)]>()
-  /// Whether a task of the node uses the secret now; false if one did.
+  /// The number of a node's live tasks that use a secret; 0 if one did in the past.
   private var secretUses = Table<SecretUse, Int>()
   var needlessSince = Table<SecretUse, Instant>()
   private var everMade = Table<ObjectName, Bool>()
   private(set) var leadingSince = Instant.zero
-  /// Since when the limit of histories is what it is.
+  /// The time at which the task history limit last changed.
   private(set) var limitSince = Instant.zero
   var overlong = Table<Place, Overlong>()
   private(set) var commits = 0
@@ -62,13 +62,13 @@ struct SwarmRecord: Sendable {
   static let kept: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretPatience = Duration.seconds(60)
-  /// How long the first half of a scheduler's pass may take, where a commit takes so long: it waits for each of the leader's
-  /// other writers, and then for its own commit.
+  /// Returns the longest duration of a scheduling pass's first stage, given the time that a commit takes. The stage
+  /// waits for each of the leader's other writers, and then for its own commit.
   static func halfPass(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
-  /// How long a node's former version is remembered: no decision of a scheduler waits longer for its commit.
+  /// How long a node's former version is kept. No scheduling decision waits longer for its commit.
   static let nodeMemory = Duration.seconds(60)
 
-  /// The record of a swarm that has just been made.
+  /// The state of a swarm that has just been created.
   static var empty: SwarmRecord { SwarmRecord(committed: 0, store: Store()) }
 
   private init(committed: UInt64, store: Store) {
@@ -77,7 +77,7 @@ struct SwarmRecord: Sendable {
     self.store = store
   }
 
-  /// The record of the swarm that this manager belongs to, from the oldest state that can be told from its log.
+  /// Starts from an empty swarm if the manager's log is complete, and otherwise from the manager's current store.
   init(startingFrom node: SwarmNode) {
     let status = node.raftStatus
     if node.logEntry(at: 1) != nil || status?.committed == 0 {
@@ -119,7 +119,7 @@ struct SwarmRecord: Sendable {
     if case .change = entry.kind { return findings }
     guard case .changes(let changes)? = entry.payload?.value.body else { return findings }
     let events = changes.compactMap { store.apply($0) }
-    // What one object gives up and another takes in the same transaction was never both's.
+    // Release before claiming: a resource that changes owner within one transaction is not a conflict.
     let tasks = Self.net(events)
     var before = Table<Place, Int>()
     for change in tasks { release(change, &before) }
@@ -142,19 +142,19 @@ struct SwarmRecord: Sendable {
   private struct TaskChange {
     var old: Shared<SwarmTask>?
     var new: Shared<SwarmTask>?
-    /// Whether what it holds that only one may have is the same before and after.
+    /// Whether the task holds the same exclusive resources before and after the entry.
     var keepsGoods = false
   }
 
   private static func net(_ events: [StoreEvent]) -> [TaskChange] {
-    var places = Table<TaskID, Int>()
+    var indexByTask = Table<TaskID, Int>()
     var changes: [TaskChange] = []
     for case .task(let old, let new) in events {
       guard let id = (old ?? new)?.value.id else { continue }
-      if let place = places[id] {
-        changes[place].new = new
+      if let index = indexByTask[id] {
+        changes[index].new = new
       } else {
-        places[id] = changes.count
+        indexByTask[id] = changes.count
         changes.append(TaskChange(old: old, new: new))
       }
     }
@@ -198,7 +198,7 @@ struct SwarmRecord: Sendable {
 
   private mutating func note(_ event: StoreEvent, at now: Instant) {
     switch event {
-    // An entry may write an object twice: only what stands at its end counts.
+    // An entry may write an object twice; only the final version counts.
     case .service(_, let new?):
       guard store.services[new.value.id] === new else { return }
       everMade[.service(new.value.id)] = true
@@ -223,7 +223,7 @@ struct SwarmRecord: Sendable {
     nodeVersions[node.value.id, default: []].append((now, node))
   }
 
-  /// Counts a task in, or out, where it uses secrets: from the moment it has a node until it has ended.
+  /// Adjusts the use counts of a task's secrets. A task uses them from its assignment to a node until it has ended.
   private mutating func count(_ task: SwarmTask, by step: Int) {
     guard let node = task.nodeID, task.status.state <= .running, let secrets = task.spec.container?.secrets else {
       return

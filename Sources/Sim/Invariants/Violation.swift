@@ -1,24 +1,24 @@
 import SimBase
 
-/// What must hold in every swarm, whatever befalls it.
+/// A property that must hold in every swarm, whatever faults are injected.
 ///
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla`, `design/tla/Tasks.tla`; the Raft paper, figure 3.
 public enum Invariant: String, Sendable, CaseIterable {
   /// At most one member leads in a term.
   case oneLeaderPerTerm = "a term has one leader"
-  /// Who is elected has every entry that was committed before its term.
+  /// A new leader has every entry that was committed before its term.
   case leaderCompleteness = "a new leader has all that was committed"
-  /// What was committed at an index stays there, and is the same at every member.
+  /// A committed entry never changes, and is the same on every member.
   case committedForGood = "a committed entry never changes"
-  /// Stores that have applied as much are equal.
+  /// Stores that have applied the same log index are equal.
   case storesAgree = "state machines agree at equal indexes"
-  /// States and desired states only rise, and what a task was made from stays.
+  /// States and desired states only advance, and a task's service, slot and spec never change.
   case taskStates = "task states never go back"
-  /// Each write of a task is one that its writer has a right to (`TaskRights`).
+  /// Each task write is one that its writer is permitted to make (`TaskPermissions`).
   case taskMoves = "each move of a task is made by its owner"
   /// Once set, a task's node stays.
   case taskNode = "a task's node never changes"
-  /// One wanted task per slot or node of a global service; one more for each update that starts new tasks before it stops old ones.
+  /// A slot has one desired task, plus one more for each start-first update.
   case slots = "no two live tasks share a slot beyond what the update's order allows"
   /// An address of a network belongs to one service, task or node.
   case addresses = "addresses are unique in their network"
@@ -32,26 +32,25 @@ public enum Invariant: String, Sendable, CaseIterable {
   case history = "history stays within its limit"
   /// A node holds a secret only if one of its tasks uses it, and gives it up soon after the last one has ended.
   case secrets = "a secret is only on nodes that need it"
-  /// What leaves a service's rotation gets nothing new once its nodes must have heard of it.
+  /// A task that left load balancing gets no new connections, once gossip must have spread that.
   case rotation = "no connection goes to a task that has left its service's rotation"
-  /// What a name stands for is, or was shortly before, called so.
+  /// A DNS name resolves only to addresses that have, or recently had, that name.
   case names = "a name never leads to another service"
-  /// What a client was told to be done is done for good.
+  /// A write that was acknowledged to a client is never lost.
   case acknowledged = "acknowledged writes are never lost"
 }
 
-/// An invariant that did not hold: when, where, and the facts.
+/// A violation of an invariant, with its time, node and details.
 public struct Violation: Sendable, CustomStringConvertible {
-  /// Which invariant.
   public let invariant: Invariant
-  /// When it was seen.
+  /// The time at which the violation was detected.
   public let instant: Instant
-  /// At which node; empty where it is the whole swarm's.
+  /// The affected node's hostname; empty if the violation concerns the whole swarm.
   public let node: String
-  /// What was seen.
+  /// A description of what was observed.
   public let facts: String
 
-  /// `12.000050000 manager2: a term has one leader: …`
+  /// The violation as one line, such as `12.000050000 manager2: a term has one leader: …`.
   public var description: String {
     "\(instant)\(node.isEmpty ? "" : " \(node)"): \(invariant.rawValue): \(facts)"
   }
