@@ -6,19 +6,19 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What a swarm has agreed on: the store of the manager that knows most to be committed.
+/// A swarm's committed state: the store of the manager with the highest commit index.
 struct AgreedState: Sendable {
   let store: Store
   let index: UInt64
 
-  /// What this manager knows to be committed; nil where that is no news.
+  /// Reads a manager's committed state; nil if it is not newer than `known`.
   init?(at host: HostID, in world: World, after known: AgreedState?) {
     guard let status = world[host].raftStatus else { return nil }
     let known = known?.index ?? 0
     // After `--force-new-cluster` one manager's state counts, however old it is.
     let isForced = status.lastIndex < known && world[host].isLeading && world[host].raftMembers.count == 1
     guard status.committed > known || isForced, var store = world[host].store else { return nil }
-    // One that has started again applies its log piece by piece, and those pieces are old news.
+    // A restarted manager applies its log in batches, so apply the rest here to avoid showing outdated states.
     for index in stride(from: status.applied + 1, through: status.committed, by: 1) {
       guard let entry = world[host].logEntry(at: index) else { return nil }
       if case .changes(let changes)? = entry.payload?.value.body { for change in changes { _ = store.apply(change) } }
@@ -28,7 +28,7 @@ struct AgreedState: Sendable {
 }
 
 extension Table {
-  /// The objects that differ from those of another store, as they are there and here.
+  /// Returns the objects that differ from another table, each with its old (`other`) and new value.
   func differences<Object: StoreObject>(from other: Table) -> [(old: Object?, new: Object?)]
   where Value == Shared<Object> {
     var found: [(old: Object?, new: Object?)] = []

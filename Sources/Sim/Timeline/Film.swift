@@ -1,22 +1,22 @@
 import EngineTypes
 import SimBase
 
-/// A history to scrub through: a whole scene, and the frames after it.
+/// A recorded timeline for the dashboard to scrub through: a full initial scene, and the frames of changes after it.
 ///
-/// It does not grow beyond its limit. First the frames in which nothing is told are joined, so that a night of requests does not
-/// push the evening's lesson out; only then does the beginning move on.
+/// Its size is bounded. Frames without timeline events are merged first, so that hours of request traffic do not evict
+/// earlier events. Only then are the oldest frames dropped.
 public struct Film: Sendable {
   private var opening: Frame
   private var frames: [Frame] = []
   private var weight = 0
   private let limit: Int
-  /// Whether it opens later than it did at first.
+  /// Whether the oldest frames have been dropped.
   public private(set) var hasLostBeginning = false
 
-  /// A film that opens with this scene. The usual limit comes to some 10 MB of JSON.
+  /// Creates a recording that starts with a full scene. The default limit is about 10 MB of JSON.
   public init(opening: Frame, limit: Int = 40_000) { (self.opening, self.limit) = (opening, limit) }
 
-  /// Adds what comes next.
+  /// Appends a frame, and compacts the recording if it exceeds its limit.
   public mutating func append(_ frame: Frame) {
     frames.append(frame)
     weight += frame.weight
@@ -26,7 +26,7 @@ public struct Film: Sendable {
     dropBeginning(downTo: room)
   }
 
-  /// Joins them in pairs; whether there were any.
+  /// Merges adjacent pairs of frames without events. Returns whether any were merged.
   private mutating func joinQuietFrames() -> Bool {
     var joined: [Frame] = []
     var isOpen = false
@@ -52,6 +52,6 @@ public struct Film: Sendable {
     frames = Array(rest)
   }
 
-  /// The scene, and the frames after it.
+  /// The initial scene, followed by all frames.
   public var all: [Frame] { [opening] + frames }
 }

@@ -1,20 +1,20 @@
 import EngineTypes
 import SimBase
 
-/// What has changed and happened in a short while.
+/// The row changes, timeline events and request counts of a short interval of the simulation.
 public struct Frame: Sendable {
-  /// When the first of it happened, and the last.
+  /// The start of the interval; `at` is its end.
   var since: Instant
   var at: Instant
   var rows: Scene.Rows
   var happenings: [TimelineEvent] = []
-  /// How many requests came to their end, by the way that they took.
+  /// The number of completed requests by route.
   var requests = Table<Route, Int>()
 
-  /// What it takes to keep, roughly in rows; 0 where nothing has changed.
+  /// The frame's approximate size in rows; 0 if nothing has changed.
   var weight: Int { rows.reduce(happenings.count + requests.count) { $0 + $1.value.count } }
 
-  /// Takes in the frame that follows.
+  /// Merges the following frame into this frame.
   mutating func absorb(_ later: Frame) {
     at = later.at
     for (kind, changed) in later.rows { for (name, row) in changed { rows[kind, default: Table()][name] = row } }
@@ -22,7 +22,7 @@ public struct Frame: Sendable {
     for (route, count) in later.requests { requests[route, default: 0] += count }
   }
 
-  /// As the feed sends it.
+  /// The frame in the JSON format of the dashboard's feed.
   public var json: JSON {
     let rows = rows.map { kind, rows in JSON.Field(kind.rawValue, .object(rows.map { JSON.Field($0.key, $0.value) })) }
     return [
@@ -33,7 +33,7 @@ public struct Frame: Sendable {
 }
 
 extension [Frame] {
-  /// The same history in no more than so many frames.
+  /// Merges adjacent frames so that at most `limit` remain.
   public func joined(atMost limit: Int) -> [Frame] {
     let size = Swift.max(1, (count + limit - 1) / limit)
     return stride(from: 0, to: count, by: size).map { start in

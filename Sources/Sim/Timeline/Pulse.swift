@@ -5,7 +5,7 @@ import SwarmModel
 import SwarmNode
 import World
 
-/// The little of a node that is asked after every event: while it stays the same, so does what is shown of the node.
+/// A cheap summary of a node's state, compared after every event. The node's row changes only if this does.
 struct Pulse: Sendable, Equatable {
   let isUp: Bool
   let isFrozen: Bool
@@ -13,7 +13,7 @@ struct Pulse: Sendable, Equatable {
   let member: NodeID?
   let raft: RaftStatus?
   private let reachableManagers: Int
-  /// Whatever becomes of a container is an event of its engine.
+  /// The engine's event count, which covers every change of a container.
   private let engineEvents: Int
 
   init(of host: HostID, in world: World) {

@@ -8,13 +8,13 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The way that requests took, and how they ended. What is not known is empty.
+/// The path and outcome of a request, used to group request counts. Unknown fields are empty.
 struct Route: Sendable, Comparable {
-  /// Who asked and who was asked: a service, a container, a node, `outside`, or an address.
+  /// The caller and the target: a service, a container, a node, `outside`, or an address.
   var from = "outside"
   var to = ""
   var network = ""
-  /// The nodes on the way: the caller's, the one whose port was asked, and the answerer's.
+  /// The nodes on the path: the caller's node, the node whose port was contacted, and the responder's node.
   var fromNode = ""
   var via = ""
   var toNode = ""
@@ -32,33 +32,33 @@ struct Route: Sendable, Comparable {
   }
 }
 
-/// Counts requests by their route, and tells when they begin to fail and when they are answered again.
+/// Counts requests by route, and emits timeline events when they start to fail and when they recover.
 struct RequestTally: Sendable {
   private struct Outage: Sendable {
     var lastFailure: Instant
-    /// The service, if it is one.
+    /// The ID of the target service, if the target is a service.
     var about: [String]
     var isAnsweredSince: Bool = false
   }
 
   private var counts: [Route: Int] = [:]
-  /// By who is asked.
+  /// The current outages by request target.
   private var outages: Table<String, Outage> = Table()
-  /// No recovery is due before this.
+  /// The earliest time at which an outage can end.
   private var nextRecovery: Instant = .distantFuture
 
-  /// Failures that follow each other more closely than this are one piece of news.
+  /// Failures that are closer together than this belong to one outage.
   private static let spell = Duration.seconds(30)
   /// An outage is over once a request was answered, and none has failed for so long.
   private static let recoveryDelay: Duration = .seconds(5)
 
-  /// The counts since this was last asked.
+  /// Returns and resets the request counts.
   mutating func take() -> Table<Route, Int> {
     defer { counts = [:] }
     return Table(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
   }
 
-  /// Counts a request.
+  /// Counts a completed request, and returns a timeline event if it starts an outage.
   mutating func count(_ exchange: Exchange, in world: World, stores: [Store]) -> [TimelineEvent] {
     let route = Route(exchange, in: world, stores)
     counts[route, default: 0] += 1
@@ -80,7 +80,7 @@ struct RequestTally: Sendable {
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
   }
 
-  /// Ends the outages that are over.
+  /// Ends the outages that are over, and returns a recovery event for each.
   mutating func takeRecoveries(at now: Instant) -> [TimelineEvent] {
     if now < nextRecovery { return [] }
     nextRecovery = .distantFuture

@@ -6,16 +6,16 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Which machine is which member of which swarm. A dead machine cannot be asked, so this is remembered.
+/// Maps machines to their swarms and node IDs. The mapping is cached, because a machine that is down cannot be queried.
 struct Roster: Sendable {
   private var hosts = Table<NodeID, HostID>()
   private var clusters = Table<HostID, ClusterID>()
-  /// Whom each manager followed last.
+  /// The leader that each manager last followed.
   private(set) var leaders = Table<HostID, NodeID>()
   /// When each machine was last seen down.
   private(set) var outages = Table<HostID, Instant>()
 
-  /// Takes note of what a machine is now.
+  /// Records a machine's current node ID, swarm and leader.
   mutating func note(_ host: HostID, in world: World) {
     if let member = world[host].nodeID { hosts[member] = host }
     if !world[host].isUp { outages[host] = world.now }
@@ -26,19 +26,19 @@ struct Roster: Sendable {
     }
   }
 
-  /// Whether a machine is left in a swarm, alive or not.
+  /// Returns whether any machine, up or down, still belongs to a swarm.
   func hasAnybody(in cluster: ClusterID, _ world: World) -> Bool {
     clusters.contains { $0.value == cluster && world.isThere($0.key) }
   }
 
-  /// The machine of a member; of one that was never seen alive, the machine with its host name.
+  /// Returns a swarm node's machine. A node that was never seen running is matched by hostname.
   func host(of member: NodeID, in store: Store, _ world: World) -> HostID? {
     if let host = hosts[member] { return host }
     let hostname = store.nodes[member]?.value.hostname
     return world.machines.first { world[$0].hostname == hostname }
   }
 
-  /// What a member is called.
+  /// Returns the display name of a swarm node.
   func name(of member: NodeID, in store: Store, _ world: World) -> String {
     if let host = host(of: member, in: store, world) { return world.name(of: host) }
     return store.nodes[member]?.value.description?.hostname ?? member.short
@@ -46,6 +46,6 @@ struct Roster: Sendable {
 }
 
 extension World {
-  /// What the lab's verbs call a machine.
+  /// Returns the name by which swarmlab's commands refer to a machine.
   package func name(of host: HostID) -> String { host == laptop ? "laptop" : plan.nodes[host.index].name }
 }

@@ -1,28 +1,28 @@
 import EngineTypes
 import SimBase
 
-/// Something that has happened, as a sentence with its causes.
+/// An event on the dashboard's timeline: a sentence, with references to its causes.
 ///
-/// A cause is named by a key, and means the latest happening so far that has this key. So a chronicle that begins in the
-/// middle names causes that it has not seen, and they are found once the past is laid before it.
+/// A cause is a key that refers to the latest earlier event with that key. So a recording that starts midway can refer
+/// to causes that it has not seen, and they resolve once the earlier events are prepended.
 struct TimelineEvent: Sendable {
-  /// How much it matters to an onlooker. The first four are marked on the time line; details show in stories only.
+  /// The event's category. The first four are marked on the timeline; details appear only in an object's history.
   enum Kind: String, Sendable {
     case election, failure, deploy, repair, news, detail
   }
 
-  /// What later happenings call one that has led to them.
+  /// A key by which later events refer to an event as their cause.
   struct Key: Sendable, Equatable {
     enum Topic: String, Sendable {
-      /// Of a fault.
+      /// An injected fault.
       case fault
-      /// Of a node.
+      /// Changes of a node.
       case off, candidacy, down, availability, labels
-      /// Of a swarm.
+      /// A swarm's leader election.
       case leader
-      /// Of a service.
+      /// Changes of a service.
       case spec, size
-      /// Of a task.
+      /// The end of a task.
       case end
     }
 
@@ -34,7 +34,7 @@ struct TimelineEvent: Sendable {
   var at = Instant.zero
   let kind: Kind
   let text: String
-  /// In whose stories it stands: nodes by name, services and tasks by ID.
+  /// The objects in whose history the event appears: nodes by name, services and tasks by ID.
   var about: [String]
   let keys: [Key]
   let causes: [Key]
@@ -52,7 +52,7 @@ struct TimelineEvent: Sendable {
 }
 
 extension [TimelineEvent] {
-  /// The same, each in the stories of these as well.
+  /// Returns the events with these subjects added to each.
   func about(_ subjects: [String]) -> [TimelineEvent] {
     map { happening in
       var happening = happening
@@ -63,7 +63,7 @@ extension [TimelineEvent] {
 }
 
 extension [String] {
-  /// `a, b and c`; a long list ends in a count.
+  /// The strings as an English list, `a, b and c`. A long list ends with a count of the rest.
   package var inWords: String {
     let named = count > 6 ? prefix(5) + ["\(count - 5) more"] : self
     guard let last = named.last, count > 1 else { return joined() }

@@ -8,13 +8,14 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Follows a world from outside, and writes down what is to be seen in it and why.
+/// Observes a simulation from outside, and records the dashboard's rows and timeline events.
 ///
-/// After each event it takes the `Pulse` of the node that was touched. Where that has moved, the node is described anew;
-/// where a manager knows more to be committed than any before it, its store is compared with the last one, and the differences become
-/// rows (`Rows/`) and sentences (`Stories/`). What gathers within a tenth of a virtual second is one `Frame`.
+/// After each event it computes the `NodeFingerprint` of the affected node, and rebuilds the node's row if that
+/// changed. When a manager's commit index is the highest so far, its store is compared with the previous one, and the
+/// differences become rows (`Rows/`) and events (`Stories/`). Each tenth of a virtual second becomes one
+/// `TimelineFrame`.
 ///
-/// It changes nothing and draws none of the world's dice, so it may begin and end at any instant.
+/// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
   private var scene = Scene()
   private var pulses = Table<HostID, Pulse>()
@@ -24,7 +25,7 @@ public struct TimelineRecorder: Sendable {
   private var roster = Roster()
   private var tally = RequestTally()
 
-  /// The frame under way, the nodes and stores that it has yet to describe, and the frames that are done.
+  /// The frame being recorded. The fields below track the nodes and stores that it must still describe.
   private var open: Frame?
   private var staleNodes: Set<HostID> = []
   private var shownStores = Table<ClusterID, Store>()
@@ -34,7 +35,7 @@ public struct TimelineRecorder: Sendable {
   private static let frameLength = Duration.milliseconds(100)
   private static let longestStep = 20_000
 
-  /// Begins with the world as it is.
+  /// Starts recording from the world's current state.
   public init(_ world: World) {
     (faults, fleetMark) = (world.faults.active, world.fleetMark)
     lookAtAll(in: world)
@@ -42,7 +43,7 @@ public struct TimelineRecorder: Sendable {
     _ = takeFrames(of: world)
   }
 
-  /// Where no manager lives, the swarm's state is on their disks: a copy of the world starts them and reads it.
+  /// Reads the swarm's state from the managers' disks when all are down, by restarting them in a copy of the world.
   private mutating func askDeadManagers(in world: World) {
     var copy = world
     for host in world.machines where !world[host].isUp {
@@ -52,32 +53,32 @@ public struct TimelineRecorder: Sendable {
     }
   }
 
-  /// All rows as the last frame has left them.
+  /// Returns a frame with all rows, as of the last finished frame.
   public func whole(at now: Instant) -> Frame { Frame(since: now, at: now, rows: scene.rows) }
 
-  /// What each swarm has agreed on.
+  /// Returns each swarm's committed state.
   package func swarms(in world: World) -> [SwarmRows] {
     swarms.values.map { SwarmRows(store: $0.store, world: world, roster: roster) }
   }
 
-  /// The store that each swarm has agreed on.
+  /// The committed store of each swarm.
   package var stores: [Store] { swarms.values.map(\.store) }
 
-  /// Takes out the frames that are done.
+  /// Removes and returns the finished frames.
   public mutating func takeFrames() -> [Frame] {
     defer { frames = [] }
     return frames
   }
 
-  /// Takes out all frames, up to the world's present.
+  /// Finishes the current frame, then removes and returns all frames.
   public mutating func takeFrames(of world: World) -> [Frame] {
     closeFrame(world)
     return takeFrames()
   }
 
-  // MARK: Following
+  // MARK: Recording
 
-  /// Lets the world run as `World.run` does, and watches.
+  /// Runs the world like `World.run`, recording each event.
   public mutating func run(_ world: inout World, until limit: Instant, atMost events: Int) -> Int {
     for handled in 0..<events {
       if let since = open?.since, min(world.nextEventAt ?? limit, limit) > since + TimelineRecorder.frameLength {
@@ -89,13 +90,14 @@ public struct TimelineRecorder: Sendable {
     return events
   }
 
-  /// Hands the world an input, and watches.
+  /// Passes an input to the world, and records its effects.
   public mutating func accept(_ input: Input, into world: inout World) {
     world.accept(input)
     look(at: world)
   }
 
-  /// After how many events there will be something to tell, as a copy of the world shows; nil if not within a minute.
+  /// Returns the number of simulation events until the next notable timeline event, by running a copy of the world.
+  /// Returns nil if there is none within a minute.
   public func eventsUntilNews(in world: World) -> Int? {
     var (scout, future) = (self, world)
     _ = scout.takeFrames(of: future)

@@ -8,7 +8,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The truth about machines and cables, whatever the swarm thinks of them.
+/// Builds the dashboard's rows for the actual state of machines and faults, which may differ from the swarm's view.
 struct MachineRows {
   let world: World
   let roster: Roster

@@ -5,17 +5,17 @@ import SwarmModel
 import SwarmStore
 import World
 
-/// What keeps some nodes from taking a task.
+/// One reason why some nodes cannot run a task.
 package struct Obstacle {
   package let filter: PlacementFilter
   package var nodes: [Node] = []
-  /// `2 nodes lack 512 MiB of memory: worker1 and worker2.`
+  /// The explanation, such as `2 nodes lack 512 MiB of memory: worker1 and worker2.`
   package var sentence: String = ""
 }
 
-/// Why is it pending? Docker counts the nodes that will not do; here each is named, with what it lacks.
+/// Explains why tasks are pending. Docker only counts the unsuitable nodes; this names each node and its reason.
 extension SwarmRows {
-  /// Adds, for each service with a task that no node takes, what stands in the way.
+  /// Adds a row with the placement obstacles for each service that has an unschedulable task.
   func addObstacles(to rows: inout Table<String, JSON>) {
     var stuck = Table<ServiceID, SwarmTask>()
     for (_, task) in store.tasks where task.value.isStuck {
@@ -27,9 +27,9 @@ extension SwarmRows {
     }
   }
 
-  /// For each task, what stands in its way.
+  /// Returns the placement obstacles for each task.
   package func obstacles(to tasks: [SwarmTask]) -> [[Obstacle]] {
-    // A scheduler of our own asks the very filters that the leader's does.
+    // A separate scheduler instance applies the same filters as the leader's scheduler.
     var (scheduler, dice) = (Scheduler(), Dice(seed: 0, label: "obstacles"))
     scheduler.start(store, at: world.now, dice: &dice)
     return tasks.map { task in
@@ -51,7 +51,7 @@ extension SwarmRows {
     }
   }
 
-  /// The verb for one node and for several, and the rest of the sentence.
+  /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
   private func lack(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
     switch filter {
     case .ready where node.status.state == .ready:
@@ -69,7 +69,7 @@ extension SwarmRows {
     }
   }
 
-  /// What no task has reserved of a node's CPUs and memory, leaving one service's tasks out of account.
+  /// Returns a node's unreserved CPU and memory, ignoring the reservations of one service.
   package func unreserved(on node: Node, besides service: ServiceID? = nil) -> Resources {
     var free = node.description?.resources ?? Resources()
     for task in store.tasks(on: node.id).map(\.value) where !task.status.state.isTerminal {
@@ -90,6 +90,6 @@ extension SwarmRows {
 }
 
 extension SwarmTask {
-  /// Whether the scheduler has looked for a node in vain.
+  /// Whether the task is pending because the scheduler found no suitable node.
   package var isStuck: Bool { status.state == .pending && !status.error.isEmpty && desiredState <= .complete }
 }

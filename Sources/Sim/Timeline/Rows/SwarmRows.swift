@@ -7,13 +7,13 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What a store says, as rows. Secrets, configs, tokens and environments stay out: rows end up on walls and in mails.
+/// Builds the dashboard's rows from a store. It omits secrets, configs, tokens and environments, as rows get shared.
 package struct SwarmRows {
   package let store: Store
   package let world: World
   let roster: Roster
 
-  /// Hands out the rows of what differs from another store; nil for what is only there.
+  /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
   func changes(since other: Store, _ set: (Scene.Kind, String, JSON?) -> Void) {
     func compare<Key, Object: StoreObject>(
       _ kind: Scene.Kind, _ table: (Store) -> Table<Key, Shared<Object>>, _ row: (Object) -> JSON?
@@ -28,7 +28,7 @@ package struct SwarmRows {
     compare(.networks, \.networks, row)
   }
 
-  /// Adds what a manager has otherwise in its own store.
+  /// Adds rows for the objects that differ in a manager's own store from the committed state.
   func addBeliefs(of host: HostID, to beliefs: inout Table<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)
@@ -98,7 +98,7 @@ package struct SwarmRows {
 }
 
 extension ServiceSpec {
-  /// How many tasks are to run or to complete; nil where that is one on each node.
+  /// The number of tasks to run or to complete; nil for the global modes.
   package var replicas: UInt64? {
     switch mode {
     case .replicated(let count), .replicatedJob(_, let count): count
@@ -111,7 +111,7 @@ extension TaskSpec {
   /// The image without its digest.
   package var image: String { String((container?.image ?? "").prefix { $0 != "@" }) }
 
-  /// The same for two specs whose containers are alike. It is short, so that no password can be guessed from it.
+  /// A hash of the spec without its placement. It is short, so that it cannot be used to guess a password.
   var fingerprint: String {
     var spec = self
     spec.placement = nil
@@ -120,7 +120,7 @@ extension TaskSpec {
 }
 
 extension SwarmTask {
-  /// `web.2`; of a global service, `agent.worker1`.
+  /// Returns the task's short name: `web.2`, or `agent.worker1` for a global service.
   package func label(on node: String?) -> String {
     "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
   }

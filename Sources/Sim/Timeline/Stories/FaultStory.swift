@@ -5,7 +5,7 @@ import SimSockets
 import SwarmNode
 import World
 
-/// Tells of faults as they begin and end.
+/// Generates timeline events for injected faults as they begin and end.
 struct FaultStory {
   let world: World
 
@@ -73,9 +73,9 @@ struct FaultStory {
 }
 
 extension World {
-  /// What may keep a machine from being heard on these ports now. A machine that is down or cut off needs no other excuse.
+  /// Returns the keys of the most severe faults that may make a machine unreachable on these ports.
   func troubles(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
-    func gravity(_ fault: Fault) -> Int {
+    func severity(_ fault: Fault) -> Int {
       switch fault {
       case .kill, .powerCut, .stop, .wipe, .freeze, .cut: 3
       case .block, .blockOneWay, .partition: 2
@@ -85,9 +85,9 @@ extension World {
       }
     }
     let own = faults.active.filter { $0.fault.hosts.contains(host) }
-    let worst = own.reduce(1) { max($0, gravity($1.fault)) }
+    let worst = own.reduce(1) { max($0, severity($1.fault)) }
     let isAway = !self[host].isUp || self[host].localState == .inactive
     if isAway, !faults.keepsDown(host) { return [.init(.off, name(of: host))] }
-    return own.filter { gravity($0.fault) == worst }.map { .init(.fault, $0.id) }
+    return own.filter { severity($0.fault) == worst }.map { .init(.fault, $0.id) }
   }
 }

@@ -6,7 +6,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Tells what a machine does by itself: it goes off, leaves its swarm, stands for election.
+/// Generates timeline events for a machine's own state changes: shutdown, leaving the swarm, locking and elections.
 struct MachineStory {
   let host: HostID
   let world: World
@@ -15,18 +15,18 @@ struct MachineStory {
   private var name: String { world.name(of: host) }
 
   func tell(from old: Pulse, to new: Pulse) -> [TimelineEvent] {
-    var told: [TimelineEvent] = []
+    var result: [TimelineEvent] = []
     if old.isUp, !new.isUp, !world.faults.keepsDown(host) {
-      told.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
+      result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
     }
     if old.state == .active, new.state == .inactive, new.isUp {
-      told.append(TimelineEvent(.news, "\(name) leaves the swarm.", keys: [.init(.off, name)]))
+      result.append(TimelineEvent(.news, "\(name) leaves the swarm.", keys: [.init(.off, name)]))
     }
     if old.state != .locked, new.state == .locked {
-      told.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
+      result.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
     }
-    if let raft = new.raft, let election = election(from: old.raft, to: raft) { told.append(election) }
-    return told.about([name])
+    if let raft = new.raft, let election = election(from: old.raft, to: raft) { result.append(election) }
+    return result.about([name])
   }
 
   private func election(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {

@@ -6,7 +6,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The life of a task: why it was made, where it went, how it ended.
+/// Generates timeline events for tasks: why each was created, where it was placed and how it ended.
 extension SwarmStory {
   private typealias Reason = (words: String, causes: [TimelineEvent.Key])
 
@@ -22,7 +22,7 @@ extension SwarmStory {
 
   private func label(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(name)) }
 
-  /// The tasks that had the slots of these services until now, by label.
+  /// Returns the tasks that previously occupied the slots of these tasks' services, by task label.
   private func holders(ofSlotsLike made: [SwarmTask]) -> Table<String, SwarmTask> {
     var holders = Table<String, SwarmTask>()
     for service in Set(made.compactMap(\.serviceID)).sorted() {
@@ -60,26 +60,26 @@ extension SwarmStory {
 
   private func steps(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
     let node = task.nodeID.map(name) ?? ""
-    var told: [TimelineEvent] = []
+    var result: [TimelineEvent] = []
     if was.nodeID == nil, task.nodeID != nil {
       let preferences = task.spec.placement?.preferences ?? []
       let rule = preferences.isEmpty ? "" : "spreads over \(preferences.inWords), and then "
-      told.append(
+      result.append(
         TimelineEvent(
           .detail,
           "The scheduler places \(label(task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
             + "fewest tasks of the service."))
     }
     if task.isStuck, task.status.error != was.status.error {
-      told.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
+      result.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
     }
-    if task.status.state != was.status.state, let step = step(of: task, from: was, on: node) { told.append(step) }
+    if task.status.state != was.status.state, let step = step(of: task, from: was, on: node) { result.append(step) }
     if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = reason(toReplace: task)
       let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
-      told.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
+      result.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
     }
-    return told
+    return result
   }
 
   private func step(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {

@@ -5,16 +5,16 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Tells what a swarm has decided between two states of its store.
+/// Generates timeline events for the differences between two states of a swarm's store.
 ///
-/// A store does not say why. The reasons are read off the two states, by the rules that the swarm's parts go by.
+/// The store does not record reasons, so they are inferred from the two states, using the orchestrators' rules.
 struct SwarmStory {
   let old: Store
   let new: Store
   let world: World
   let roster: Roster
 
-  /// Causes come before what follows from them.
+  /// Returns the events for nodes, then services, then tasks, so that causes precede their effects.
   func tell() -> [TimelineEvent] {
     new.nodes.differences(from: old.nodes).flatMap { tell($0.old, $0.new) }
       + new.services.differences(from: old.services).flatMap { tell($0.old, $0.new) }
@@ -26,7 +26,7 @@ struct SwarmStory {
   // MARK: Nodes
 
   private func tell(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
-    // A node that has not described itself yet has no name to be told by.
+    // A node without a description has no name to show yet.
     guard let known = node ?? was, known.description != nil else { return [] }
     let name = name(known.id)
     guard let node else {
@@ -35,20 +35,20 @@ struct SwarmStory {
     guard let was, was.description != nil else {
       return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.word).", about: [name])]
     }
-    var told = was.status.state == node.status.state ? [] : [status(of: node, name, was: was.status.state)]
+    var result = was.status.state == node.status.state ? [] : [status(of: node, name, was: was.status.state)]
     if was.role != node.role {
-      told.append(TimelineEvent(.news, "\(name) becomes a \(node.role.word).", keys: [.init(.labels, name)]))
+      result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.word).", keys: [.init(.labels, name)]))
     }
     if was.spec.availability != node.spec.availability {
       let text = "\(name) is set to \(node.spec.availability.word): \(node.spec.availability.meaning)."
-      told.append(TimelineEvent(.deploy, text, keys: [.init(.availability, name)]))
+      result.append(TimelineEvent(.deploy, text, keys: [.init(.availability, name)]))
     }
     if was.spec.annotations.labels != node.spec.annotations.labels {
       let labels = node.spec.annotations.labels.map { "\($0.key)=\($0.value)" }
       let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.inWords)."
-      told.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
+      result.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
     }
-    return told.about([name])
+    return result.about([name])
   }
 
   private func status(of node: Node, _ name: String, was: NodeState) -> TimelineEvent {
@@ -82,21 +82,21 @@ struct SwarmStory {
       return [TimelineEvent(.deploy, text, about: ["\(id)"], keys: [size, spec])]
     }
     let before = was.spec.value
-    var told: [TimelineEvent] = []
+    var result: [TimelineEvent] = []
     if let from = before.replicas, let to = after.replicas, from != to {
-      told.append(TimelineEvent(.deploy, "Service \(name) is scaled from \(from) to \(to).", keys: [size]))
+      result.append(TimelineEvent(.deploy, "Service \(name) is scaled from \(from) to \(to).", keys: [size]))
     }
     let status = service.updateStatus?.state == was.updateStatus?.state ? nil : service.updateStatus
     let changes = after.changes(from: before)
     if !changes.isEmpty {
       let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
-      told.append(
+      result.append(
         TimelineEvent(
           .deploy, "Service \(name) \(verb): \(changes.inWords).", keys: [spec], because: status?.culprit ?? [])
       )
     }
-    if let status, let news = progress(status, of: service) { told.append(news) }
-    return told.about(["\(id)"])
+    if let status, let news = progress(status, of: service) { result.append(news) }
+    return result.about(["\(id)"])
   }
 
   private func progress(_ status: UpdateStatus, of service: Service) -> TimelineEvent? {
@@ -125,14 +125,14 @@ extension Availability {
 }
 
 extension UpdateStatus {
-  /// The end of the task that has stopped an update: Docker's message closes with its ID.
+  /// The key of the task failure that stopped an update. Docker's message ends with that task's ID.
   fileprivate var culprit: [TimelineEvent.Key] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }
 }
 
 extension ServiceSpec {
-  /// What differs for its tasks, in words.
+  /// Describes the changes from an older spec that affect the service's tasks.
   fileprivate func changes(from old: ServiceSpec) -> [String] {
     let (was, now) = (old.task.container, task.container)
     let parts: [(isChanged: Bool, words: String)] = [
