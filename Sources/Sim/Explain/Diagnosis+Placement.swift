@@ -5,11 +5,11 @@ import SwarmStore
 import Timeline
 import World
 
-/// Tasks that no node takes.
+/// Diagnoses tasks that cannot be scheduled on any node.
 extension Diagnosis {
   mutating func examinePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     var stuck = tally.wanted.first(where: \.isStuck)
-    // A global service gets no task at all where a node will not do.
+    // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
       var sample = SwarmTask()
       (sample.serviceSpec, sample.serviceID) = (service.spec, service.id)
@@ -51,7 +51,7 @@ extension Diagnosis {
     }
   }
 
-  /// Halves what each task reserves until all fit.
+  /// Suggests halving each task's reservation until all tasks fit.
   private mutating func suggestSmallerReservation(for service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
@@ -64,7 +64,8 @@ extension Diagnosis {
       {
         amount /= 2
       }
-      return amount == reserved[keyPath: field] ? nil : amount < least ? 0 : amount
+      if amount == reserved[keyPath: field] { return nil }
+      return amount < least ? 0 : amount
     }
     var flags: [String] = []
     if let memory = fitting(\.memoryBytes, least: 8 << 20) {

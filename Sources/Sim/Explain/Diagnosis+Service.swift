@@ -9,7 +9,7 @@ import SwarmStore
 import Timeline
 import World
 
-/// Services whose tasks fail, wait or are being replaced.
+/// Diagnoses services whose tasks fail, wait or are being replaced.
 extension Diagnosis {
   mutating func examine(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
     let tally = TaskTally(of: service, in: swarm.store)
@@ -66,7 +66,7 @@ extension Diagnosis {
     suggestRollback(of: service)
   }
 
-  /// The tasks of the present spec that have ended by themselves: of a service that is whole, only recent ones.
+  /// Diagnoses the current spec's tasks that ended by themselves; only recent ones if the service has all its tasks.
   private mutating func examineFailures(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
@@ -91,7 +91,8 @@ extension Diagnosis {
     }
   }
 
-  /// A program that is stopped for its failed health check may exit with 0; then only its container tells.
+  /// Returns a task's error. A container stopped for a failed health check may exit with 0, so its health is checked
+  /// too.
   private func error(of task: SwarmTask, in swarm: SwarmRows) -> String {
     guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isThere(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })

@@ -6,9 +6,9 @@ import SwarmStore
 import Timeline
 import World
 
-/// What can be read from a world about a subject: its state, the causes, and remedies worth a trial, the mildest first.
+/// The diagnosis of a service, task or node: its state, the causes, and remedies to try, the least invasive first.
 ///
-/// This file has what concerns machines and the quorum; `+Service` and `+Placement` have the rest.
+/// This file covers machines and the quorum; `+Service` and `+Placement` cover the rest.
 struct Diagnosis {
   var kind: String = "node"
   var name: String = ""
@@ -49,7 +49,7 @@ struct Diagnosis {
 
   // MARK: Nodes
 
-  /// A machine may have been in a swarm before; its newest member counts.
+  /// Returns a machine's swarm node. If it has joined more than once, the newest node counts.
   private static func member(_ host: HostID, in swarm: SwarmRows) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname
@@ -69,7 +69,7 @@ struct Diagnosis {
     state = "Node \(name) is a \(node.role.word): \(node.status.state.word), \(node.spec.availability.word)."
     if node.status.state != .ready {
       note("The leader has it as \(node.status.state.word): \(node.status.message).")
-      // What keeps its heartbeats away may be at the managers' end.
+      // The cause of the missing heartbeats may be on the managers' side.
       examineMachines(managers(of: swarm))
     }
     if node.spec.availability != .active {
@@ -91,7 +91,7 @@ struct Diagnosis {
     suggest([.command(on: name, ["docker", "swarm", "join", "--token", token, address])])
   }
 
-  /// Notes which of these machines are off, stand still or are hit by a fault.
+  /// Adds causes and remedies for the machines that are off, stopped, locked or affected by a fault.
   mutating func examineMachines(_ hosts: [HostID]) {
     let off = hosts.filter { !world.isOn($0) }.map(world.name)
     if !off.isEmpty {

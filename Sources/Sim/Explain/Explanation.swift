@@ -4,14 +4,14 @@ import SimBase
 import Simulation
 import World
 
-/// Why a service, a task or a node is as it is, and what has helped in a copy of the world.
+/// Explains the state of a service, task or node, with a remedy that was verified in a copy of the simulation.
 public struct Explanation {
   private let diagnosis: Diagnosis
   private var isHealthy: Bool = false
   private var outlook: String
   private var steps: [Step] = []
 
-  /// Looks at something by its name or ID. The simulation is not changed.
+  /// Explains the service, task or node with this name or ID. The simulation is not changed.
   public init(of name: String, in simulation: Simulation) throws(UnknownSubject) {
     let subject = try Subject(name, in: simulation.world)
     diagnosis = Diagnosis(of: subject, in: simulation.world)
@@ -32,12 +32,12 @@ public struct Explanation {
     }
   }
 
-  /// The causes alone, without any trial.
+  /// Returns only the causes, without trying any remedy.
   public static func causes(of name: String, in world: World) -> [String] {
     (try? Subject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
   }
 
-  /// As docs/REWIND.md describes it.
+  /// The explanation in the JSON format that docs/REWIND.md describes.
   public var json: JSON {
     [
       "kind": .string(diagnosis.kind), "name": .string(diagnosis.name), "healthy": .bool(isHealthy),

@@ -7,23 +7,23 @@ import SwarmStore
 import Timeline
 import World
 
-/// A name that means no service, task or node, or several.
+/// The error for a name that matches no service, task or node, or is ambiguous.
 public struct UnknownSubject: Error {
-  /// Says what there is.
+  /// The error message, which lists the existing services and nodes.
   public let message: String
 }
 
-/// What is explained.
+/// The service, task or node that `explain` examines.
 enum Subject {
-  /// A service, perhaps for the sake of one of its tasks.
+  /// A service, optionally with the task that the user asked about.
   case service(ServiceID, task: TaskID? = nil)
   case node(HostID)
 
-  /// Finds it by its name, or else by the beginning of its ID.
+  /// Finds the subject by name, or else by ID prefix.
   init(_ name: String, in world: World) throws(UnknownSubject) {
     let swarms = TimelineRecorder(world).swarms(in: world)
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
-    // Of the tasks in one slot, the one that is wanted, or else the newest.
+    // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
       swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.name))) }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
@@ -49,7 +49,7 @@ enum Subject {
     self = found
   }
 
-  /// Nil unless it is as it should be; then the tasks that run, by which a restart shows.
+  /// Returns nil if the subject is unhealthy, and otherwise its running tasks, so that a restart can be detected.
   func health(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {
@@ -71,12 +71,12 @@ enum Subject {
   }
 }
 
-/// A service's tasks against what it should have.
+/// A service's tasks, compared with its desired task count.
 struct TaskTally {
-  /// Newest first.
+  /// All of the service's tasks, newest first.
   let all: [SwarmTask]
   let wanted: [SwarmTask]
-  /// Those that run; of a job, those that have completed.
+  /// The running tasks; for a job, the completed tasks.
   let good: [SwarmTask]
   let desired: Int
 
@@ -96,6 +96,6 @@ extension SwarmTask {
 }
 
 extension Service {
-  /// Whether an update or a rollback has begun and not come to its end.
+  /// Whether an update or rollback is in progress or paused.
   var isUpdating: Bool { [.updating, .paused, .rollbackStarted, .rollbackPaused].contains(updateStatus?.state) }
 }

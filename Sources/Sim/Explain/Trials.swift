@@ -9,7 +9,7 @@ enum Step: Equatable {
   case command(on: String, [String])
   case wait(Duration)
 
-  /// The words of a command on a node, or with no node those of a verb of swarmlab's.
+  /// The step as JSON: a command's arguments and its node, or a null node for a swarmlab subcommand.
   var json: JSON {
     let (node, words): (JSON, [String]) =
       switch self {
@@ -21,11 +21,11 @@ enum Step: Equatable {
   }
 }
 
-/// Tries remedies, each in a copy of the world. A remedy has helped if its subject becomes healthy and stays so.
+/// Tries remedies, each in a copy of the simulation. A remedy works if the subject becomes healthy and stays healthy.
 struct Trials {
   private let subject: Subject
   private let start: Simulation
-  /// A lab answers nobody while trials run, so they have a budget of events.
+  /// The remaining budget of simulation events, which is limited because the lab cannot respond while trials run.
   private var eventsLeft: Int = 1_500_000
   private var trialsLeft: Int = 16
 
@@ -36,7 +36,7 @@ struct Trials {
 
   var isExhausted: Bool { eventsLeft <= 0 }
 
-  /// The first remedy that helps. Where one only uncovers another cause, that one's remedies are tried after it.
+  /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
   mutating func search(_ remedies: [[Step]]) -> (steps: [Step], recovery: Duration)? {
     var (queue, seen) = (remedies, remedies)
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
@@ -54,7 +54,7 @@ struct Trials {
     return nil
   }
 
-  /// How long the subject took to become healthy, if it did; and the world afterwards, unless a step failed.
+  /// Runs a remedy. Returns the time until the subject was healthy, if ever, and the final world unless a step failed.
   mutating func run(_ steps: [Step]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func spent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
@@ -73,7 +73,7 @@ struct Trials {
 }
 
 extension Simulation {
-  /// Whether it succeeded. A command runs as `docker exec` on the laptop runs it in the node's container.
+  /// Performs a step and returns whether it succeeded. Commands run as by `docker exec` in the node's container.
   fileprivate mutating func perform(_ step: Step) -> Bool {
     switch step {
     case .chaos(let words): return (try? inject(words)) != nil
