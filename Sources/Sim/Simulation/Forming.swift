@@ -3,36 +3,36 @@ import SimBase
 
 /// Why a swarm could not be formed.
 public struct FormingFailure: Error, Sendable, Equatable {
-  /// In words.
+  /// A human-readable description of the failure.
   public var reason: String
 }
 
-/// What a swarm is formed through: a lab in process, or one that is served.
+/// The client through which `SwarmSetup` reaches a lab's engines, either in process or through a server.
 public protocol FormingClient {
-  /// Asks a node's engine and lets time pass until it answers; nil if it does not.
+  /// Sends a request to a node's engine and waits for the response; nil if none arrives.
   mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse?
-  /// Asks several at once, and lets time pass until the last has answered.
+  /// Sends several requests concurrently and waits for all responses.
   mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?]
-  /// Lets time pass until it is worth while to ask again.
+  /// Waits briefly before the next poll.
   mutating func pause()
 }
 
-/// Forms a swarm of nodes, the first of them managers, by the requests that a person's commands would send: init, join,
-/// wait until all are Ready.
+/// Sets up a swarm with the requests that a user's commands would send: init, join, and wait until all nodes are Ready.
+/// The first nodes become the managers.
 ///
 /// Managers join one after another, since each is a change of the Raft group; workers all at once.
 public struct Forming {
   let nodes: [(name: String, address: String)]
   let managers: Int
 
-  /// A swarm of these nodes. Precondition: there is a manager.
+  /// Describes a swarm of these nodes. There must be at least one manager.
   public init(_ nodes: [(name: String, address: String)], managers: Int) {
-    precondition(managers > 0 && managers <= nodes.count, "a swarm has a manager at least")
+    precondition(managers > 0 && managers <= nodes.count, "a swarm needs at least one manager")
     self.nodes = nodes
     self.managers = managers
   }
 
-  /// Forms it.
+  /// Creates the swarm, joins all nodes and waits until they are Ready.
   public func run(through client: inout some FormingClient) throws(FormingFailure) {
     let creation: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],

@@ -4,7 +4,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// What the answer to a request will promise if it says yes.
+/// A write request in flight, whose successful response the invariant checker will verify against the Raft log.
 struct PendingPromise: Sendable {
   private enum Kind: Sendable {
     case make(collection: String)
@@ -14,34 +14,34 @@ struct PendingPromise: Sendable {
   let cluster: ClusterID
   private let kind: Kind
 
-  /// What the answer to a request in this cluster will promise; nil for requests whose answers promise nothing that the
-  /// log can be held to. Objects that are named are looked up as they are known when the request is sent.
+  /// Recognizes a create, update or delete request; nil for requests that cannot be verified against the log.
+  /// Object names are resolved against the store at the time of the request.
   init?(_ request: EngineRequest, in cluster: ClusterID, _ store: Store) {
     self.cluster = cluster
     var (path, query) = (Substring(request.target), Substring())
     if let mark = path.firstIndex(of: "?") { (path, query) = (path[..<mark], path[path.index(after: mark)...]) }
-    var words = path.split(separator: "/").map(String.init)
-    if let first = words.first, first.hasPrefix("v1.") { words.removeFirst() }
-    switch (request.method, words.count) {
-    case ("POST", 2) where words[1] == "create": kind = .make(collection: words[0])
-    case ("POST", 3) where words[2] == "update":
+    var segments = path.split(separator: "/").map(String.init)
+    if let first = segments.first, first.hasPrefix("v1.") { segments.removeFirst() }
+    switch (request.method, segments.count) {
+    case ("POST", 2) where segments[1] == "create": kind = .make(collection: segments[0])
+    case ("POST", 3) where segments[2] == "update":
       let version = query.split(separator: "&").first { $0.hasPrefix("version=") }.flatMap { UInt64($0.dropFirst(8)) }
       guard let version else { return nil }
-      if words[0] == "nodes", let node = NodeID(words[1]) {
+      if segments[0] == "nodes", let node = NodeID(segments[1]) {
         kind = .given(.changedNode(node, from: version))
-      } else if let object = Self.object(words[0], words[1], in: store) {
+      } else if let object = Self.object(segments[0], segments[1], in: store) {
         kind = .given(.changed(object, from: version))
       } else {
         return nil
       }
     case ("DELETE", 2):
-      guard let object = Self.object(words[0], words[1], in: store) else { return nil }
+      guard let object = Self.object(segments[0], segments[1], in: store) else { return nil }
       kind = .given(.removed(object))
     default: return nil
     }
   }
 
-  /// What the answer promises.
+  /// Returns the write that a successful response with this body acknowledges.
   func promise(answeredBy body: [UInt8]) -> Promise? {
     switch kind {
     case .given(let promise): return promise
@@ -51,7 +51,7 @@ struct PendingPromise: Sendable {
     }
   }
 
-  /// Networks of one node have longer IDs, and are none of the swarm's.
+  /// Parses an object ID. Node-local networks have longer IDs and yield nil, as they are not in the swarm's store.
   private static func object(_ collection: String, _ id: String) -> ObjectName? {
     switch collection {
     case "services": ServiceID(id).map(ObjectName.service)

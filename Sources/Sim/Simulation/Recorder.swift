@@ -1,50 +1,47 @@
 import SimBase
 import World
 
-/// Writes a history down, a line per event: what two runs of one history are compared by when their hashes differ.
+/// Records a simulation's inputs and one line per event, for replay and for finding where two runs diverge.
 ///
-/// Like everything that only looks on it is outside the world, and changes nothing there.
+/// Like all observers, it is outside the world and does not affect it.
 public struct Recorder: Sendable {
-  /// An event, and the hash of the history with it.
+  /// An event, with the trace hash after it.
   public struct Line: Sendable, Equatable, CustomStringConvertible {
-    /// When.
     public var instant: Instant
-    /// Its number: how many events there had been.
+    /// The number of events handled so far.
     public var number: UInt64
-    /// What happened, and where.
+    /// A description of the event and its node.
     public var event: String
-    /// The hash after it.
+    /// The trace hash after the event.
     public var hash: UInt64
 
-    /// `12.000050000  1034  wake 2  9f3c…`
+    /// The line as text, such as `12.000050000  1034  wake 2  9f3c…`.
     public var description: String { "\(instant)  \(number)  \(event)  \(String(hash, radix: 16))" }
   }
 
-  /// An input, with its place among the events: several may share an instant.
+  /// An input, with its position among the events, because several events may share an instant.
   public struct Entry: Sendable {
-    /// How many events there had been.
+    /// The number of events handled before the input.
     public var number: UInt64
-    /// When.
     public var instant: Instant
-    /// What came.
     public var input: Input
   }
 
-  /// The lines so far.
+  /// The event lines recorded so far.
   public private(set) var lines: [Line] = []
-  /// The inputs so far.
+  /// The inputs recorded so far.
   public private(set) var inputs: [Entry] = []
   private let keepsLines: Bool
 
-  /// A recorder with nothing on it; without lines it keeps only what a replay needs.
+  /// Creates an empty recorder. With `keepsLines` false, it keeps only the inputs that a replay needs.
   public init(keepsLines: Bool = true) { self.keepsLines = keepsLines }
 
-  /// Notes what is about to come in.
+  /// Records an input, before it is passed to the world.
   public mutating func note(_ input: Input, into world: World) {
     inputs.append(Entry(number: world.handledEvents, instant: world.now, input: input))
   }
 
-  /// Does to a fresh world what was done to the recorded one, and lets it run on to an instant.
+  /// Replays the recorded inputs on a fresh world, and then runs that world until `end`.
   public func replay(on world: inout World, to end: Instant) {
     for entry in inputs {
       world.run(until: entry.instant, atMost: Int(entry.number - world.handledEvents))
@@ -54,13 +51,13 @@ public struct Recorder: Sendable {
     world.run(until: end)
   }
 
-  /// Notes what has just happened.
+  /// Records the event that the world has just handled.
   public mutating func note(_ world: World) {
     if !keepsLines { return }
     lines.append(Line(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
   }
 
-  /// The first line that differs from another recording's, as both have it; nil if one is the beginning of the other.
+  /// Returns the first pair of lines that differ between two recordings; nil if one is a prefix of the other.
   public func firstDifference(from other: Recorder) -> (mine: Line, theirs: Line)? {
     zip(lines, other.lines).first { $0 != $1 }.map { ($0, $1) }
   }

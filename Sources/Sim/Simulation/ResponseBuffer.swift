@@ -2,14 +2,14 @@ import EngineAPI
 import EngineTypes
 import SimBase
 
-/// What has come of one answer.
+/// The parts of one response that have been received so far.
 public struct ResponseBuffer: Sendable {
   public internal(set) var head: EngineResponse?
   public internal(set) var body: [UInt8] = []
   public internal(set) var isEnded = false
-  /// Whether the connection broke before the answer was whole.
+  /// Whether the connection broke before the response was complete.
   public internal(set) var wasCut = false
-  /// What a command has written.
+  /// The output and exit code, if the request ran a command.
   public var report = CommandReport()
 
   mutating func take(_ output: EngineOutput) {

@@ -6,27 +6,26 @@ import SimSockets
 import Workloads
 import World
 
-/// What a network command has written, and how it has ended.
+/// The output and exit code of a network command.
 public struct CommandReport: Sendable {
-  /// What it wrote, in order.
+  /// The command's output, in order.
   public var output: [(stream: OutputStream, bytes: [UInt8])] = []
-  /// The files that it wants to save.
+  /// The files that the command wants to save.
   public var saved: [(path: String, bytes: [UInt8])] = []
-  /// Its exit code; nil if it was still running when its time was up.
+  /// The exit code; nil if the command was still running at its time limit.
   public internal(set) var status: Int32?
 
   public init() {}
 
-  /// All that it wrote on one of its ways out.
+  /// Returns everything that the command wrote to one output stream.
   public func text(on stream: OutputStream = .output) -> String {
     String(decoding: output.filter { $0.stream == stream }.flatMap(\.bytes), as: UTF8.self)
   }
 }
 
-/// Commands that people run on the machines themselves, and on one beside them.
+/// Runs network commands on the simulated machines, or on a machine outside them.
 extension Simulation {
-  /// Runs a network command such as `curl` or `ping`, and the world until it has ended, at most to `limit`; then it is
-  /// stopped.
+  /// Runs a network command such as `curl` or `ping` until it exits. It is stopped if it still runs at `limit`.
   public mutating func run(
     _ words: [String], at origin: Origin, input: [UInt8] = [], by limit: Instant? = nil
   ) -> CommandReport {
@@ -36,14 +35,14 @@ extension Simulation {
     return finish(id, by: limit ?? now + Simulation.patience)
   }
 
-  /// Runs such a command while other things go on; `hasEnded` tells when it is done, and `close` forgets it.
+  /// Starts a network command in the background. Use `hasEnded` to poll it, and `close` to release it.
   public mutating func start(_ words: [String], at origin: Origin) -> RequestID {
     let id = begin(.run(nextRequest(), at: origin, words))
     closeWriting(id)
     return id
   }
 
-  /// Whether all tasks behind a port of the routing mesh listen, as a node knows them.
+  /// Returns whether all tasks that a node knows behind a routing mesh port are listening.
   public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool { world.isServed(port, at: host) }
 
   private mutating func finish(_ id: RequestID, by limit: Instant) -> CommandReport {

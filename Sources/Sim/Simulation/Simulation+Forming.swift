@@ -7,19 +7,19 @@ import SwarmNode
 import World
 
 extension Simulation {
-  /// A lab of `manager1…` and `worker1…`, in one swarm, all Ready. Addresses count up from 192.168.99.100 by default;
-  /// `daemons` says by node what engines are started with.
+  /// Creates a lab with one swarm of Ready nodes named `manager1…` and `worker1…`. Addresses count up from
+  /// 192.168.99.100 by default; `daemons` gives the engine flags by node name.
   public static func formed(
     managers: Int, workers: Int, seed: UInt64, firstIP: IPv4Address? = nil, daemons: Table<String, DaemonFlags> = [:],
     engine: EngineConfig = EngineConfig(), checker: InvariantChecker? = InvariantChecker(.traps),
     recorder: Recorder? = nil
   ) throws(FormingFailure) -> Simulation {
-    precondition(managers > 0 && workers >= 0, "a swarm has a manager at least")
+    precondition(managers > 0 && workers >= 0, "a swarm needs at least one manager")
     let first = firstIP ?? IPv4Address("192.168.99.100") ?? .any
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
-    let nodes = names.enumerated().map { place, name in
+    let nodes = names.enumerated().map { index, name in
       WorldPlan.NodePlan(
-        name: name, ip: IPv4Address(raw: first.raw + UInt32(place)).description,
+        name: name, ip: IPv4Address(raw: first.raw + UInt32(index)).description,
         daemon: daemons[name] ?? DaemonFlags())
     }
     var plan = WorldPlan(seed: seed, nodes: nodes)
@@ -30,19 +30,19 @@ extension Simulation {
     return lab
   }
 
-  /// Forms a swarm of all nodes: the first `managers` become managers, the first of them makes it.
+  /// Joins all nodes into one swarm. The first `managers` nodes become managers, and the very first initializes it.
   public mutating func form(managers: Int) throws(FormingFailure) {
     try Forming(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers).run(through: &self)
   }
 }
 
 extension Simulation: FormingClient {
-  /// Asks a node's engine, and runs the world until it answers.
+  /// Sends a request to a node's engine, and runs the world until the response arrives.
   public mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
     try? send(request, to: HostID(node))
   }
 
-  /// Asks several at once.
+  /// Sends several requests concurrently, and runs the world until all responses arrive.
   public mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     let open = requests.map { self.open($0.request, at: HostID($0.node)) }
     return open.map { request in
@@ -51,6 +51,6 @@ extension Simulation: FormingClient {
     }
   }
 
-  /// Runs the world for a while.
+  /// Runs the world for 50 ms.
   public mutating func pause() { advance(by: .milliseconds(50)) }
 }

@@ -6,36 +6,35 @@ import World
 
 /// Requests in JSON, as scripts and storms send them.
 extension Simulation {
-  /// What an API said: its status, and its body read as JSON (`null` where it is none).
+  /// An API response: its status, and its body parsed as JSON (`null` if it is not JSON).
   public struct Said: Sendable {
     /// The HTTP status.
     public var status: Int
-    /// The body.
     public var json: JSON
 
-    /// What this response says.
+    /// Parses an engine's response.
     public init(_ response: EngineResponse) {
       status = response.status
       json = (try? JSON.parse(response.body)) ?? .null
     }
   }
 
-  /// A request with a JSON body, or without one, for the present version of the API.
+  /// Builds a request for the current API version, with an optional JSON body.
   public static func request(_ method: String, _ path: String, _ body: JSON? = nil) -> EngineRequest {
     guard let body else { return EngineRequest(method, "/v1.51\(path)") }
     return EngineRequest(
       method, "/v1.51\(path)", headers: [HTTPHeader("Content-Type", "application/json")], body: Array(body.text.utf8))
   }
 
-  /// Sends a request to a node and runs the world until the answer is there.
+  /// Sends a request to a node and runs the world until the response arrives.
   ///
-  /// Throws where the node is down, or does not answer for `patience`.
+  /// Throws if the node is down or does not respond within `timeout`.
   public mutating func call(
     _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, patience: Duration = Simulation.patience
   ) throws(EngineUnreachable) -> Said {
     Said(try send(Simulation.request(method, path, body), to: host, patience: patience))
   }
 
-  /// The manager that runs the swarm now; the first, if there are several swarms.
+  /// The swarm's current leader; the first leader, if there are several swarms.
   public var leader: HostID? { world.hosts.first { world[$0].isLeading } }
 }

@@ -2,14 +2,13 @@ import SimBase
 import World
 
 extension Simulation {
-  /// What has changed on the machines' disks since `kept`, which is up to date afterwards: the bytes that a server writes down.
+  /// Returns the encoded changes of the machines' disks since `kept`, for a server to persist, and updates `kept`.
   public mutating func changes(since kept: inout KeptWorld) -> [[UInt8]] { kept.changes(in: &world) }
 
-  /// Ends all machines together and starts them again from the bytes of what they had on their disks, as when the laptop under
-  /// them reboots; `inGoodOrder` lets containers end first. Whoever was asking finds the connection gone.
+  /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
+  /// `inGoodOrder`, containers shut down first. Open client connections are lost.
   ///
-  /// `kept` is what was written down before, and is up to date afterwards: the bytes are what has changed since. Returns how
-  /// many there were.
+  /// `kept` is the previously persisted state, and is updated with the changes since then. Returns their size in bytes.
   @discardableResult
   public mutating func restart(from kept: inout KeptWorld, inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }

@@ -9,46 +9,46 @@ import World
 
 /// A running simulation: a world, and the observers of every event in it.
 ///
-/// A server calls `accept`, `run` and `drainOutputs`. In process the caller is the clock instead: it sends a request, and
-/// the world runs until the answer is there. It is a value, so a copy goes on alike until it is treated differently.
+/// A server calls `accept`, `run` and `drainOutputs`. In process, the caller drives the clock instead: it sends a
+/// request, and the world runs until the response arrives. This is a value type, so a copy behaves the same given the
+/// same inputs.
 public struct Simulation: Sendable {
-  /// The world inside.
   public package(set) var world: World
-  /// Checks the invariants of a swarm after every event and input; nil where nobody does. It changes nothing in the world.
+  /// The invariant checker, which runs after every event and input without affecting the world; nil to disable it.
   ///
-  /// A new lab's checker traps, so that no test has to ask it; whoever wants to go on after a broken invariant puts one that
-  /// collects.
+  /// The default checker traps, so that tests need not query it. Use a collecting checker to continue after a
+  /// violation.
   public var checker: InvariantChecker?
-  /// Writes down every event and input; nil where nobody asked for it.
+  /// The recorder of every event and input; nil if no trace is needed.
   public var recorder: Recorder?
-  /// Records what the dashboard shows; nil while nobody looks.
+  /// The recorder for the dashboard; nil while no dashboard is watching.
   public var timeline: TimelineRecorder?
   private var lastRequest: UInt64 = 0
-  /// What has come for requests whose answers stream, and is not read yet.
+  /// The unread parts of the responses to open requests.
   private var streams = Table<RequestID, ResponseBuffer>()
-  /// What the answers of requests under way would promise, for the checker.
+  /// The write requests in flight, whose responses the checker will verify.
   private var promises = Table<RequestID, PendingPromise>()
 
   /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
   public static let patience = Duration.seconds(120)
 
-  /// A lab on this world.
+  /// Creates a simulation of an existing world.
   public init(_ world: World, checker: InvariantChecker? = InvariantChecker(.traps)) {
     self.world = world
     self.checker = checker
   }
 
-  /// A lab of machines in no swarm.
+  /// Creates a simulation of machines that are not in a swarm yet.
   public init(_ plan: WorldPlan, checker: InvariantChecker? = InvariantChecker(.traps)) {
     self.init(World(plan), checker: checker)
   }
 
-  /// A checker that keeps what it finds, for whoever reports it.
+  /// An invariant checker that collects violations instead of trapping.
   public static var collectingChecker: InvariantChecker { InvariantChecker() }
-  /// Invariants that did not hold, in words.
+  /// The descriptions of the invariant violations found so far.
   public var violations: [String] { checker?.violations.map(\.description) ?? [] }
 
-  /// A copy to try something in: nobody observes it, and its requests have numbers that no client uses.
+  /// A copy for experiments, without observers, whose request IDs cannot collide with those of clients.
   public var scratchCopy: Simulation {
     var copy = Simulation(world, checker: nil)
     copy.lastRequest = 1 << 61
@@ -57,19 +57,19 @@ public struct Simulation: Sendable {
 
   // MARK: Time
 
-  /// The clock.
+  /// The current virtual time.
   public var now: Instant { world.now }
 
-  /// Lets time pass.
+  /// Runs the simulation for a duration of virtual time.
   public mutating func advance(by span: Duration) { advance(to: world.now + span) }
 
-  /// Lets time pass until an instant.
+  /// Runs the simulation until an instant.
   public mutating func advance(to instant: Instant) {
     run(until: instant)
     collect()
   }
 
-  /// Lets time pass event by event until `condition` holds; false if it does not by `limit`.
+  /// Runs the simulation event by event until `condition` holds. Returns false if it does not hold within `limit`.
   public mutating func advance(upTo limit: Duration, until condition: (World) -> Bool) -> Bool {
     let end = world.now + limit
     while !condition(world) {
@@ -83,7 +83,7 @@ public struct Simulation: Sendable {
     return true
   }
 
-  /// Runs the world as `World.run` does, event by event where somebody observes it.
+  /// Runs the world like `World.run`, but event by event if there are observers.
   @discardableResult
   public mutating func run(until limit: Instant, atMost events: Int = .max) -> Int {
     if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
@@ -101,15 +101,15 @@ public struct Simulation: Sendable {
     collect()
   }
 
-  /// Lets time pass until an instant, or until the world has an output.
+  /// Runs the simulation until an instant, or until the world produces an output.
   public mutating func advance(toOutputOr limit: Instant) {
     while run(until: limit, atMost: 1) > 0, !collect() {}
   }
 
-  /// Lets whoever watches look at everything now.
+  /// Runs a full sweep of the invariant checker now.
   public mutating func sweep() { checker?.sweep(world) }
 
-  /// Hands an input in, after all events of the present instant: so its instant is all that a replay needs to know.
+  /// Passes an input to the world after all events of the current instant, so a replay needs only its instant.
   public mutating func accept(_ input: Input) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.note(input, into: world)
@@ -122,9 +122,9 @@ public struct Simulation: Sendable {
 
   // MARK: Requests
 
-  /// Sends a request to a node and runs the world until the whole answer is there.
+  /// Sends a request to a node and runs the world until the whole response has arrived.
   ///
-  /// Throws where the node is down, or does not answer for `patience`.
+  /// Throws if the node is down or does not respond within `timeout`.
   public mutating func send(
     _ request: EngineRequest, to host: HostID, patience: Duration = Simulation.patience
   ) throws(EngineUnreachable) -> EngineResponse {
@@ -142,18 +142,18 @@ public struct Simulation: Sendable {
     return response
   }
 
-  /// Sends a request whose answer streams; nothing runs yet.
+  /// Sends a request with a streaming response, without advancing time.
   public mutating func open(_ request: EngineRequest, at host: HostID) -> RequestID {
     begin(.request(nextRequest(), node: host, request))
   }
 
-  /// A number for a request.
+  /// Returns a new request ID.
   mutating func nextRequest() -> RequestID {
     lastRequest += 1
     return RequestID(lastRequest)
   }
 
-  /// Hands in an input that will be answered; nothing runs yet.
+  /// Submits an input that opens a request, without advancing time.
   mutating func begin(_ input: Input) -> RequestID {
     guard let id = input.opened else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
@@ -162,15 +162,15 @@ public struct Simulation: Sendable {
     return id
   }
 
-  /// Runs the world until an answer has ended, at most to `limit`.
+  /// Runs the world until a response has ended, at most until `limit`.
   mutating func waitForEnd(of id: RequestID, by limit: Instant) {
     while streams[id]?.isEnded == false, stepTowards(limit) {}
   }
 
-  /// What a command has written so far.
+  /// Returns a command's output so far.
   func takeReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
 
-  /// The head of a streaming answer, once it is there; the world runs until then, at most to `limit`.
+  /// Runs the world until the head of a streaming response arrives, at most until `limit`, and returns that head.
   public mutating func head(of id: RequestID, by limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
       if !stepTowards(limit) { break }
@@ -178,7 +178,7 @@ public struct Simulation: Sendable {
     return streams[id]?.head
   }
 
-  /// More of a streaming answer: the world runs until there is some, at most to `limit`. Nil at its end or at the limit.
+  /// Runs the world until more of a streaming response arrives, and returns it; nil at its end or at `limit`.
   public mutating func read(_ id: RequestID, by limit: Instant) -> [UInt8]? {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
@@ -188,13 +188,13 @@ public struct Simulation: Sendable {
     return nil
   }
 
-  /// What has come for a request, and has not been taken yet. The world does not run.
+  /// The unread parts of a request's response. The world does not run.
   public subscript(response id: RequestID) -> ResponseBuffer {
     get { streams[id] ?? ResponseBuffer(isEnded: true, wasCut: true) }
     set { streams.update(id) { $0 = newValue } }
   }
 
-  /// Whether a streaming answer has ended.
+  /// Returns whether a streaming response has ended.
   public func hasEnded(_ id: RequestID) -> Bool { streams[id]?.isEnded ?? true }
 
   /// Sends bytes on a hijacked connection.
@@ -203,13 +203,13 @@ public struct Simulation: Sendable {
     collect()
   }
 
-  /// Says that nothing more will be sent on a hijacked connection.
+  /// Closes the writing side of a hijacked connection.
   public mutating func closeWriting(_ id: RequestID) {
     accept(.closeWriting(id))
     collect()
   }
 
-  /// Hangs up.
+  /// Closes a request's connection and discards its response.
   public mutating func close(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
     if !stream.isEnded { accept(.hangUp(id)) }
@@ -218,13 +218,13 @@ public struct Simulation: Sendable {
 
   // MARK: Faults
 
-  /// Breaks or mends something.
+  /// Injects or heals a fault.
   public mutating func apply(_ fault: Fault, for span: Duration? = nil) {
     accept(.fault(fault, for: span))
     collect()
   }
 
-  /// Carries out a fault as people write it.
+  /// Parses and applies a fault that is given as command-line arguments.
   @discardableResult
   public mutating func inject(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
     run(until: now)
@@ -234,7 +234,7 @@ public struct Simulation: Sendable {
     return outcome
   }
 
-  /// Every answer that has not ended is cut off.
+  /// Closes the connections of all unfinished responses.
   mutating func loseConnections() {
     collect()
     for id in streams.keys { streams.update(id) { $0.take(.closed(id)) } }
@@ -252,14 +252,14 @@ public struct Simulation: Sendable {
     return true
   }
 
-  /// Notes what the answer to a request will promise.
+  /// Records a write request, so that its response can be verified.
   private mutating func expect(_ id: RequestID, at host: HostID, _ request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
     promises[id] = PendingPromise(request, in: cluster, store)
   }
 
-  /// Holds the swarm to an answer.
+  /// Passes a write that a successful response acknowledges to the invariant checker.
   private mutating func hear(_ output: EngineOutput) {
     guard output.isLast, let pending = promises.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
@@ -267,14 +267,14 @@ public struct Simulation: Sendable {
     checker?.heard(promise, in: pending.cluster, at: world.now)
   }
 
-  /// Takes out the world's outputs, for a server that passes them on itself.
+  /// Removes and returns the world's outputs, for a server that forwards them itself.
   public mutating func drainOutputs() -> [EngineOutput] {
     let outputs = world.drainOutputs()
     for output in outputs where !promises.isEmpty { hear(output) }
     return outputs
   }
 
-  /// Adds the outputs to their responses; whether there were any.
+  /// Appends the world's outputs to their response buffers. Returns whether there were any.
   @discardableResult
   public mutating func collect() -> Bool {
     let outputs = drainOutputs()
