@@ -1,6 +1,6 @@
 extension CompressionFormat {
-  /// A gzip file that holds bytes uncompressed. A compressor's output differs between versions of zlib, and the
-  /// simulation's may not. Source: RFC 1952; RFC 1951, 3.2.4.
+  /// Wraps bytes in a gzip file without compressing them. Compressed output differs between zlib versions, and the
+  /// simulation must be reproducible. Source: RFC 1952; RFC 1951, 3.2.4.
   public static func storedGzip(_ bytes: [UInt8]) -> [UInt8] {
     func littleEndian(_ number: Int, _ count: Int) -> [UInt8] {
       (0..<count).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }

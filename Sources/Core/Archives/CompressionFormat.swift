@@ -1,16 +1,16 @@
 import SimBase
 
-/// Why bytes cannot be decompressed.
+/// A failure to decompress data.
 public struct DecompressionError: Error, Equatable {
   /// The cause, with the format's name.
   public let message: String
 }
 
-/// The formats that Docker decompresses. The system's libraries do it here.
+/// The compression formats that Docker accepts. Decompression uses the system's libraries.
 public enum CompressionFormat: String, CaseIterable, Sendable {
   case gzip, bzip2, xz, zstd
 
-  /// The format that bytes begin with; nil if they are not compressed.
+  /// Detects the format from the magic bytes; nil if the data is not compressed.
   public init?(of bytes: some Collection<UInt8>) {
     // pzstd begins with a skippable frame.
     let isSkippable = bytes.first.map { $0 >> 4 == 5 } == true && bytes.dropFirst().starts(with: [0x2A, 0x4D, 0x18])
@@ -52,7 +52,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     return plain
   }
 
-  /// The first bytes of what a file unpacks to, as far as they can be read. Throws only if the library is missing.
+  /// Returns up to `count` leading decompressed bytes, ignoring corrupt data. Throws only if the library is missing.
   public static func head(of bytes: [UInt8], count: Int) throws(DecompressionError) -> [UInt8] {
     guard let format = CompressionFormat(of: bytes) else { return Array(bytes.prefix(count)) }
     _ = try SystemDecoder(format)
@@ -64,7 +64,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     return head
   }
 
-  /// Hands out pieces until `take` returns false.
+  /// Passes decompressed chunks to `take` until it returns false.
   private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
     var (rest, buffer) = (bytes[...], [UInt8](repeating: 0, count: 1 << 18))
     var decoder = try SystemDecoder(self)

@@ -1,12 +1,12 @@
 import SimBase
 
-/// Files as `tar` packs them: `docker cp` carries them so, and an image's layers are such archives.
+/// An in-memory tar archive, the format of `docker cp` transfers and image layers.
 ///
 /// Source: POSIX.1-1988 `ustar`; POSIX.1-2001 `pax` records; GNU tar's long names.
 public struct TarArchive: Sendable {
-  /// One packed thing.
+  /// One entry of a tar archive.
   public struct Item: Sendable, Equatable {
-    /// What a thing is.
+    /// The file type of a tar entry.
     public enum Kind: Sendable, Equatable {
       /// A file with its bytes.
       case file([UInt8])
@@ -14,24 +14,23 @@ public struct TarArchive: Sendable {
       case directory
       /// A symbolic link to a path.
       case link(String)
-      /// Another name of the file at a path of the archive.
+      /// A hard link to another path in the archive.
       case hardLink(String)
     }
 
-    /// Its path in the archive, without a slash at the end; one that was read begins with a slash.
+    /// The path in the archive, without a trailing slash. Paths of parsed entries begin with a slash.
     public var path: String
-    /// What it is.
     public var kind: Kind
     /// Permission bits.
     public var mode: UInt16
-    /// When it was last changed, in seconds since 1970.
+    /// The modification time, in seconds since 1970.
     public var seconds: Int64
-    /// The number of the user who owns it.
+    /// The owner's user ID.
     public var user: UInt32 = 0
-    /// The number of the group that owns it.
+    /// The owner's group ID.
     public var group: UInt32 = 0
 
-    /// A thing to pack, owned by root.
+    /// Creates an entry owned by root.
     public init(path: String, kind: Kind, mode: UInt16, seconds: Int64 = 0) {
       self.path = path
       self.kind = kind
@@ -39,19 +38,17 @@ public struct TarArchive: Sendable {
       self.seconds = seconds
     }
 
-    /// Whether it is a directory.
     public var isDirectory: Bool { if case .directory = kind { true } else { false } }
-    /// How many bytes a file has.
+    /// The file size in bytes; zero for other entry types.
     fileprivate var size: Int { if case .file(let bytes) = kind { bytes.count } else { 0 } }
   }
 
-  /// What is packed, in order.
+  /// The entries, in archive order.
   public private(set) var items: [Item] = []
 
-  /// An empty archive.
   public init() {}
 
-  /// Adds a thing.
+  /// Appends an entry.
   public mutating func add(_ item: Item) { items.append(item) }
 
   // MARK: Writing
@@ -78,7 +75,7 @@ public struct TarArchive: Sendable {
     return bytes
   }
 
-  /// A name that is too long for a header, in a block of its own before it.
+  /// Encodes a GNU long-name entry if the name does not fit in a header.
   private func long(_ name: String, _ kind: Unicode.Scalar) -> [UInt8] {
     if name.utf8.count <= 100 { return [] }
     let item = Item(path: "", kind: .directory, mode: 0)
@@ -86,7 +83,7 @@ public struct TarArchive: Sendable {
     return header("././@LongLink", kind, item, size: content.count) + content + padding(after: content)
   }
 
-  /// What fills the last block up.
+  /// Returns the zeros that pad the content to a whole 512-byte block.
   private func padding(after content: [UInt8]) -> [UInt8] {
     [UInt8](repeating: 0, count: (512 - content.count % 512) % 512)
   }
@@ -127,14 +124,13 @@ public struct TarArchive: Sendable {
 
   // MARK: Reading
 
-  /// Why an archive cannot be read.
+  /// A failure to parse a tar archive.
   public struct ReadError: Error, Equatable {
-    /// The cause, in Go's words where Docker fails too.
+    /// The error message. It matches Go's where Docker also fails.
     public let message: String
-    /// An error with its cause.
     public init(_ message: String) { self.message = message }
 
-    /// A block is no header.
+    /// A header block is invalid.
     public static let badHeader: ReadError = ReadError("archive/tar: invalid tar header")
     /// The archive ends too early.
     public static let short: ReadError = ReadError("unexpected EOF")
@@ -145,7 +141,7 @@ public struct TarArchive: Sendable {
     block.count == 512 && number(block[148..<156]) == checksum(block)
   }
 
-  /// Reads an archive; nil if it is broken or compressed. Stored layers come here, so sparse files are not refused.
+  /// Parses an archive; nil if it is corrupt or compressed. Accepts sparse files, because stored layers use this.
   public init?(_ bytes: [UInt8]) { try? self.init(reading: bytes, refusingSparseFiles: false) }
 
   /// Reads an archive that is not compressed.
@@ -174,11 +170,11 @@ public struct TarArchive: Sendable {
         records = Records()
       }
     }
-    // The end may lack its blocks of zeros, and the last file what fills its block up: whoever packs need not write them.
+    // The trailing zero blocks and the last file's padding may be missing: writers need not emit them.
     if offset < bytes.count { throw .short }
   }
 
-  /// What has been said of the next thing ahead of it.
+  /// The pax and GNU long-name overrides that apply to the next entry.
   private struct Records {
     var path: String?
     var target: String?
@@ -208,7 +204,7 @@ public struct TarArchive: Sendable {
     }
   }
 
-  /// The thing in a block; nil for devices and the like.
+  /// Parses one entry; nil for unsupported types such as devices.
   private static func item(
     _ records: Records, _ kind: Unicode.Scalar, _ block: [UInt8], _ content: [UInt8]
   ) -> Item? {
@@ -228,7 +224,7 @@ public struct TarArchive: Sendable {
     return item
   }
 
-  /// The path from the archive's root, without `.` and `..`, which lead nowhere above it.
+  /// Returns the path from the archive's root with `.` and `..` resolved. It cannot escape the root.
   private static func normal(_ name: String) -> String {
     var parts: [Substring] = []
     for part in name.split(separator: "/") where part != "." {
@@ -253,8 +249,8 @@ public struct TarArchive: Sendable {
     return digits.isEmpty ? 0 : Int64(digits, radix: 8)
   }
 
-  /// A user's or a group's number. GNU tar writes one in binary that needs more digits than there is room for, as those
-  /// of a domain's users do.
+  /// Parses a user or group ID. GNU tar uses a binary form for IDs too large for the octal field, such as those of
+  /// domain users.
   private static func owner(_ bytes: ArraySlice<UInt8>) -> UInt32 {
     if bytes.first == 0x80 { return bytes.suffix(4).reduce(0) { $0 << 8 | UInt32($1) } }
     return UInt32(truncatingIfNeeded: number(bytes) ?? 0)
