@@ -1,25 +1,24 @@
 import SimBase
 
-/// A certificate that nobody has signed yet: whose key it is, how long it holds, and what for.
+/// An unsigned X.509 certificate: its subject, public key, validity period and extensions.
 ///
 /// Source: RFC 5280, 4.1.
 public struct CertificateDraft {
-  /// A number of its own, big-endian; at most 20 bytes, the first bit not set.
+  /// The serial number, big-endian: at most 20 bytes, with the top bit clear.
   public var serial: [UInt8]
-  /// Who signs it, DER.
+  /// The issuer's name, DER-encoded.
   public var issuer: [UInt8]
-  /// Whose it is, DER.
+  /// The subject's name, DER-encoded.
   public var subject: [UInt8]
-  /// The first date on which it holds.
+  /// The start of the validity period.
   public var notBefore: Timestamp
-  /// The last date on which it holds.
+  /// The end of the validity period.
   public var notAfter: Timestamp
   /// The subject's public key, a point of P-256 as `P256.PrivateKey` gives it.
   public var publicKey: [UInt8]
-  /// What else is said, in order, DER.
+  /// The X.509 extensions in order, DER-encoded.
   public var extensions: [[UInt8]]
 
-  /// A draft with all that a certificate says.
   public init(
     serial: [UInt8], issuer: [UInt8], subject: [UInt8], notBefore: Timestamp, notAfter: Timestamp, publicKey: [UInt8],
     extensions: [[UInt8]]
@@ -29,7 +28,7 @@ public struct CertificateDraft {
     (self.publicKey, self.extensions) = (publicKey, extensions)
   }
 
-  /// The certificate, PEM.
+  /// Signs the certificate and returns it as PEM.
   public func signed(by key: P256.PrivateKey) -> String {
     let body = DER.sequence(
       DER.tagged(0xA0, DER.integer([2])), DER.integer(serial), DER.sequence(DER.ecdsaWithSHA256), issuer,
@@ -38,24 +37,24 @@ public struct CertificateDraft {
     return CertificateDraft.signed("CERTIFICATE", body, by: key)
   }
 
-  /// Something with its signature, PEM: a certificate, or the request for one.
+  /// Signs the body of a certificate or certificate request and returns it as PEM.
   public static func signed(_ label: String, _ body: [UInt8], by key: P256.PrivateKey) -> String {
     let (r, s) = key.signature(ofDigest: SHA256.digest(body))
     let signature = DER.sequence(DER.integer(r), DER.integer(s))
     return PEM.text(label, DER.sequence(body, DER.sequence(DER.ecdsaWithSHA256), DER.bitString(signature)))
   }
 
-  /// A name that is no more than a common name, DER.
+  /// Encodes a distinguished name that has only a common name.
   public static func name(_ commonName: String) -> [UInt8] {
     DER.sequence(DER.set(DER.sequence(DER.commonName, DER.printable(commonName))))
   }
 
-  /// A public key with its algorithm, DER.
+  /// Encodes a public key as a DER `SubjectPublicKeyInfo`.
   public static func keyInfo(_ publicKey: [UInt8]) -> [UInt8] {
     DER.sequence(DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.bitString(publicKey))
   }
 
-  /// What an authority's certificate says of itself: that its key signs certificates and revocations, and which key it is.
+  /// Returns the extensions of a CA certificate: key usage, basic constraints and subject key identifier.
   public static func authorityExtensions(_ publicKey: [UInt8]) -> [[UInt8]] {
     // Certificate Sign, CRL Sign.
     let usage = DER.bitString([0x06], unusedBits: 1)
@@ -66,7 +65,7 @@ public struct CertificateDraft {
     ]
   }
 
-  /// What a key is called in certificates: RFC 7093, method 1, in the place of a digest that is long broken.
+  /// Returns a key identifier by RFC 7093, method 1, which uses SHA-256 instead of SHA-1.
   public static func keyIdentifier(_ publicKey: [UInt8]) -> [UInt8] { Array(SHA256.digest(publicKey).prefix(20)) }
 
   /// A serial number that depends on these bytes alone.

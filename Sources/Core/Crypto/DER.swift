@@ -1,8 +1,8 @@
 import SimBase
 
-/// The few forms of ASN.1's distinguished encoding that certificates and keys need. Source: ITU-T X.690; RFC 5280.
+/// Encodes the ASN.1 DER types that certificates and keys need. Source: ITU-T X.690; RFC 5280.
 public enum DER {
-  /// The part of a name that says who it is.
+  /// The OID of the common name (CN) attribute.
   public static let commonName = oid(0x55, 4, 3)
   /// The extension that says what a key may do.
   public static let keyUsage = oid(0x55, 0x1D, 15)
@@ -14,49 +14,49 @@ public enum DER {
   public static let subjectKeyIdentifier = oid(0x55, 0x1D, 14)
   /// The extension that names the key which signed a certificate.
   public static let authorityKeyIdentifier = oid(0x55, 0x1D, 35)
-  /// The extension that says what a certificate is shown for.
+  /// The extension that lists a certificate's purposes.
   public static let extendedKeyUsage = oid(0x55, 0x1D, 37)
-  /// To be shown by a client of TLS.
+  /// The extended key usage for TLS client authentication.
   public static let clientAuthentication = oid(0x2B, 6, 1, 5, 5, 7, 3, 2)
   /// A key on an elliptic curve.
   public static let ecPublicKey = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1)
   /// The curve P-256.
   public static let prime256v1 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7)
-  /// A signature by an elliptic curve's key.
+  /// The signature algorithm ECDSA with SHA-256.
   public static let ecdsaWithSHA256 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 4, 3, 2)
 
-  /// The name of a thing, from its bytes.
+  /// Encodes an object identifier.
   public static func oid(_ bytes: UInt8...) -> [UInt8] { [0x06, UInt8(bytes.count)] + bytes }
-  /// Values in order.
+  /// Encodes a SEQUENCE.
   public static func sequence(_ parts: [UInt8]...) -> [UInt8] { tagged(0x30, parts.flatMap { $0 }) }
-  /// Values that the caller has sorted.
+  /// Encodes a SET. The caller must sort the values.
   public static func set(_ parts: [UInt8]...) -> [UInt8] { tagged(0x31, parts.flatMap { $0 }) }
-  /// A text of letters, digits and a few marks.
+  /// Encodes a PrintableString.
   public static func printable(_ text: String) -> [UInt8] { tagged(0x13, Array(text.utf8)) }
-  /// Bytes.
+  /// Encodes an OCTET STRING.
   public static func octets(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
-  /// True.
+  /// The encoding of the BOOLEAN true.
   public static let yes: [UInt8] = [0x01, 1, 0xFF]
-  /// Bits, of which the last few may be none.
+  /// Encodes a BIT STRING whose last `unusedBits` bits are padding.
   public static func bitString(_ bytes: [UInt8], unusedBits: UInt8 = 0) -> [UInt8] {
     tagged(0x03, [unusedBits] + bytes)
   }
 
-  /// A number that is not negative, from its big-endian bytes.
+  /// Encodes a non-negative INTEGER from its big-endian bytes.
   public static func integer(_ bytes: [UInt8]) -> [UInt8] {
     let digits = Array(bytes.drop { $0 == 0 })
     let needsSign = digits.first.map { $0 > 0x7F } ?? true
     return tagged(0x02, (needsSign ? [0] : []) + digits)
   }
 
-  /// A date as certificates hold it: with two digits of the year before 2050, with four after.
+  /// Encodes a date as UTCTime before 2050 and as GeneralizedTime from then on.
   public static func time(_ date: Timestamp) -> [UInt8] {
     let text = date.dateAndTime("").filter { $0 != "-" && $0 != ":" } + "Z"
     return date.calendar.year < 2050
       ? tagged(0x17, Array(text.utf8.dropFirst(2))) : tagged(0x18, Array(text.utf8))
   }
 
-  /// Content under a tag.
+  /// Encodes a tag, a length and the content.
   public static func tagged(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
     let length: [UInt8]
     switch content.count {
@@ -68,16 +68,16 @@ public enum DER {
   }
 }
 
-/// One value of a distinguished encoding.
+/// One parsed DER value.
 public struct DERValue {
-  /// What kind of value it is.
+  /// The ASN.1 tag.
   public let tag: UInt8
   /// The value without tag and length.
   public let content: ArraySlice<UInt8>
   /// The value with its tag and length.
   public let encoding: ArraySlice<UInt8>
 
-  /// The values that a sequence, a set or a tagged value holds; those before the first that is broken.
+  /// The children of a sequence, set or tagged value, up to the first malformed one.
   public var parts: [DERValue] {
     var rest = content
     var parts: [DERValue] = []
@@ -85,7 +85,7 @@ public struct DERValue {
     return parts
   }
 
-  /// The first value of some bytes; nil if they hold none.
+  /// Parses the first DER value in the bytes; nil if it is malformed.
   public init?(_ bytes: [UInt8]) {
     var rest = bytes[...]
     self.init(takingFrom: &rest)
@@ -96,20 +96,20 @@ public struct DERValue {
     guard rest.count >= 2 else { return nil }
     tag = rest[start]
     var length = Int(rest[start + 1])
-    var place = start + 2
+    var offset = start + 2
     if length > 0x80 {
       let digits = length - 0x80
-      guard digits <= 3, rest.endIndex - place >= digits else { return nil }
-      length = rest[place..<place + digits].reduce(0) { $0 << 8 | Int($1) }
-      place += digits
+      guard digits <= 3, rest.endIndex - offset >= digits else { return nil }
+      length = rest[offset..<offset + digits].reduce(0) { $0 << 8 | Int($1) }
+      offset += digits
     }
-    guard rest.endIndex - place >= length else { return nil }
-    content = rest[place..<place + length]
-    encoding = rest[start..<place + length]
-    rest = rest[(place + length)...]
+    guard rest.endIndex - offset >= length else { return nil }
+    content = rest[offset..<offset + length]
+    encoding = rest[start..<offset + length]
+    rest = rest[(offset + length)...]
   }
 
-  /// A date as certificates hold it; nil if it is none.
+  /// The value as a UTCTime or GeneralizedTime; nil if it is neither.
   public var time: Timestamp? {
     var text = String(decoding: content, as: UTF8.self)
     if tag == 0x17, let year = Int(text.prefix(2)) { text = (year < 50 ? "20" : "19") + text }

@@ -1,4 +1,4 @@
-/// A number of 256 bits, its limbs from the lowest up.
+/// A 256-bit unsigned integer, with the least significant limb first.
 struct UInt256: Equatable, Sendable {
   var limbs: (UInt64, UInt64, UInt64, UInt64)
 
@@ -7,7 +7,7 @@ struct UInt256: Equatable, Sendable {
 
   init(_ a: UInt64, _ b: UInt64, _ c: UInt64, _ d: UInt64) { limbs = (a, b, c, d) }
 
-  /// From 32 bytes, the highest first; shorter input counts as its low end.
+  /// Reads up to 32 big-endian bytes; shorter input is zero-extended.
   init(bigEndian bytes: some Collection<UInt8>) {
     self = .zero
     for byte in bytes {
@@ -18,7 +18,6 @@ struct UInt256: Equatable, Sendable {
     }
   }
 
-  /// The 32 bytes, the highest first.
   var bigEndianBytes: [UInt8] {
     [limbs.3, limbs.2, limbs.1, limbs.0].flatMap { limb in
       stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: limb >> UInt64($0)) }
@@ -88,7 +87,7 @@ struct Modulus256: Sendable {
 
   init(_ value: UInt256) {
     self.value = value
-    // Newton's iteration doubles the right bits of 1/m each time.
+    // Each Newton iteration doubles the number of correct bits of 1/m.
     var found = value.limbs.0
     for _ in 0..<6 { found = found &* (2 &- value.limbs.0 &* found) }
     inverse = 0 &- found
@@ -101,7 +100,7 @@ struct Modulus256: Sendable {
   func montgomery(_ x: UInt256) -> UInt256 { product(reduced(x), square) }
   func plain(_ x: UInt256) -> UInt256 { product(x, .one) }
 
-  /// A number below 2^256 modulo m.
+  /// Reduces a number below 2^256 modulo m.
   func reduced(_ x: UInt256) -> UInt256 { x.isBelow(value) ? x : x.subtracting(value).difference }
 
   func sum(_ a: UInt256, _ b: UInt256) -> UInt256 { Modulus256.sum(a, b, value) }
@@ -129,7 +128,7 @@ struct Modulus256: Sendable {
     return t.4 != 0 || !borrow ? less : result
   }
 
-  /// `t = (t + a · digit + q · m) / 2^64`, with the `q` that makes it whole.
+  /// `t = (t + a · digit + q · m) / 2^64`, with `q` chosen so that the division is exact.
   @inline(__always)
   private func accumulate(_ t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), _ a: UInt256, _ digit: UInt64) {
     var carry: UInt64 = 0

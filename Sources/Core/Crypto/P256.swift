@@ -2,20 +2,20 @@ import SimBase
 
 /// The elliptic curve P-256 and its signatures, for the certificates that users see.
 ///
-/// Nonces come from the key and the message (RFC 6979), so that a signature is a function of the two and draws no dice.
-/// Nothing here takes care to run in constant time: the keys come out of a lab's seed and guard nothing.
+/// Nonces are derived from the key and the message (RFC 6979), so signing is deterministic and uses no RNG.
+/// The code is not constant-time: keys derived from a lab's seed protect nothing.
 ///
-/// Source: FIPS 186-4, D.1.2.3; RFC 6979; held to RFC 6979's vectors (A.2.5) in the tests.
+/// Source: FIPS 186-4, D.1.2.3; RFC 6979; checked against RFC 6979's vectors (A.2.5) in the tests.
 public enum P256 {
-  /// A private key, and the point that is its public one.
+  /// A P-256 private key with its public key.
   public struct PrivateKey: Sendable, Equatable {
-    /// The number, 32 bytes, the highest first.
+    /// The private scalar as 32 big-endian bytes.
     public let bytes: [UInt8]
     /// The public key, uncompressed: 4, then both coordinates.
     public let publicKey: [UInt8]
     private let number: UInt256
 
-    /// The key of this number; nil unless it is one from 1 to below the group's order, in 32 bytes.
+    /// Creates a key from a 32-byte scalar; nil unless the scalar is at least 1 and below the group order.
     public init?(_ bytes: [UInt8]) {
       let number = UInt256(bigEndian: bytes)
       guard bytes.count == 32, !number.isZero, number.isBelow(order.value) else { return nil }
@@ -24,7 +24,7 @@ public enum P256 {
       publicKey = Point.base(times: number).uncompressed
     }
 
-    /// A key drawn from the dice.
+    /// Generates a key from the seeded RNG.
     public init(dice: inout Dice) {
       while true {
         if let key = PrivateKey(dice.bytes(32)) {
@@ -34,7 +34,7 @@ public enum P256 {
       }
     }
 
-    /// The signature of a message by its digest of 32 bytes: both numbers in 32 bytes.
+    /// Signs a 32-byte digest. `r` and `s` are 32 bytes each.
     public func signature(ofDigest digest: [UInt8]) -> (r: [UInt8], s: [UInt8]) {
       let message = order.reduced(UInt256(bigEndian: digest))
       var nonces = NonceSource(key: bytes, digest: message.bigEndianBytes)
@@ -50,7 +50,7 @@ public enum P256 {
     }
   }
 
-  /// Whether a signature is of this digest and by the holder of this uncompressed public key.
+  /// Verifies a digest's signature against an uncompressed public key.
   public static func isValid(
     r rBytes: [UInt8], s sBytes: [UInt8], ofDigest digest: [UInt8], by publicKey: [UInt8]
   ) -> Bool {
@@ -87,7 +87,7 @@ private struct NonceSource {
   mutating func next() -> [UInt8] {
     v = SHA256.hmac(v, key: k)
     let found = v
-    // What follows is for the next call, which comes only if this number is of no use.
+    // Prepare the state for the next call, which happens only if this nonce is rejected.
     k = SHA256.hmac(v + [0], key: k)
     v = SHA256.hmac(v, key: k)
     return found

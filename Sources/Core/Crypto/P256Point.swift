@@ -24,7 +24,7 @@ extension P256 {
       self.z = z
     }
 
-    /// The point of an uncompressed public key; nil if it is none, or not on the curve.
+    /// Parses an uncompressed public key; nil if it is malformed or not on the curve.
     init?(uncompressed bytes: [UInt8]) {
       guard bytes.count == 65, bytes[0] == 4 else { return nil }
       let (plainX, plainY) = (UInt256(bigEndian: bytes[1..<33]), UInt256(bigEndian: bytes[33...]))
@@ -48,7 +48,7 @@ extension P256 {
       return (field.product(x, square), field.product(y, field.product(square, inverse)))
     }
 
-    /// 4, then both coordinates; of a point that is not infinity.
+    /// The uncompressed encoding: the byte 4, then x and y. Not valid for the point at infinity.
     var uncompressed: [UInt8] {
       guard let (x, y) = affine else { return [0] }
       return [4] + field.plain(x).bigEndianBytes + field.plain(y).bigEndianBytes
@@ -89,7 +89,7 @@ extension P256 {
       return Point(x: newX, y: newY, z: field.product(field.product(a.z, b.z), h))
     }
 
-    /// This point so many times, by doubling and adding.
+    /// Multiplies this point by a scalar, using double-and-add.
     func times(_ number: UInt256) -> Point {
       var result = Point.infinity
       for place in stride(from: 255, through: 0, by: -1) {
@@ -101,7 +101,7 @@ extension P256 {
 
     // MARK: The generator's multiples
 
-    /// The comb: `teeth` bits of the number, `spacing` apart, are worth one addition together.
+    /// Parameters of the comb method: one addition handles `teeth` bits of the scalar, `spacing` bits apart.
     private static let teeth = 6
     private static let spacing = 43
 
@@ -118,7 +118,7 @@ extension P256 {
       return sums
     }()
 
-    /// The generator so many times.
+    /// Multiplies the generator by a scalar.
     static func base(times number: UInt256) -> Point {
       var result = Point.infinity
       for place in stride(from: spacing - 1, through: 0, by: -1) {

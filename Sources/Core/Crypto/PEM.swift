@@ -1,8 +1,8 @@
 import SimBase
 
-/// Bytes as text between dashes. Source: RFC 7468.
+/// Encodes and parses PEM blocks. Source: RFC 7468.
 public enum PEM {
-  /// One block, with the line break behind it.
+  /// Encodes one PEM block, with a trailing newline.
   public static func text(_ label: String, _ bytes: [UInt8]) -> String {
     var lines = ["-----BEGIN \(label)-----"]
     var rest = Base64.text(bytes)[...]
@@ -14,7 +14,7 @@ public enum PEM {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// The blocks in a text, in order; what is between them is passed over.
+  /// Parses the PEM blocks in a text, in order, skipping anything between them.
   public static func blocks(in text: String) -> [(label: String, bytes: [UInt8])] {
     var found: [(label: String, bytes: [UInt8])] = []
     var open: (label: String, body: String)?
@@ -32,7 +32,7 @@ public enum PEM {
     return found
   }
 
-  /// The certificates of a text, written as the swarm keeps them: nothing before, between or behind.
+  /// Re-encodes PEM blocks as Swarm stores them, without any surrounding text.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`NormalizePEMs`).
   public static func normalized(_ text: String) -> String {
@@ -41,7 +41,7 @@ public enum PEM {
 }
 
 extension String {
-  /// What stands between two given ends; nil if the text does not have them.
+  /// Returns the text between the prefix and the suffix; nil if either is missing.
   fileprivate func enclosed(_ prefix: String, _ suffix: String) -> String? {
     guard hasPrefix(prefix), hasSuffix(suffix), count >= prefix.count + suffix.count else { return nil }
     return String(dropFirst(prefix.count).dropLast(suffix.count))

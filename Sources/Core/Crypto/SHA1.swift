@@ -1,8 +1,8 @@
-/// SHA-1, which web sockets shake hands by; it protects nothing here.
+/// SHA-1, used for the WebSocket handshake and not for security.
 ///
-/// Source: FIPS 180-4; held to NIST's vectors in the tests.
+/// Source: FIPS 180-4; checked against NIST's vectors in the tests.
 public enum SHA1 {
-  /// The 20 bytes of the digest of some bytes.
+  /// Returns the 20-byte digest.
   public static func digest(_ bytes: some Collection<UInt8>) -> [UInt8] {
     var message = Array(bytes) + [0x80]
     while message.count % 64 != 56 { message.append(0) }

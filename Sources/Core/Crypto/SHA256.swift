@@ -2,25 +2,24 @@ import SimBase
 
 /// SHA-256, for digests that users see: image digests, join tokens, certificates.
 ///
-/// An image's layers, a build's context and a large request's body are digested whole, so a block is compressed where it
-/// lies, and each round names its eight words instead of moving them.
+/// Image layers, build contexts and large request bodies are hashed whole, so speed matters: blocks are compressed
+/// in place, and the rounds are unrolled to avoid moving the eight state words.
 ///
-/// Source: FIPS 180-4; held to NIST's vectors in the tests.
+/// Source: FIPS 180-4; checked against NIST's vectors in the tests.
 public struct SHA256: Sendable {
-  /// The bytes of a digest.
+  /// The digest length in bytes.
   public static let size = 32
 
   private var state: [UInt32] = [
     0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a, 0x510e_527f, 0x9b05_688c, 0x1f83_d9ab, 0x5be0_cd19,
   ]
-  /// What has come since the last whole block.
+  /// Buffered input that does not yet fill a block.
   private var rest: [UInt8] = []
   private var length: UInt64 = 0
 
-  /// A digest of nothing yet.
   public init() {}
 
-  /// Takes more bytes in.
+  /// Adds bytes to the hash.
   public mutating func update(_ bytes: some Sequence<UInt8>) {
     if bytes.withContiguousStorageIfAvailable({ take($0) }) == nil { Array(bytes).withUnsafeBufferPointer { take($0) } }
   }
@@ -54,7 +53,7 @@ public struct SHA256: Sendable {
   /// The digest of the text's UTF-8 bytes as 64 hexadecimal digits.
   public static func hex(_ text: String) -> String { hexText(digest(text.utf8)) }
 
-  /// Compresses all whole blocks, and keeps what is left of the last.
+  /// Compresses all whole blocks and buffers the remainder.
   private mutating func take(_ bytes: UnsafeBufferPointer<UInt8>) {
     length += UInt64(bytes.count)
     var bytes = bytes[...]
@@ -140,6 +139,6 @@ public struct SHA256: Sendable {
 }
 
 extension HexID {
-  /// The SHA-256 of a text: an ID that is the same wherever the text is.
+  /// Creates a deterministic ID from the SHA-256 of a text.
   public init(hashOf text: String) { self.init(bytes: SHA256.digest(text.utf8)) }
 }

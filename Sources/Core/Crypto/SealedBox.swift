@@ -1,27 +1,27 @@
 import SimBase
 
-/// Bytes that only who holds the key can read, and that nobody else can change unnoticed.
+/// Deterministic authenticated encryption with a symmetric key.
 ///
-/// An HMAC over the bytes seals them, and its first half is the nonce of the stream of SHA-256 blocks, over key, nonce and counter, that
-/// hides them. So sealing draws no dice, and the same bytes look the same each time.
+/// An HMAC authenticates the plaintext, and its first half is the nonce. The keystream is SHA-256 over key, nonce and
+/// counter. Encryption therefore uses no RNG, and equal plaintexts give equal ciphertexts.
 ///
-/// **Differs from Docker:** there NaCl's secretbox does it (XSalsa20 and Poly1305). What is the same: without the key
-/// nothing can be read, and another key is told apart from the right one.
+/// **Differs from Docker:** Docker uses NaCl's secretbox (XSalsa20 and Poly1305). In both, the data is unreadable
+/// without the key, and a wrong key is detected.
 ///
-/// Source: moby/swarmkit `manager/encryption/nacl.go` for what is sealed; FIPS 198-1 for the HMAC; RFC 5297 for a seal
-/// that makes the nonce.
+/// Source: moby/swarmkit `manager/encryption/nacl.go` for what is encrypted; FIPS 198-1 for the HMAC; RFC 5297 for
+/// deriving the nonce from the MAC.
 public enum SealedBox {
   private static let sealSize = SHA256.size
-  /// With key and counter it fits into one block of SHA-256.
+  /// The nonce length, chosen so that key, nonce and counter fit into one SHA-256 block.
   private static let nonceSize = 16
 
-  /// The bytes under a key.
+  /// Encrypts and authenticates the bytes.
   public static func seal(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
     let seal = SHA256.hmac(bytes, key: key + [2])
     return seal + masked(bytes[...], key, seal.prefix(nonceSize))
   }
 
-  /// What was sealed under this key; nil under any other one, or if a byte was changed.
+  /// Decrypts the bytes; nil if the key is wrong or the data was modified.
   public static func open(_ sealed: [UInt8], key: [UInt8]) -> [UInt8]? {
     guard sealed.count >= sealSize else { return nil }
     let bytes = masked(sealed[sealSize...], key, sealed.prefix(nonceSize))
@@ -31,7 +31,7 @@ public enum SealedBox {
   private static func masked(_ bytes: ArraySlice<UInt8>, _ key: [UInt8], _ nonce: ArraySlice<UInt8>) -> [UInt8] {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
-    // What all blocks have in common is taken in once.
+    // Hash the prefix that all blocks share only once.
     var head = SHA256()
     head.update(key)
     head.update(CollectionOfOne(1))
