@@ -1,28 +1,28 @@
-/// A refusal as a client of the Engine API sees it: an HTTP status and a text.
+/// An Engine API error as a client sees it: an HTTP status and a message.
 ///
-/// There are two kinds. What swarmkit's control API refuses travels as a gRPC error, and its text keeps that form; what an
-/// engine refuses by itself (look-ups, conversions, the state of the node) is bare text. This type is the one place that
-/// gives either its words and its status.
+/// There are two kinds. Errors from swarmkit's control API are gRPC errors, and their messages keep that form. Errors
+/// from the engine itself (lookups, conversions, node state) are plain text. This type alone maps both to a message
+/// and a status.
 ///
 /// Source: moby/moby `daemon/server/httpstatus/status.go`, `daemon/cluster/errors.go`.
 public struct APIError: Error, Sendable, Equatable {
-  /// Who refused, and of which kind the refusal is.
+  /// The origin and category of the error.
   public enum Cause: Sendable, Equatable {
     /// The control API, with a gRPC code.
     case control(ControlError.Code)
-    /// Nothing to do: the container already runs, or does not.
+    /// Nothing to do: the container is already started or already stopped.
     case notModified
-    /// The request makes no sense.
+    /// The request is invalid.
     case invalidParameter
     /// Wrong credentials or key.
     case unauthorized
     /// Not allowed.
     case forbidden
-    /// No such thing.
+    /// The object does not exist.
     case notFound
-    /// The thing is in another state, or its name is taken.
+    /// The object is in the wrong state, or its name is taken.
     case conflict
-    /// Docker does not do this.
+    /// Docker does not implement the operation.
     case notImplemented
     /// The node is not in a state to answer.
     case unavailable
@@ -30,21 +30,19 @@ public struct APIError: Error, Sendable, Equatable {
     case system
   }
 
-  /// Who refused.
   public var cause: Cause
   /// The text without any prefix.
   public var text: String
 
-  /// A refusal.
   public init(_ cause: Cause, _ text: String) {
     self.cause = cause
     self.text = text
   }
 
-  /// A refusal of the control API, as it reaches an engine's client.
+  /// Wraps a control API error for an Engine API client.
   public init(_ error: ControlError) { self.init(.control(error.code), error.text) }
 
-  /// What the body's `message` says.
+  /// The `message` field of the response body.
   public var message: String {
     if case .control(let code) = cause { ControlError(code, text).rpcText } else { text }
   }
@@ -67,13 +65,13 @@ public struct APIError: Error, Sendable, Equatable {
 }
 
 extension APIError {
-  /// What only an engine in experimental mode does.
+  /// The error for a feature that needs the daemon's experimental mode.
   public static let onlyExperimental = APIError(
     .notImplemented,
     "This experimental feature is disabled by default. Start the Docker daemon in experimental mode in order to "
       + "enable it.")
 
-  /// There is no cluster object yet; also what a node says that is to leave a swarm without being in one.
+  /// The error when no cluster object exists yet, or when a node outside a swarm is asked to leave one.
   public static let notInSwarm = APIError(.unavailable, "This node is not part of a swarm")
 }
 

@@ -1,39 +1,39 @@
-/// A refusal by the swarm's control plane: a gRPC status code and its text.
+/// An error from Swarm's control plane: a gRPC status code and a message.
 ///
-/// Each component that refuses gives its texts in one place, an extension with a static function per sentence, so that
-/// call sites read as facts: `throw .serviceNotFound(name)`. Source: moby/swarmkit `manager/controlapi`.
+/// Each component defines its errors in one extension, with a static function per message, so that call sites read
+/// `throw .serviceNotFound(name)`. Source: moby/swarmkit `manager/controlapi`.
 public struct ControlError: Error, Sendable, Equatable {
-  /// gRPC's status codes, of which these occur.
+  /// The gRPC status codes that the control plane uses.
   public enum Code: String, Sendable {
     /// An error without a code: most plain Go errors.
     case unknown = "Unknown"
-    /// The request makes no sense.
+    /// The request is invalid.
     case invalidArgument = "InvalidArgument"
     /// No such object.
     case notFound = "NotFound"
     /// The name is taken.
     case alreadyExists = "AlreadyExists"
-    /// Not allowed to this caller.
+    /// The caller is not allowed to do this.
     case permissionDenied = "PermissionDenied"
-    /// Not in this state.
+    /// The operation is not possible in the current state.
     case failedPrecondition = "FailedPrecondition"
-    /// Try again.
+    /// The operation was aborted and may be retried.
     case aborted = "Aborted"
     /// Outside the valid range.
     case outOfRange = "OutOfRange"
-    /// Docker does not do this.
+    /// Docker does not implement the operation.
     case unimplemented = "Unimplemented"
-    /// Broken inside.
+    /// An internal error.
     case `internal` = "Internal"
-    /// Cannot be reached now.
+    /// The service is currently unreachable.
     case unavailable = "Unavailable"
-    /// Took too long.
+    /// The operation timed out.
     case deadlineExceeded = "DeadlineExceeded"
-    /// Too many.
+    /// A limit was exceeded.
     case resourceExhausted = "ResourceExhausted"
-    /// Given up by the caller.
+    /// The caller cancelled the operation.
     case canceled = "Canceled"
-    /// Who are you?
+    /// The caller has no valid credentials.
     case unauthenticated = "Unauthenticated"
   }
 
@@ -42,7 +42,6 @@ public struct ControlError: Error, Sendable, Equatable {
   /// The text after `desc = `.
   public var text: String
 
-  /// An error.
   public init(_ code: Code, _ text: String) {
     self.code = code
     self.text = text
@@ -55,8 +54,8 @@ public struct ControlError: Error, Sendable, Equatable {
 extension ControlError {
   /// A plain Go error, which gRPC shows as `Unknown`.
   public static func plain(_ text: String) -> ControlError { ControlError(.unknown, text) }
-  /// Something a request must have is missing.
+  /// A required part of the request is missing.
   public static let invalidArgument = ControlError(.invalidArgument, "invalid argument")
-  /// The version named is not the stored one.
+  /// The request's object version differs from the stored version.
   public static let updateOutOfSequence = ControlError.plain("update out of sequence")
 }

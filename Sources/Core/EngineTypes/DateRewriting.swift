@@ -1,8 +1,8 @@
 import SimBase
 
-/// Turns the dates in a request into seconds since the world's zero, so that what is journaled knows no date.
+/// Converts the dates in a request to seconds of virtual time, so that the journal holds no wall-clock dates.
 ///
-/// `since` and `until` are Unix seconds in a query, `1795231401.25`; in a `filters` value also RFC 3339 or a span such as
+/// `since` and `until` are Unix seconds in a query, `1795231401.25`; in a `filters` value also RFC 3339 or a duration such as
 /// `24h`, which already counts from the engine's now and stays as it is.
 ///
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
@@ -66,12 +66,12 @@ public enum DateRewriting {
     return changed ? percentEncoded(JSON.object(fields).text) : nil
   }
 
-  /// An absolute date of a filter as seconds of virtual time; nil for a span, or for what is no date.
+  /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
   private static func seconds(of value: String, _ epoch: Epoch) -> String? {
     (Timestamp(rfc3339: value) ?? unixSeconds(value)).map { text(epoch.instant($0)) }
   }
 
-  /// The date of `1795231401.25`; nil for zero, which is "no limit", and for what is no number.
+  /// Parses Unix seconds such as `1795231401.25`; nil for zero, which means "no limit", and for invalid input.
   private static func unixSeconds(_ text: String) -> Timestamp? {
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
     guard let whole = parts.first.flatMap({ Int64($0) }), whole != 0, whole.magnitude < 9_000_000_000 else {
@@ -92,21 +92,21 @@ public enum DateRewriting {
   static func percentDecoded(_ text: String) -> [UInt8] {
     let bytes = Array(text.utf8)
     var result: [UInt8] = []
-    var place = 0
-    while place < bytes.count {
-      let isEscape = bytes[place] == UInt8(ascii: "%") && place + 2 < bytes.count
-      if isEscape, let byte = UInt8(String(decoding: bytes[place + 1...place + 2], as: UTF8.self), radix: 16) {
+    var index = 0
+    while index < bytes.count {
+      let isEscape = bytes[index] == UInt8(ascii: "%") && index + 2 < bytes.count
+      if isEscape, let byte = UInt8(String(decoding: bytes[index + 1...index + 2], as: UTF8.self), radix: 16) {
         result.append(byte)
-        place += 3
+        index += 3
       } else {
-        result.append(bytes[place] == UInt8(ascii: "+") ? UInt8(ascii: " ") : bytes[place])
-        place += 1
+        result.append(bytes[index] == UInt8(ascii: "+") ? UInt8(ascii: " ") : bytes[index])
+        index += 1
       }
     }
     return result
   }
 
-  /// A text as a query's value may have it.
+  /// Percent-encodes a text for use as a query value.
   public static func percentEncoded(_ text: String) -> String {
     var result = ""
     for byte in text.utf8 {

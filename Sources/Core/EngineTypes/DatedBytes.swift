@@ -1,9 +1,9 @@
 import SimBase
 
-/// Bytes of an answer in which the dates are still instants of the world.
+/// Response bytes with placeholders for dates, which are held as instants of virtual time.
 ///
-/// The world knows no dates, so what it answers has holes; the door fills them with its epoch. The trace hash takes the
-/// instants themselves, so one history has one hash whatever the date of its zero.
+/// The simulation has no wall-clock dates, so the server fills in the placeholders using its epoch. The trace hash
+/// covers the instants themselves, so it does not depend on the epoch.
 public struct DatedBytes: Sendable, Equatable {
   /// How a date is written.
   public enum Form: UInt8, Sendable {
@@ -29,23 +29,19 @@ public struct DatedBytes: Sendable, Equatable {
     var form: Form
   }
 
-  /// The bytes around the holes.
+  /// The bytes without the dates.
   public private(set) var bytes: [UInt8] = []
   private var holes: [Hole] = []
 
-  /// Nothing yet.
   public init() {}
   /// Bytes without dates.
   public init(_ bytes: some Sequence<UInt8>) { self.bytes = Array(bytes) }
   /// Text without dates.
   public init(_ text: String) { self.init(text.utf8) }
 
-  /// Whether there is nothing at all.
   public var isEmpty: Bool { bytes.isEmpty && holes.isEmpty }
 
-  /// Adds bytes.
   public mutating func append(_ more: some Sequence<UInt8>) { bytes.append(contentsOf: more) }
-  /// Adds a byte.
   public mutating func append(_ byte: UInt8) { bytes.append(byte) }
   /// Adds a date.
   public mutating func append(_ instant: Instant, as form: Form) {
@@ -59,7 +55,7 @@ public struct DatedBytes: Sendable, Equatable {
     bytes.append(contentsOf: other.bytes)
   }
 
-  /// The bytes as they go out, with the dates of this epoch.
+  /// Returns the bytes with each date formatted relative to the epoch.
   public func rendered(with epoch: Epoch) -> [UInt8] {
     if holes.isEmpty { return bytes }
     var result: [UInt8] = []
@@ -86,7 +82,7 @@ public struct DatedBytes: Sendable, Equatable {
     return result
   }
 
-  /// Mixes bytes and instants into a history's hash.
+  /// Adds the bytes and instants to a trace hash.
   public func mix(into hasher: inout TraceHasher) {
     hasher.mix(bytes)
     for hole in holes {

@@ -8,11 +8,11 @@ extension DockerAuthority {
     public let path: String
     /// Its permission bits.
     public let mode: UInt16
-    /// What is in it.
+    /// The file's contents.
     public let text: String
   }
 
-  /// All that a `docker:dind` which starts with this authority has below `DOCKER_TLS_CERTDIR`, in the order in which it is made.
+  /// Returns the files that `docker:dind` creates under `DOCKER_TLS_CERTDIR`, in creation order.
   /// Names and addresses are those of `server(names:addresses:)`.
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
@@ -27,14 +27,14 @@ extension DockerAuthority {
 
   private func files(_ role: String, _ credentials: DockerCredentials, _ purpose: String) -> [File] {
     [
-      // A client's key is for others to copy.
+      // The client key is world-readable so that users can copy it.
       File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
       File("\(role)/csr.pem", request(role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
       File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
     ]
   }
 
-  /// What the certificate was asked for with. Source: RFC 2986.
+  /// Returns the certificate signing request for a role. Source: RFC 2986.
   private func request(_ role: String) -> String {
     let key = key(of: role)
     let body = DER.sequence(

@@ -1,16 +1,16 @@
 import Crypto
 import SimBase
 
-/// The certificates of an engine's TLS port: an authority, and what it signs for servers and clients.
+/// The certificate authority for an engine's TLS port. It issues server and client certificates.
 ///
-/// All of it is a function of its `KeySource`, signatures included: an engine that starts again trusts the files that its clients
-/// have kept. The certificates hold from long before any lab's time to long after the laptop's, as each side checks them
-/// by a clock of its own.
+/// Everything, including signatures, is derived from the `KeySource`, so a restarted engine still trusts its clients'
+/// files. Certificates are valid from long before any simulated time until long after the real time, because each
+/// side checks them against its own clock.
 ///
 /// **Differs from Docker:** keys are on P-256 instead of RSA's, and live for a century instead of 825 days.
 /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
 public struct DockerAuthority: Sendable, Equatable {
-  /// Its own certificate, PEM: what `ca.pem` holds everywhere.
+  /// The CA certificate as PEM: the contents of every `ca.pem`.
   public let certificate: String
   private let key: P256.PrivateKey
   private let source: KeySource
@@ -35,16 +35,16 @@ public struct DockerAuthority: Sendable, Equatable {
     ).signed(by: key)
   }
 
-  /// Its private key, PEM.
+  /// The CA's private key as PEM.
   public var privateKey: String { DockerAuthority.pem(key) }
 
-  /// What a server shows. Clients may call it `localhost`, `docker`, 127.0.0.1, or as it is called here: an address that is
-  /// missing is one that `docker --tlsverify` refuses.
+  /// Issues server credentials for `localhost`, `docker`, 127.0.0.1 and the given names and addresses.
+  /// `docker --tlsverify` rejects any other address.
   public func server(names: [String], addresses: [IPv4Address]) -> DockerCredentials {
     issue("server", DockerAuthority.serverExtension(names, addresses))
   }
 
-  /// What a client shows. One fits all servers of the authority.
+  /// Client credentials, accepted by every server of this authority.
   public var client: DockerCredentials {
     issue("client", DER.sequence(DER.extendedKeyUsage, DER.octets(DER.sequence(DER.clientAuthentication))))
   }
@@ -67,7 +67,7 @@ public struct DockerAuthority: Sendable, Equatable {
       authority: certificate, certificate: draft.signed(by: key), privateKey: DockerAuthority.pem(own))
   }
 
-  /// Who the server may be called.
+  /// Returns the server's subject alternative names.
   static func alternatives(
     _ names: [String], _ addresses: [IPv4Address]
   ) -> (names: [String], addresses: [IPv4Address]) {
@@ -107,16 +107,15 @@ public struct DockerAuthority: Sendable, Equatable {
   }
 }
 
-/// What one side of a TLS connection shows, and whom it trusts: `ca.pem`, `cert.pem` and `key.pem`.
+/// The TLS credentials of a client or server: `ca.pem`, `cert.pem` and `key.pem`.
 public struct DockerCredentials: Sendable, Equatable {
-  /// The authorities that the other side's certificate may be of, PEM; empty trusts those that the system trusts.
+  /// The CA certificates that verify the peer, as PEM. If empty, the system's trust store is used.
   public var authority: String
-  /// The certificate that is shown, PEM; empty shows none.
+  /// The certificate presented to the peer, as PEM. If empty, none is presented.
   public var certificate: String
-  /// Its private key, PEM.
+  /// The certificate's private key as PEM.
   public var privateKey: String
 
-  /// Credentials of these three texts.
   public init(authority: String, certificate: String, privateKey: String) {
     (self.authority, self.certificate, self.privateKey) = (authority, certificate, privateKey)
   }

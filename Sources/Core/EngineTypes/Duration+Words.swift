@@ -1,7 +1,7 @@
 import SimBase
 
 extension Duration {
-  /// A span in Docker's words: `5 seconds`, `About a minute`, `3 days`. Source: docker/go-units `duration.go`.
+  /// The duration as Docker prints it: `5 seconds`, `About a minute`, `3 days`. Source: docker/go-units `duration.go`.
   public var humanText: String {
     if seconds < 1 { return "Less than a second" }
     if seconds == 1 { return "1 second" }

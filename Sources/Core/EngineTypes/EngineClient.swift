@@ -11,7 +11,6 @@ public struct EngineRequest: Sendable, Equatable {
   /// The whole body.
   public var body: [UInt8]
 
-  /// A request.
   public init(_ method: String, _ target: String, headers: [HTTPHeader] = [], body: [UInt8] = []) {
     self.method = method
     self.target = target
@@ -19,18 +18,16 @@ public struct EngineRequest: Sendable, Equatable {
     self.body = body
   }
 
-  /// The value of the first header of this name, in any case.
+  /// Returns the value of the first header with this name, ignoring case.
   public func header(_ name: String) -> String? { headers.value(of: name) }
 }
 
 /// A header field.
 public struct HTTPHeader: Sendable, Equatable {
-  /// Its name, as written.
+  /// The header name in its original case.
   public var name: String
-  /// Its value.
   public var value: String
 
-  /// A header field.
   public init(_ name: String, _ value: String) {
     self.name = name
     self.value = value
@@ -38,14 +35,14 @@ public struct HTTPHeader: Sendable, Equatable {
 }
 
 extension [HTTPHeader] {
-  /// The value of the first header of this name, in any case.
+  /// Returns the value of the first header with this name, ignoring case.
   public func value(of name: String) -> String? {
     let folded = name.lowercased()
     return first { $0.name.lowercased() == folded }?.value
   }
 }
 
-/// An engine's whole answer, or the head of one whose body streams.
+/// An engine's complete HTTP response, or the head of a streaming response.
 public struct EngineResponse: Sendable, Equatable {
   /// The HTTP status.
   public var status: Int
@@ -54,28 +51,26 @@ public struct EngineResponse: Sendable, Equatable {
   /// The body; empty in the head of a stream.
   public var body: [UInt8]
 
-  /// An answer.
   public init(status: Int, headers: [HTTPHeader] = [], body: [UInt8] = []) {
     self.status = status
     self.headers = headers
     self.body = body
   }
 
-  /// The value of the first header of this name, in any case.
+  /// Returns the value of the first header with this name, ignoring case.
   public func header(_ name: String) -> String? { headers.value(of: name) }
 }
 
-/// Nothing answers at an address.
+/// A failure to connect to an engine.
 public struct EngineUnreachable: Error, Sendable, Equatable {
-  /// Why, in the words of Go's dialer: `dial unix /run/x.sock: connect: no such file or directory`.
+  /// The message as Go's dialer words it: `dial unix /run/x.sock: connect: no such file or directory`.
   public var reason: String
 
-  /// An error with its reason.
   public init(reason: String) { self.reason = reason }
 }
 
-/// Talks to one engine, one call after another. Calls wait: in process they run the world until the answer is there, on a
-/// socket they block.
+/// A synchronous client of one engine. In process, a call runs the simulation until the response is ready; on a
+/// socket, it blocks.
 public protocol EngineClient: AnyObject {
   /// Sends a request and waits for the whole answer.
   func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse
@@ -83,14 +78,14 @@ public protocol EngineClient: AnyObject {
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream
   /// Sends requests that need not wait for each other, and waits for all answers; they come in the requests' order.
   func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>]
-  /// Waits; in process the world's time passes.
+  /// Sleeps. In process, this advances virtual time.
   func sleep(_ duration: Duration)
-  /// The date by the engine's clock, which ages are reckoned from.
+  /// The current time on the engine's clock, used to compute ages.
   var now: Timestamp { get }
 }
 
 extension EngineClient {
-  /// One after the other: right, but each waits for the one before it.
+  /// Sends the requests sequentially. This default is correct but not concurrent.
   public func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>] {
     requests.map { request in
       do throws(EngineUnreachable) { return .success(try send(request)) } catch { return .failure(error) }
@@ -98,24 +93,24 @@ extension EngineClient {
   }
 }
 
-/// An answer that streams.
+/// A streaming response from an engine.
 public protocol EngineStream: AnyObject {
   /// Status and headers; an error's body follows as the stream's bytes.
   var head: EngineResponse { get }
   /// Waits for more bytes; nil once the other side has closed.
   func read() -> [UInt8]?
-  /// The bytes that are there by now, perhaps none, without waiting for more; nil once the other side has closed. Who
-  /// follows several streams asks each in turn.
+  /// Returns the bytes available now, possibly none, without blocking; nil once the peer has closed. Callers use this
+  /// to poll several streams.
   func readNow() -> [UInt8]?
   /// Sends bytes on a hijacked connection.
   func write(_ bytes: [UInt8])
-  /// Says that nothing more will be written.
+  /// Closes the write side of the connection.
   func closeWriting()
-  /// Hangs up.
+  /// Closes the connection.
   func close()
 }
 
 extension EngineStream {
-  /// Waits all the same: right for a stream that ends by itself.
+  /// Blocks like `read()`. This default suits a stream that ends by itself.
   public func readNow() -> [UInt8]? { read() }
 }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// What a user calls an image: `nginx`, `hashicorp/http-echo:latest`, `127.0.0.1:5000/stackdemo@sha256:…`.
+/// A parsed image reference: `nginx`, `hashicorp/http-echo:latest`, `127.0.0.1:5000/stackdemo@sha256:…`.
 ///
 /// Source: distribution/reference `normalize.go`, `regexp.go`.
 public struct ImageReference: Hashable, Sendable {
@@ -13,16 +13,16 @@ public struct ImageReference: Hashable, Sendable {
   /// What follows the at sign, if anything: `sha256:` and 64 digits.
   public var digest: String?
 
-  /// Why a text is no reference.
+  /// A failure to parse an image reference.
   public enum Refusal: Error, Hashable, Sendable {
-    /// It does not have the form at all.
+    /// The reference has invalid syntax.
     case malformed
-    /// Upper-case letters stand where none may.
+    /// The repository name contains upper-case letters.
     case upperCase(String)
-    /// It reads as an image's ID.
+    /// The text is an image ID rather than a reference.
     case identifier(String)
 
-    /// Docker's sentence for it.
+    /// Docker's error message.
     public var sentence: String {
       switch self {
       case .malformed: "invalid reference format"
@@ -32,7 +32,7 @@ public struct ImageReference: Hashable, Sendable {
     }
   }
 
-  /// Reads what a user typed.
+  /// Parses and normalizes a reference.
   public init(_ text: String) throws(Refusal) {
     if text.utf8.count == 64, text.utf8.allSatisfy({ 48...57 ~= $0 || 97...102 ~= $0 }) { throw .identifier(text) }
     var rest = text[...]
@@ -64,7 +64,7 @@ public struct ImageReference: Hashable, Sendable {
     guard ImageReference.isPath(path), ImageReference.isDomain(domain) else { throw .malformed }
   }
 
-  /// A reference to nothing; for archives to fill.
+  /// The empty `scratch` image, also used as a placeholder when decoding an archive.
   public static let scratch = ImageReference(domain: "docker.io", path: "library/scratch")
 
   private init(domain: String, path: String) {
@@ -72,7 +72,7 @@ public struct ImageReference: Hashable, Sendable {
     self.path = path
   }
 
-  /// The same with the tag `latest` if it has neither tag nor digest.
+  /// The reference with the tag `latest` added if it has neither tag nor digest.
   public var withDefaultTag: ImageReference {
     var filled = self
     if tag == nil && digest == nil { filled.tag = "latest" }
@@ -88,12 +88,12 @@ public struct ImageReference: Hashable, Sendable {
     return path.hasPrefix("library/") ? String(path.dropFirst("library/".count)) : path
   }
 
-  /// All of it as Docker shows it.
+  /// The short form that Docker displays, including tag and digest.
   public var familiar: String {
     familiarName + (tag.map { ":" + $0 } ?? "") + (digest.map { "@" + $0 } ?? "")
   }
 
-  /// All of it with the registry: `docker.io/library/nginx:latest`.
+  /// The fully qualified form: `docker.io/library/nginx:latest`.
   public var canonical: String {
     name + (tag.map { ":" + $0 } ?? "") + (digest.map { "@" + $0 } ?? "")
   }
@@ -145,6 +145,5 @@ public struct ImageReference: Hashable, Sendable {
 }
 
 extension ImageReference: CustomStringConvertible {
-  /// As Docker shows it.
   public var description: String { familiar }
 }

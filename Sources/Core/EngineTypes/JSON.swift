@@ -10,9 +10,7 @@ public indirect enum JSON: Sendable, Equatable {
   case int(Int64)
   /// Any other number.
   case double(Double)
-  /// A text.
   case string(String)
-  /// A list.
   case array([JSON])
   /// Fields in the order in which they were written.
   case object([Field])
@@ -21,17 +19,15 @@ public indirect enum JSON: Sendable, Equatable {
   public struct Field: Sendable, Equatable {
     /// The field's name as written.
     public var key: String
-    /// What it holds.
     public var value: JSON
 
-    /// A field.
     public init(_ key: String, _ value: JSON) {
       self.key = key
       self.value = value
     }
   }
 
-  /// The field of this exact name; `.null` where there is none or this is no object.
+  /// The field with exactly this name; `.null` if it is missing or the value is not an object.
   public subscript(key: String) -> JSON {
     if case .object(let fields) = self {
       // Go's decoder lets a later field of the same name win.
@@ -40,13 +36,13 @@ public indirect enum JSON: Sendable, Equatable {
     return .null
   }
 
-  /// The element at this place; `.null` out of range or where this is no list.
+  /// The element at this index; `.null` if it is out of range or the value is not an array.
   public subscript(index: Int) -> JSON {
     if case .array(let elements) = self, elements.indices.contains(index) { return elements[index] }
     return .null
   }
 
-  /// The field of this name in any case, an exact match first: how Docker decodes requests.
+  /// Looks up a field ignoring case and preferring an exact match, as Docker does when it decodes requests.
   public func field(_ key: String) -> JSON {
     guard case .object(let fields) = self else { return .null }
     if let exact = fields.last(where: { $0.key == key }) { return exact.value }
@@ -59,7 +55,7 @@ public indirect enum JSON: Sendable, Equatable {
 
   /// The text, or nil for anything else.
   public var string: String? { if case .string(let text) = self { text } else { nil } }
-  /// The truth value, or nil for anything else.
+  /// The Boolean value, or nil for anything else.
   public var bool: Bool? { if case .bool(let value) = self { value } else { nil } }
   /// The elements, or nil for anything else.
   public var array: [JSON]? { if case .array(let elements) = self { elements } else { nil } }
@@ -95,13 +91,9 @@ public indirect enum JSON: Sendable, Equatable {
 extension JSON: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, ExpressibleByBooleanLiteral,
   ExpressibleByArrayLiteral, ExpressibleByDictionaryLiteral
 {
-  /// A text.
   public init(stringLiteral value: String) { self = .string(value) }
-  /// A whole number.
   public init(integerLiteral value: Int64) { self = .int(value) }
-  /// A truth value.
   public init(booleanLiteral value: Bool) { self = .bool(value) }
-  /// A list.
   public init(arrayLiteral elements: JSON...) { self = .array(elements) }
   /// An object; the fields keep their order.
   public init(dictionaryLiteral elements: (String, JSON)...) { self = .object(elements.map { Field($0.0, $0.1) }) }

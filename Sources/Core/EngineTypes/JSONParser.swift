@@ -1,15 +1,15 @@
 import SimBase
 
-/// Why a text is not JSON, in the words of Go's decoder.
+/// A JSON syntax error, worded like Go's decoder.
 public enum JSONError: Error, Sendable, Equatable {
   /// The text ends inside a value.
   case unexpectedEnd
-  /// A character that cannot stand where it does, and where the parser looked.
+  /// An unexpected character, with a description of what the parser was reading.
   case invalidCharacter(String, context: String)
   /// Something follows the first value.
   case trailing
 
-  /// Go's words.
+  /// The error message as Go words it.
   public var message: String {
     switch self {
     case .unexpectedEnd: "unexpected EOF"
@@ -34,7 +34,7 @@ extension JSON {
   /// Reads one document from text.
   public static func parse(_ text: String) throws(JSONError) -> JSON { try parse(Array(text.utf8)) }
 
-  /// Reads the documents of a stream, one after the other; stops at the first that is not whole.
+  /// Parses consecutive JSON documents, stopping at the first incomplete or invalid one.
   public static func parseStream(_ bytes: [UInt8]) -> [JSON] {
     var parser = JSONParser(bytes: bytes)
     var values: [JSON] = []
@@ -78,7 +78,7 @@ private struct JSONParser {
     }
   }
 
-  /// The character at hand, as Go writes it between single quotes.
+  /// The current character, as Go writes it between single quotes.
   private var character: String {
     let rest = String(decoding: bytes[offset...].prefix(4), as: UTF8.self)
     return String(rest.unicodeScalars.first.map { String($0) }?.goQuoted.dropFirst().dropLast() ?? "")
@@ -159,7 +159,7 @@ private struct JSONParser {
   private mutating func text() throws(JSONError) -> String {
     offset += 1
     var raw: [UInt8] = []
-    // Most texts have no escape: they are read where they stand.
+    // Most strings have no escapes, so they are decoded without an extra copy.
     var plain = offset
     while offset < bytes.count {
       let byte = bytes[offset]

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Writes JSON field by field, in the order of the calls: Docker's order is the struct's, and it shows.
+/// Writes JSON fields in call order, so that the output matches the field order of Docker's structs.
 ///
 ///     writer.object {
 ///       $0.field("ID", id)
@@ -12,35 +12,35 @@ public struct JSONWriter: Sendable {
   private let escapesHTML: Bool
   private let sortsKeys: Bool
   private var needsComma = false
-  /// The fields of the object being written, where they go out in the order of their names.
+  /// The buffered fields of the current object, when keys are sorted.
   private var fields: [(key: String, value: DatedBytes)] = []
 
-  /// What has been written so far; for a writer that was given no instants.
+  /// The output so far. Valid only if no dates were written.
   public var bytes: [UInt8] { content.bytes }
 
-  /// A writer; `escapesHTML` writes `<`, `>` and `&` as Go does for progress streams, `sortingKeys` writes all objects as
-  /// Go writes maps.
+  /// Creates a writer. `escapingHTML` escapes `<`, `>` and `&` as Go does in progress streams. `sortingKeys` sorts the
+  /// keys of every object, as Go does for maps.
   public init(escapingHTML: Bool = false, sortingKeys: Bool = false) {
     escapesHTML = escapingHTML
     sortsKeys = sortingKeys
   }
 
-  /// An object, with its fields written by `body`.
+  /// Writes an object whose fields `body` writes.
   public mutating func object(_ body: (inout JSONWriter) -> Void) {
     if sortsKeys { sortedObject(body) } else { nest("{", "}", body) }
   }
 
-  /// A list, with its elements written by `body`.
+  /// Writes an array whose elements `body` writes.
   public mutating func array(_ body: (inout JSONWriter) -> Void) { nest("[", "]", body) }
 
-  /// A list of what `element` writes for each of the values.
+  /// Writes an array, calling `element` for each value.
   public mutating func array<S: Sequence>(_ values: S, _ element: (inout JSONWriter, S.Element) -> Void) {
     array { writer in
       for value in values { element(&writer, value) }
     }
   }
 
-  /// A field whose value `body` writes.
+  /// Writes a field whose value `body` writes.
   public mutating func field(_ key: StaticString, _ body: (inout JSONWriter) -> Void) {
     if sortsKeys { return keep("\(key)", body) }
     separate()
@@ -53,7 +53,7 @@ public struct JSONWriter: Sendable {
     needsComma = true
   }
 
-  /// A field whose name is not known in advance: labels, networks by name.
+  /// Writes a field whose name is only known at run time, such as a label or a network name.
   public mutating func field(named key: String, _ body: (inout JSONWriter) -> Void) {
     if sortsKeys { return keep(key, body) }
     separate()
@@ -64,51 +64,41 @@ public struct JSONWriter: Sendable {
     needsComma = true
   }
 
-  /// A text field.
   public mutating func field(_ key: StaticString, _ value: String) { field(key) { $0.string(value) } }
-  /// A number field.
   public mutating func field(_ key: StaticString, _ value: Int) { field(key) { $0.int(Int64(value)) } }
-  /// A number field.
   public mutating func field(_ key: StaticString, _ value: Int64) { field(key) { $0.int(value) } }
-  /// A number field.
   public mutating func field(_ key: StaticString, _ value: UInt64) { field(key) { $0.raw(String(value)) } }
-  /// A fraction field.
   public mutating func field(_ key: StaticString, _ value: Double) { field(key) { $0.double(value) } }
-  /// A truth field.
   public mutating func field(_ key: StaticString, _ value: Bool) { field(key) { $0.bool(value) } }
-  /// A date field: the door writes the instant as RFC 3339.
+  /// Writes a date field, which the server later formats as RFC 3339.
   public mutating func field(_ key: StaticString, _ value: Instant) { field(key) { $0.date(value) } }
-  /// A field of any value.
   public mutating func field(_ key: StaticString, _ value: JSON) { field(key) { $0.value(value) } }
-  /// A list of texts.
   public mutating func field(_ key: StaticString, _ values: [String]) {
     field(key) { $0.array(values) { $0.string($1) } }
   }
-  /// An object of texts, in the order of the keys, as Go writes maps.
+  /// Writes a string map sorted by key, as Go does.
   public mutating func field(_ key: StaticString, _ values: Table<String, String>) {
     field(key) { $0.map(values) }
   }
-  /// A field that reads `null`.
+  /// Writes a field with the value `null`.
   public mutating func null(_ key: StaticString) { field(key) { $0.raw("null") } }
 
-  /// An object of texts.
+  /// Writes a string map as an object.
   public mutating func map(_ values: Table<String, String>) {
     object { writer in
       for (name, value) in values { writer.field(named: name) { $0.string(value) } }
     }
   }
 
-  /// A text.
   public mutating func string(_ value: String) {
     separate()
     quote(value)
     needsComma = true
   }
 
-  /// A whole number.
   public mutating func int(_ value: Int64) { raw(String(value)) }
 
-  /// A fraction in the shortest form that reads back the same; a whole one has no point.
+  /// Writes a number in the shortest form that round-trips. Whole numbers have no decimal point.
   public mutating func double(_ value: Double) {
     if let whole = Int64(exactly: value) { raw(String(whole)) } else { raw(value.description) }
   }
@@ -120,23 +110,22 @@ public struct JSONWriter: Sendable {
     needsComma = true
   }
 
-  /// A truth value.
   public mutating func bool(_ value: Bool) { raw(value ? "true" : "false") }
 
-  /// Text that is JSON already.
+  /// Writes text that is already valid JSON.
   public mutating func raw(_ text: String) {
     separate()
     content.append(text.utf8)
     needsComma = true
   }
 
-  /// Ends a document with a newline; what follows is another one.
+  /// Ends the current document with a newline, so that another can follow.
   public mutating func endLine() {
     content.append(UInt8(ascii: "\n"))
     needsComma = false
   }
 
-  /// A whole document.
+  /// Writes any JSON value.
   public mutating func value(_ json: JSON) {
     switch json {
     case .null: raw("null")
@@ -167,7 +156,7 @@ public struct JSONWriter: Sendable {
     fields.append((key, writer.content))
   }
 
-  /// An object whose fields stand in the order of their names, as those of a Go map do.
+  /// Writes an object with its fields sorted by name, as Go does for maps.
   public mutating func sortedObject(_ body: (inout JSONWriter) -> Void) {
     var inner = JSONWriter(escapingHTML: escapesHTML, sortingKeys: true)
     body(&inner)
@@ -191,7 +180,7 @@ public struct JSONWriter: Sendable {
     content.append(UInt8(ascii: "\""))
     var text = text
     text.withUTF8 { bytes in
-      // What needs no escape goes in runs: nearly every text is one.
+      // Copy unescaped bytes in runs; nearly every string is a single run.
       var run = bytes.startIndex
       for place in bytes.indices where needsEscape(bytes[place]) {
         content.append(UnsafeBufferPointer(rebasing: bytes[run..<place]))

@@ -1,25 +1,23 @@
 import SimBase
 
-/// What few mounts say, of a container or of a service.
+/// Rarely used options of a container or service mount.
 public struct MountDetails: Equatable, Archivable {
-  /// The folder of a volume or an image that is shown; empty for all of it.
+  /// The subdirectory of the volume or image to mount; empty to mount all of it.
   public var subpath = ""
-  /// `cached` and the like, which mean something on a Mac alone.
+  /// The consistency mode, such as `cached`. It matters only on macOS.
   public var consistency = ""
-  /// Those of `bindSwitches` that are on.
+  /// The enabled options from `bindSwitches`.
   public var switches: [String] = []
-  /// Further options of a file system in memory: `exec`, `size=10m`.
+  /// Extra tmpfs options: `exec`, `size=10m`.
   public var memoryOptions: [String] = []
 
-  /// What a bind may have on or off, by the API's names and in its order.
+  /// The Boolean options of a bind mount, with the Engine API's names and order.
   public static let bindSwitches = [
     "NonRecursive", "CreateMountpoint", "ReadOnlyNonRecursive", "ReadOnlyForceRecursive",
   ]
 
-  /// Nothing.
   public init() {}
 
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&subpath)
     a.field(&consistency)
