@@ -67,14 +67,14 @@ private struct FormatSpec {
     return String(repeating: " ", count: missing) + text
   }
 
-  /// The value by its verb, unpadded; nil where the verb does not fit the value.
+  /// Formats the value for a verb, without padding; nil if the verb does not apply to the value.
   private func text(_ verb: Character, _ value: GoValue) -> String? {
     let type = value.typeName
     let value = value.plain
     switch verb {
     case "v":
       if flags.contains("#"), let text = value.string { return text.goQuoted }
-      // What a pointer leads to is printed with a sign for it, a struct's fields with their names if asked for.
+      // A pointer's target is prefixed with `&`. The `+` flag adds struct field names.
       if case .pointer(_, let target?) = value {
         switch target {
         case .record, .slice, .map: return "&" + target.text(named: flags.contains("+"))
@@ -120,7 +120,7 @@ private struct FormatSpec {
   }
 }
 
-/// A number with exactly `decimals` places, rounded half to even on its binary value as C's `%.*f` does.
+/// Formats a number with exactly `decimals` places, rounding half to even on its binary value like C's `%.*f`.
 public func fixed(_ value: Double, _ decimals: Int) -> String {
   if !value.isFinite { return goFloat(value) }
   var scale = 1.0

@@ -10,7 +10,7 @@ extension GoValue {
     }
   }
 
-  /// Whether Go prints it by a method of its own wherever it stands.
+  /// Whether the Go type has its own `String` method.
   private var hasOwnText: Bool {
     switch self {
     case .time, .duration, .fileMode: true
@@ -18,10 +18,10 @@ extension GoValue {
     }
   }
 
-  /// The value as Go's `%v` prints it inside of others.
+  /// The value as Go's `%v` prints it when nested in another value.
   public var verbV: String { text(named: false) }
 
-  /// The value as `%v` prints it inside of others; with the names of structs' fields, as `%+v` does.
+  /// Formats a nested value like `%v`, or like `%+v` with struct field names if `named` is true.
   public func text(named: Bool) -> String {
     switch self {
     case .none: "<nil>"
@@ -38,15 +38,15 @@ extension GoValue {
     case .map(_, let entries):
       "map[" + (entries.map { $0.map { "\($0.key):\($0.value.text(named: named))" } } ?? []).joined(separator: " ")
         + "]"
-    // The one struct of these with a text of its own.
+    // The only struct here that has its own `String` method.
     case .record(let type, let values) where type.name == "swarm.Version": values.first?.verbV ?? ""
     case .record(let type, let values):
       "{"
         + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.text(named: named) }.joined(separator: " ")
         + "}"
-    // Dates and spans have a text of their own, behind a pointer too.
+    // Times and durations use their `String` method even through a pointer.
     case .pointer(_, let target?) where target.hasOwnText: target.text(named: named)
-    // Go prints an address, which tells nothing and differs from run to run.
+    // Go prints an address that varies between runs; a fixed one is printed instead.
     case .pointer(_, let target): target == nil ? "<nil>" : "0xc000010000"
     case .named(_, let value): value.text(named: named)
     case .object(let object): "{" + object.typeName + "}"
@@ -67,7 +67,7 @@ func goFileMode(_ bits: UInt32) -> String {
   return "-" + letters.enumerated().map { bits & (1 << UInt32(8 - $0)) != 0 ? String($1) : "-" }.joined()
 }
 
-/// A fraction as Go's `%v` prints it: the shortest that reads back, with an exponent from 1e6 up and below 1e-4.
+/// Formats a float like Go's `%v`: the shortest round-trip form, with an exponent from 1e6 up and below 1e-4.
 public func goFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
   if value.isNaN { return "NaN" }
   if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }

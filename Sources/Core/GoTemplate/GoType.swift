@@ -2,9 +2,9 @@ import SimBase
 
 /// The type of a value as the Engine API's Go structs declare it.
 ///
-/// The real CLI decodes an answer into a struct before a template or an `inspect` sees it, and that shows: fields the
-/// struct lacks vanish, absent ones read as zero, an unknown name is an error that states the type. So the structs are
-/// data (`GoSchema` of the docker command line), and one decoder, printer and encoder serve them all.
+/// The real CLI decodes a response into a struct before a template or `inspect` sees it. As a result, unknown fields
+/// vanish, absent fields read as zero, and an unknown name in a template is an error that names the type. The structs
+/// are therefore described as data (`GoSchema`), shared by one decoder, printer and encoder.
 public indirect enum GoType: Sendable {
   case bool
   case string
@@ -23,7 +23,7 @@ public indirect enum GoType: Sendable {
   /// A map from strings.
   case map(GoType)
   case structure(GoStruct)
-  /// A type with a name of its own, and what it is made of.
+  /// A named type and its underlying type.
   case named(String, GoType)
 
   /// The type as Go's `%T` prints it.
@@ -77,14 +77,13 @@ public final class GoStruct: Sendable {
     public var name: String
     /// The key in JSON; empty for an embedded struct.
     public var key: String
-    /// Its type.
     public var type: GoType
-    /// Whether JSON leaves it out while it is empty.
+    /// Whether the field is tagged `omitempty`.
     public var omitsEmpty: Bool
     /// Whether the field is a struct whose fields read as this struct's own.
     public var isEmbedded: Bool
 
-    /// A field; its key in JSON is its name unless told.
+    /// Creates a field. The JSON key defaults to the name.
     public init(
       _ name: String, key: String? = nil, _ type: GoType, omitsEmpty: Bool = false, isEmbedded: Bool = false
     ) {
@@ -101,12 +100,11 @@ public final class GoStruct: Sendable {
   /// The fields as declared.
   public let fields: [Field]
 
-  /// A struct of these fields.
   public init(name: String, fields: [Field]) {
     self.name = name
     self.fields = fields
   }
 
-  /// Where a field is, by its name in templates; embedded structs are not searched.
+  /// Returns a field's index by its template name. Embedded structs are not searched.
   public func index(of name: String) -> Int? { fields.firstIndex { $0.name == name } }
 }

@@ -1,5 +1,5 @@
 extension String {
-  /// What a Go literal's inside means, its escapes resolved; nil where one of them is none.
+  /// Resolves the escapes in the contents of a Go string or character literal; nil if one is invalid.
   ///
   /// Source: Go `strconv` (`UnquoteChar`).
   static func goUnquoted(_ content: Substring, quote: Unicode.Scalar) -> String? {

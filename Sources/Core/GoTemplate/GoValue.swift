@@ -1,6 +1,6 @@
 import SimBase
 
-/// A value as Go holds it: what templates walk.
+/// A Go value that a template can evaluate.
 public indirect enum GoValue: Sendable {
   /// A nil interface; also what a missing map entry reads as.
   case none
@@ -23,19 +23,19 @@ public indirect enum GoValue: Sendable {
   case pointer(GoType, GoValue?)
   /// A value of a type with a name of its own, such as `swarm.NodeState`, which is a string but not `string`.
   case named(String, GoValue)
-  /// A value that answers for its own fields, such as a row of a listing.
+  /// A value that computes its own fields, such as a row of a listing.
   case object(any GoObject)
 }
 
 extension GoValue {
-  /// A list of texts.
+  /// Creates a `[]string`.
   public static func strings(_ values: [String]?) -> GoValue { .slice(.string, values?.map { .string($0) }) }
-  /// A map of texts.
+  /// Creates a `map[string]string`.
   public static func strings(_ values: Table<String, String>?) -> GoValue {
     .map(.string, values.map { Table($0.map { ($0.key, .string($0.value)) }) })
   }
 
-  /// The name of its type, as errors state it.
+  /// The Go type name, as shown in error messages.
   public var typeName: String {
     switch self {
     case .none: "interface {}"
@@ -57,7 +57,7 @@ extension GoValue {
     }
   }
 
-  /// Whether Go's templates take it for true: not zero, not empty.
+  /// Whether a Go template treats the value as true: neither zero nor empty.
   public var isTrue: Bool {
     switch self {
     case .none: false
@@ -80,10 +80,10 @@ extension GoValue {
   /// Whether `omitempty` leaves it out: as `isTrue`, but a struct is never left out.
   public var isEmpty: Bool { !isTrue }
 
-  /// What a pointer points to; anything else is itself.
+  /// The target of a pointer, or the value itself if it is not a pointer.
   public var target: GoValue? { if case .pointer(_, let target) = self { target } else { self } }
 
-  /// The value without the name of its type.
+  /// The underlying value of a named type, or the value itself.
   public var plain: GoValue { if case .named(_, let value) = self { value } else { self } }
 
   /// The text, or nil for anything else.
@@ -102,7 +102,7 @@ extension GoValue {
     }
   }
 
-  /// The texts of a list of texts; empty for anything else.
+  /// The elements of a string slice; empty for anything else.
   public var texts: [String] {
     if case .slice(_, let elements?) = self { elements.compactMap(\.string) } else { [] }
   }
@@ -116,14 +116,14 @@ extension GoValue {
     }
   }
 
-  /// The texts of a map of texts; empty for anything else.
+  /// The entries of a string map; empty for anything else.
   public var textMap: Table<String, String> {
     guard case .map(_, let entries?) = self else { return Table() }
     return Table(entries.compactMap { entry in entry.value.string.map { (entry.key, $0) } })
   }
 
-  /// A field of a struct, looked for in embedded structs and through pointers; `.none` where there is none.
-  /// Through a nil pointer it reads as zero; setting it then makes what is pointed to.
+  /// Accesses a struct field, searching embedded structs and following pointers; `.none` if there is no such field.
+  /// Through a nil pointer, reading gives the zero value and writing allocates the target.
   public subscript(name: String) -> GoValue {
     get {
       if case .pointer(let type, nil) = self { return type.zero.member(name) ?? .none }
@@ -176,15 +176,14 @@ extension GoValue {
   }
 }
 
-/// A value that answers for its own fields.
+/// A template value that computes its own fields and methods.
 public protocol GoObject: Sendable {
-  /// The name of its type, as errors state it after an asterisk.
+  /// The Go type name. Error messages prefix it with `*`.
   var typeName: String { get }
   /// A field's value or a method's result; nil where it has none of this name.
   func member(_ name: String, _ arguments: [GoValue]) -> GoValue?
 }
 
 extension GoValue: ExpressibleByStringLiteral {
-  /// A text.
   public init(stringLiteral value: String) { self = .string(value) }
 }

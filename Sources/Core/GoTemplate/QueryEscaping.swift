@@ -1,6 +1,6 @@
 import SimBase
 
-/// A text for a URL's query: blanks as `+`, all but letters, digits and `-_.~` as `%XX`.
+/// Escapes text for a URL query: spaces become `+`, and all but letters, digits and `-_.~` become `%XX`.
 public func queryEscaped(_ text: String) -> String {
   var result = ""
   for byte in text.utf8 {

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A template and how it runs over a value: Go's `text/template`.
+/// A parsed Go `text/template` that can be executed on a value.
 ///
 /// Source: Go `text/template` (`exec.go`).
 public struct Template: Sendable {
@@ -10,7 +10,7 @@ public struct Template: Sendable {
   private let name: String
   private let functions: any TemplateFunctions
 
-  /// Reads a template; `name` is what errors call it. Throws Go's parse error.
+  /// Parses a template. `name` appears in error messages. Throws the same parse errors as Go.
   public init(
     _ text: String, name: String = "", functions: any TemplateFunctions
   ) throws(TemplateError) {
@@ -21,7 +21,7 @@ public struct Template: Sendable {
     self.functions = functions
   }
 
-  /// What the template prints for `value`. With `missingKeyIsError` an absent map entry is an error.
+  /// Executes the template on `value` and returns the output. `missingKeyIsError` makes an absent map key an error.
   public func run(on value: GoValue, missingKeyIsError: Bool = false) throws(TemplateError) -> String {
     var run = TemplateRun(
       source: text, title: name, name: name, missingKeyIsError: missingKeyIsError, functions: functions,
@@ -30,7 +30,7 @@ public struct Template: Sendable {
     return run.output
   }
 
-  /// What the template prints for `value` with other functions under the same names, up to the first error.
+  /// Executes the template with substitute functions and returns the output up to the first error.
   public func prefix(on value: GoValue, functions: any TemplateFunctions) -> String {
     var run = TemplateRun(
       source: text, title: name, name: name, missingKeyIsError: false, functions: functions,
@@ -43,16 +43,16 @@ public struct Template: Sendable {
 /// One run of a template.
 private struct TemplateRun {
   let source: String
-  /// What errors call the text.
+  /// The template's name in error messages.
   let title: String
-  /// The template that runs: the text's own, or one that it defines.
+  /// The name of the executing template: the top-level one, or one that it defines.
   var name: String
   let missingKeyIsError: Bool
   let functions: any TemplateFunctions
   let definitions: Table<String, [TemplateNode]>
   var variables: [(name: String, value: GoValue)]
   var output = ""
-  /// What is being looked at: an error says so, even where it is found only later.
+  /// The expression being evaluated and its offset, for error messages.
   var place = (text: "", offset: 0)
   var depth: Int = 0
   var steps: Int = 0
@@ -162,7 +162,7 @@ private struct TemplateRun {
     return .on
   }
 
-  /// A pipeline's value; nil where it is none at all, as a nil interface is.
+  /// Evaluates a pipeline; nil stands for no value, like a nil interface.
   private mutating func evaluate(
     _ pipeline: TemplateNode.Pipeline, dot: GoValue
   ) throws(TemplateError) -> GoValue? {
@@ -183,7 +183,7 @@ private struct TemplateRun {
     return result
   }
 
-  /// A command's value; `final` is what a pipe hands it as the last argument.
+  /// Evaluates a command. `final` is the piped value, passed as the last argument.
   private mutating func evaluate(
     _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
@@ -305,7 +305,7 @@ private struct TemplateRun {
       if missingKeyIsError { throw error("nil data; no entry for key \(name.goQuoted)") }
       return .none
     case .pointer(let target, nil):
-      // Go says so only where there is such a field.
+      // Go reports a nil pointer only if the field exists.
       if case .structure = target, target.zero.member(name) != nil {
         throw error("nil pointer evaluating \(value.typeName).\(name)")
       }

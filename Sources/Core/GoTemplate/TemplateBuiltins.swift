@@ -1,6 +1,6 @@
 import SimBase
 
-/// Go's own functions of templates.
+/// Go's built-in template functions.
 ///
 /// Source: Go `text/template/funcs.go`.
 enum TemplateBuiltins {
@@ -140,7 +140,7 @@ enum TemplateBuiltins {
   }
 }
 
-/// Operands as `print` joins them: a blank between two when neither is a text.
+/// Joins operands like Go's `print`: with a space between two operands when neither is a string.
 private func spaced(_ values: [GoValue]) -> String {
   var result = ""
   for (place, value) in values.enumerated() {

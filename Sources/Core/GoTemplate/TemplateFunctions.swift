@@ -2,24 +2,22 @@ import SimBase
 
 /// The functions that a template may call beside Go's own.
 public protocol TemplateFunctions: Sendable {
-  /// Their names.
   var names: [String] { get }
-  /// What a call of one of them gives.
+  /// Calls one of the functions and returns its result.
   func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue
 }
 
-/// Why a function refuses its arguments.
+/// An error from calling a template function.
 public struct TemplateTrouble: Error {
-  /// Go's words.
+  /// The error message as Go words it.
   public var message: String
   /// Whether the function ran and failed; otherwise its arguments did not fit it.
   public var isCallError: Bool
-  /// Which argument does not fit; nil where it is the call as a whole.
+  /// The index of the invalid argument; nil if the error concerns the whole call.
   public var argument: Int?
-  /// What a literal in that argument's place should have been, in the parser's words.
+  /// The kind of literal that was expected for that argument, as Go's parser names it.
   public var wanted: String?
 
-  /// A function that ran and failed, or arguments that do not fit it.
   public init(message: String, isCallError: Bool = true, argument: Int? = nil, wanted: String? = nil) {
     self.message = message
     self.isCallError = isCallError
@@ -30,7 +28,7 @@ public struct TemplateTrouble: Error {
   func text(calling name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
 }
 
-/// A function's name and its arguments, read with Go's complaints.
+/// A call to a template function, with argument accessors that throw Go's errors.
 public struct TemplateCall: Sendable {
   /// The function's name.
   public let name: String
@@ -48,33 +46,33 @@ public struct TemplateCall: Sendable {
   /// The only argument.
   public func one() throws(TemplateTrouble) -> GoValue { try exactly(1)[0] }
 
-  /// The arguments, of which there must be `n`.
+  /// Returns the arguments, or throws unless there are exactly `n`.
   public func exactly(_ n: Int) throws(TemplateTrouble) -> [GoValue] {
     if arguments.count == n { return arguments }
     throw TemplateTrouble(
       message: "wrong number of args for \(name): want \(n) got \(arguments.count)", isCallError: false)
   }
 
-  /// The complaint about too few arguments.
+  /// Returns the error for too few arguments.
   public func count(atLeast n: Int) -> TemplateTrouble {
     TemplateTrouble(
       message: "wrong number of args for \(name): want at least \(n) got \(arguments.count)", isCallError: false)
   }
 
-  /// The complaint about an argument of another type than wanted.
+  /// Returns the error for an argument of the wrong type.
   public func wrongType(_ wanted: String, at place: Int) -> TemplateTrouble {
     TemplateTrouble(
       message: "wrong type for value; expected \(wanted); got \(arguments[place].typeName)", isCallError: false,
       argument: place, wanted: wanted == "int" ? "integer" : wanted)
   }
 
-  /// An argument that must be a text.
+  /// Returns a string argument, or throws if it has another type.
   public func text(_ place: Int = 0) throws(TemplateTrouble) -> String {
     guard case .string(let text) = arguments[place] else { throw wrongType("string", at: place) }
     return text
   }
 
-  /// An argument that must be a whole number; a negative one counts as zero.
+  /// Returns an integer argument, clamped to zero or more. Throws if it has another type.
   public func whole(_ place: Int) throws(TemplateTrouble) -> Int {
     guard case .int(let number) = arguments[place] else { throw wrongType("int", at: place) }
     return Int(max(0, number))

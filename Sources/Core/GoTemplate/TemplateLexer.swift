@@ -1,6 +1,6 @@
 import SimBase
 
-/// One word of a template's text.
+/// One token of a template.
 struct TemplateToken: Sendable, Equatable {
   enum Kind: Sendable, Equatable {
     case text, leftDelimiter, rightDelimiter, space, comment, error, end
@@ -11,10 +11,10 @@ struct TemplateToken: Sendable, Equatable {
 
   var kind: Kind
   var text: String
-  /// Where it begins, in bytes.
+  /// The byte offset of the token's start.
   var offset: Int
 
-  /// The word as errors quote it.
+  /// The token as error messages quote it.
   var quoted: String {
     switch kind {
     case .end: "EOF"
@@ -31,8 +31,7 @@ struct TemplateToken: Sendable, Equatable {
   }
 }
 
-/// Cuts a template's text into words, one at a time: what the parser never asks for is never looked at, so that the
-/// first trouble is the one that is told.
+/// Splits a template into tokens on demand, so that the earliest error in the text is the one reported.
 ///
 /// Source: Go `text/template/parse/lex.go`.
 struct TemplateLexer: Sendable {
@@ -49,7 +48,7 @@ struct TemplateLexer: Sendable {
 
   init(_ text: String) { bytes = Array(text.utf8) }
 
-  /// The next word; the end of the text again and again once it is reached.
+  /// Returns the next token. At the end of the text, keeps returning `.end`.
   mutating func next() -> TemplateToken {
     if hasFailed { return TemplateToken(kind: .end, text: "", offset: offset) }
     while true {
@@ -58,12 +57,12 @@ struct TemplateLexer: Sendable {
     }
   }
 
-  /// The line of a place, counted from 1.
+  /// Returns the 1-based line number of a byte offset.
   func line(of place: Int) -> Int { 1 + bytes[..<min(place, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
 
   // MARK: Text
 
-  /// A text, or the opening of an action; nil where there was nothing but a text that trimming has left empty.
+  /// Scans text or an action's opening delimiter; nil if there is no token, as when trimming leaves the text empty.
   private mutating func outside() -> TemplateToken? {
     guard !starts("{{") else { return opening() }
     while offset < bytes.count, !starts("{{") { offset += 1 }
@@ -98,7 +97,7 @@ struct TemplateLexer: Sendable {
     return token
   }
 
-  /// Whether an action ends here, and whether it trims what follows.
+  /// Returns nil unless an action ends here; otherwise, whether it trims the following whitespace.
   private func closing() -> Bool? {
     if offset + 1 < bytes.count, isSpace(bytes[offset]), bytes[offset + 1] == UInt8(ascii: "-"),
       bytes[min(offset + 2, bytes.count)...].starts(with: "}}".utf8)
@@ -148,7 +147,7 @@ struct TemplateLexer: Sendable {
       return emit(.rawString)
     case UInt8(ascii: "$"): return name(.variable, alone: .variable)
     case UInt8(ascii: "."):
-      // What is neither a digit nor a name's beginning may still be a lone dot, but the text's end may not.
+      // A dot that is not followed by a digit is a field or a lone dot, except at the end of the text.
       if offset < bytes.count, !(48...57).contains(bytes[offset]) { return name(.field, alone: .dot) }
       offset -= 1
       return number()
@@ -165,7 +164,7 @@ struct TemplateLexer: Sendable {
 
   private mutating func space() -> TemplateToken? {
     while offset < bytes.count, isSpace(bytes[offset]) {
-      // A blank before a trimming end belongs to that.
+      // The space before `-}}` is part of that delimiter.
       if offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "-"), closing() == true { break }
       offset += 1
     }
@@ -184,7 +183,7 @@ struct TemplateLexer: Sendable {
     }
   }
 
-  /// What follows a dot or a dollar sign that has been read.
+  // Scans the name after a dot or a dollar sign.
   private mutating func name(_ kind: TemplateToken.Kind, alone: TemplateToken.Kind) -> TemplateToken {
     if isAtTerminator { return emit(alone) }
     skipName()

@@ -26,14 +26,14 @@ indirect enum TemplateNode: Sendable {
     }
   }
 
-  /// A word and its arguments.
+  /// A function or operand, followed by its arguments.
   struct Command: Sendable {
     var words: [Word]
     var offset = 0
     var text: String { words.map(\.text).joined(separator: " ") }
   }
 
-  /// One operand of a command, and where it stands in bytes: errors say so.
+  /// One operand of a command, with its byte offset for error messages.
   indirect enum Word: Sendable {
     case dot(offset: Int)
     case null(offset: Int)
@@ -43,7 +43,7 @@ indirect enum TemplateNode: Sendable {
     case constant(GoValue, text: String, offset: Int)
     case nested(Pipeline, fields: [String], offset: Int)
 
-    /// Where it stands.
+    /// The operand's byte offset in the template.
     var offset: Int {
       switch self {
       case .dot(let offset), .null(let offset), .field(_, let offset), .variable(_, let offset),
@@ -52,7 +52,7 @@ indirect enum TemplateNode: Sendable {
       }
     }
 
-    /// Whether it may stand behind a pipe.
+    /// Whether the operand may follow a pipe.
     var isCallable: Bool {
       switch self {
       case .dot, .null, .constant: false
@@ -75,11 +75,10 @@ indirect enum TemplateNode: Sendable {
   }
 }
 
-/// Why a template cannot be read or run: `template: :1:2: executing "" at <.Nope>: can't evaluate field Nope in …`.
+/// A template parse or execution error: `template: :1:2: executing "" at <.Nope>: can't evaluate field Nope in …`.
 public struct TemplateError: Error, Equatable {
-  /// Go's words.
+  /// The error message as Go words it.
   public var message: String
 
-  /// An error in these words.
   public init(message: String) { self.message = message }
 }

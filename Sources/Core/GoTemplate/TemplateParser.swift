@@ -1,23 +1,23 @@
 import SimBase
 
-/// Reads a template's words into a tree, with Go's words for what is wrong.
+/// Parses a template's tokens into a tree, reporting the same errors as Go.
 ///
 /// Source: Go `text/template/parse/parse.go`.
 struct TemplateParser {
   private var lexer: TemplateLexer
-  /// Words that were looked at and put back, the next one last.
+  /// Lookahead tokens that were pushed back; the next token is last.
   private var ahead: [TemplateToken] = []
   /// Names of variables in scope, `$` first.
   private var variables = ["$"]
   private var rangeDepth = 0
   private var depth: Int = 0
   private let functions: Set<String>
-  /// What errors call the template.
+  /// The template's name in error messages.
   private let title: String
-  /// The line where the action at hand begins, inside of one.
+  /// The line where the current action begins; nil outside an action.
   private var actionLine: Int?
   private var lastOffset = 0
-  /// What `define` and `block` have named.
+  /// The templates declared with `define` and `block`.
   private var definitions = Table<String, [TemplateNode]>()
 
   private enum Ending: String { case end, otherwise = "else" }
@@ -27,7 +27,7 @@ struct TemplateParser {
     case ending(Ending)
   }
 
-  /// Reads a whole template in which these functions may be called: its own nodes, and those of what it defines.
+  /// Parses a template that may call `functions`. Returns its nodes and the templates that it defines.
   static func parse(
     _ text: String, name: String = "", functions: Set<String>
   ) throws(TemplateError) -> (nodes: [TemplateNode], definitions: Table<String, [TemplateNode]>) {
@@ -57,7 +57,7 @@ struct TemplateParser {
     self.functions = functions
   }
 
-  // MARK: Words
+  // MARK: Tokens
 
   private mutating func next() -> TemplateToken {
     let token = ahead.popLast() ?? lexer.next()
@@ -116,7 +116,7 @@ struct TemplateParser {
     definitions[name] = nodes
   }
 
-  /// Reads with variables of its own, as a template inside of a template does.
+  /// Parses a nested template in a fresh variable scope.
   private mutating func inner<Result>(
     _ read: (inout TemplateParser) throws(TemplateError) -> Result
   ) throws(TemplateError) -> Result {
@@ -132,7 +132,7 @@ struct TemplateParser {
     return try unquoted(token)
   }
 
-  /// Nodes up to an end or an else.
+  /// Parses nodes up to the next `{{end}}` or `{{else}}`.
   private mutating func list() throws(TemplateError) -> ([TemplateNode], Ending) {
     var nodes: [TemplateNode] = []
     while peekNonSpace().kind != .end {
@@ -232,7 +232,7 @@ struct TemplateParser {
 
   // MARK: Pipelines
 
-  /// A pipeline; `context` is what it belongs to, in the words of errors.
+  /// Parses a pipeline. `context` names the enclosing construct in error messages.
   private mutating func pipeline(
     _ context: String, end: TemplateToken.Kind
   ) throws(TemplateError) -> TemplateNode.Pipeline {
@@ -306,7 +306,7 @@ struct TemplateParser {
     }
   }
 
-  /// A term and the fields that follow it; nil where none begins.
+  /// Parses a term and the fields that follow it; nil if no term starts here.
   private mutating func operand() throws(TemplateError) -> TemplateNode.Word? {
     guard let term = try term() else { return nil }
     guard peek().kind == .field else { return term }
@@ -314,7 +314,7 @@ struct TemplateParser {
     var names: [String] = []
     while peek().kind == .field { names.append(String(next().text.dropFirst())) }
     switch term {
-    // A chain's place is its second link's.
+    // A chain is reported at the offset of its second element.
     case .field(let first, _): return .field(first + names, offset: place)
     case .variable(let first, _): return .variable(first + names, offset: place)
     case .nested(let pipeline, _, _): return .nested(pipeline, fields: names, offset: place)
