@@ -1,8 +1,8 @@
 extension Archive {
-  /// A truth, and behind it fields that a later format has added to its owner.
+  /// Archives a Boolean, followed by fields that a later format version added.
   ///
-  /// The truth's second bit says whether they follow, and they do only where they are not blank. So what an earlier format
-  /// wrote is read as it is.
+  /// A second bit next to the Boolean says whether the added fields follow, which they do only if they differ from their
+  /// defaults. Data in the earlier format therefore still decodes.
   public mutating func field<T: Archivable & Equatable>(_ truth: inout Bool, adding additions: inout T) {
     var bits: UInt64 = (truth ? 1 : 0) | (additions == T() ? 0 : 2)
     field(&bits)

@@ -1,9 +1,8 @@
 extension Archive {
-  /// What has changed in a table since an earlier copy of it; when reading, the table takes those changes in.
+  /// Writes a map's changes since an earlier copy or, when reading, applies those changes to the map.
   ///
-  /// So a store on disk can be a first state and what has changed since, and a whole table is what has changed since an
-  /// empty one. `value` writes what differs between an entry and its former self, or `blank`, and reads it into the
-  /// entry that is there, or a blank one.
+  /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
+  /// entry's difference from its old value (or `blank`), and reads it into the existing entry (or a blank one).
   public mutating func changes<K, V>(
     of table: inout Table<K, V>, since old: Table<K, V>, _ blankKey: K, _ blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void
@@ -31,7 +30,7 @@ extension Archive {
     }
   }
 
-  /// What has changed in a table of values that are written whole.
+  /// Archives a map's changes, writing each changed value in full.
   public mutating func changes<K, V: Equatable>(
     of table: inout Table<K, V>, since old: Table<K, V>, _ blankKey: K, _ blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void

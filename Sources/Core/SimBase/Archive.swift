@@ -1,17 +1,17 @@
-/// The byte form of values: one function per type, `archive(_:)`, both writes and reads it.
+/// A binary encoder and decoder. One function per type, `archive(_:)`, both writes and reads its fields.
 ///
 /// A type lists its fields once, in order; the archive either appends them to its bytes or fills them from there. So the
 /// two directions cannot drift apart. Numbers are variable-length (LEB128), signed ones zig-zag first. Reading past the end
-/// or nonsense marks the archive as broken instead of throwing at every field; whoever opened it asks `isWhole` once.
+/// or reading invalid data marks the archive as corrupt instead of throwing; the caller checks `isValid` once.
 ///
 ///     extension Version: Archivable {
 ///       public mutating func archive(_ a: inout Archive) { a.field(&index) }
 ///     }
 public struct Archive: Sendable {
-  /// What is being read, or what has been written since the last sealed piece.
+  /// The chunk being read, or the bytes written since the last finished chunk.
   private var bytes: [UInt8]
-  /// What was written before, and whole lists of bytes that were shared: they stay where they are. When reading, the
-  /// pieces to come, the next one last.
+  /// When writing, the finished chunks, including byte arrays shared without copying. When reading, the remaining
+  /// chunks, with the next one last.
   private var sealed: [[UInt8]] = []
   private var sealedCount: Int = 0
   /// Whether fields are filled from the bytes rather than appended to them.
@@ -48,12 +48,12 @@ public struct Archive: Sendable {
     }
   }
 
-  /// Whether everything read so far made sense.
+  /// Whether all data read so far was valid.
   public var isWhole: Bool { !isBroken }
   /// Whether all bytes have been read.
   public var isAtEnd: Bool { unreadCount == 0 }
 
-  /// What has been written, without the room that it was given to grow: for bytes that are kept.
+  /// The written bytes without spare capacity, for long-term storage.
   public var exactBytes: [UInt8] {
     var exact: [UInt8] = []
     exact.reserveCapacity(sealed.reduce(bytes.count) { $0 + $1.count })
@@ -62,21 +62,21 @@ public struct Archive: Sendable {
     return exact
   }
 
-  /// The same in pieces: shared lists of bytes are pieces of their own, and take no room again.
+  /// The written bytes in chunks. Shared byte arrays are separate chunks and are not copied.
   public var exactPieces: [[UInt8]] { bytes.isEmpty ? sealed : sealed + [openPiece] }
 
   private var openPiece: [UInt8] {
-    // An array made of the whole of another one would share its room.
+    // Copy explicitly: `Array(bytes)` would share the storage and its spare capacity.
     var rest: [UInt8] = []
     rest.reserveCapacity(bytes.count)
     rest += bytes
     return rest
   }
 
-  /// Marks what is being read as nonsense; for types that check what they read.
+  /// Marks the data being read as corrupt. Types call this when their own validation fails.
   public mutating func markBroken() { isBroken = true }
 
-  /// A number from 0 up.
+  /// Archives an unsigned integer as LEB128.
   public mutating func field(_ value: inout UInt64) {
     if isReading {
       value = readNumber()
@@ -90,56 +90,52 @@ public struct Archive: Sendable {
     }
   }
 
-  /// A signed number.
+  /// Archives a signed integer in zig-zag encoding.
   public mutating func field(_ value: inout Int64) {
     var folded = UInt64(bitPattern: (value << 1) ^ (value >> 63))
     field(&folded)
     value = Int64(bitPattern: folded >> 1) ^ -Int64(bitPattern: folded & 1)
   }
 
-  /// A signed number.
   public mutating func field(_ value: inout Int) {
     var wide = Int64(value)
     field(&wide)
     value = Int(wide)
   }
 
-  /// A small number.
   public mutating func field(_ value: inout UInt32) {
     var wide = UInt64(value)
     field(&wide)
     value = UInt32(truncatingIfNeeded: wide)
   }
 
-  /// A small number.
   public mutating func field(_ value: inout UInt16) {
     var wide = UInt64(value)
     field(&wide)
     value = UInt16(truncatingIfNeeded: wide)
   }
 
-  /// True or false.
   public mutating func field(_ value: inout Bool) {
     var wide: UInt64 = value ? 1 : 0
     field(&wide)
     value = wide != 0
   }
 
-  /// A single-precision fraction, by its bits.
+  /// Archives a float by its bit pattern.
   public mutating func field(_ value: inout Float) {
     var wide = UInt64(value.bitPattern)
     field(&wide)
     value = Float(bitPattern: UInt32(truncatingIfNeeded: wide))
   }
 
-  /// Raw bytes with their number before them.
+  /// Archives length-prefixed bytes.
   public mutating func field(_ value: inout [UInt8]) {
     var count = UInt64(value.count)
     field(&count)
     if isReading { value = Array(take(count)) } else { bytes.append(contentsOf: value) }
   }
 
-  /// Raw bytes with their number before them, which are shared with who holds them if they are many.
+  /// Archives length-prefixed bytes, sharing a large array's storage instead of copying it.
   public mutating func field(sharing value: inout [UInt8]) {
     var count = UInt64(value.count)
     field(&count)
@@ -148,7 +144,7 @@ public struct Archive: Sendable {
     value = taken.count == bytes.count ? bytes : Array(taken)
   }
 
-  /// Adds bytes as they are; many at once are shared with who holds them.
+  /// Appends raw bytes, sharing a large array's storage instead of copying it.
   public mutating func append(_ more: [UInt8]) {
     if more.count < Archive.leastShared {
       bytes += more
@@ -159,10 +155,10 @@ public struct Archive: Sendable {
     bytes.removeAll(keepingCapacity: true)
   }
 
-  /// Below this a piece of its own takes more room than it spares.
+  /// The minimum size of a shared array. Below it, a separate chunk costs more memory than it saves.
   private static var leastShared: Int { 512 }
 
-  /// A text as UTF-8.
+  /// Archives a string as length-prefixed UTF-8.
   public mutating func field(_ value: inout String) {
     var count = UInt64(value.utf8.count)
     field(&count)
@@ -173,13 +169,10 @@ public struct Archive: Sendable {
     }
   }
 
-  /// A span of time.
   public mutating func field(_ value: inout Duration) { field(&value.nanoseconds) }
 
-  /// A moment.
   public mutating func field(_ value: inout Instant) { field(&value.nanoseconds) }
 
-  /// An object's ID.
   public mutating func field<Tag>(_ value: inout ID<Tag>) {
     var high = UInt64(truncatingIfNeeded: value.raw >> 64)
     var low = UInt64(truncatingIfNeeded: value.raw)
@@ -188,7 +181,7 @@ public struct Archive: Sendable {
     if isReading { value = ID(raw: UInt128(high) << 64 | UInt128(low)) }
   }
 
-  /// An enumeration by its number.
+  /// Archives an enum by its raw value.
   public mutating func field<E: RawRepresentable>(_ value: inout E) where E.RawValue: FixedWidthInteger {
     var raw = Int64(value.rawValue)
     field(&raw)
@@ -197,7 +190,6 @@ public struct Archive: Sendable {
     }
   }
 
-  /// A value with fields of its own.
   public mutating func field<T: Archivable>(_ value: inout T) { value.archive(&self) }
 
   /// A shared value; reading makes a new box.
@@ -207,11 +199,9 @@ public struct Archive: Sendable {
     if isReading { value = Shared(inner) }
   }
 
-  /// A value that may be absent.
   public mutating func field<T: Archivable>(_ value: inout T?) {
     optional(&value, T()) { $0.field(&$1) }
   }
-  /// A shared value that may be absent.
   public mutating func field<T: Archivable>(_ value: inout Shared<T>?) {
     var isPresent = value != nil
     field(&isPresent)
@@ -225,22 +215,15 @@ public struct Archive: Sendable {
     }
   }
 
-  /// A text that may be absent.
   public mutating func field(_ value: inout String?) { optional(&value, "") { $0.field(&$1) } }
-  /// A span that may be absent.
   public mutating func field(_ value: inout Duration?) { optional(&value, .zero) { $0.field(&$1) } }
-  /// A moment that may be absent.
   public mutating func field(_ value: inout Instant?) { optional(&value, .zero) { $0.field(&$1) } }
-  /// A number that may be absent.
   public mutating func field(_ value: inout UInt64?) { optional(&value, 0) { $0.field(&$1) } }
-  /// A number that may be absent.
   public mutating func field(_ value: inout Int64?) { optional(&value, 0) { $0.field(&$1) } }
-  /// A truth that may be absent.
   public mutating func field(_ value: inout Bool?) { optional(&value, false) { $0.field(&$1) } }
-  /// An ID that may be absent.
   public mutating func field<Tag>(_ value: inout ID<Tag>?) { optional(&value, ID(raw: 0)) { $0.field(&$1) } }
 
-  /// A value that may be absent, with how one that is there is written and read.
+  /// Archives an optional, using `body` for the wrapped value.
   public mutating func optional<T>(
     _ value: inout T?, _ blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
@@ -255,16 +238,12 @@ public struct Archive: Sendable {
     value = inner
   }
 
-  /// A list of values.
   public mutating func field<T: Archivable>(_ values: inout [T]) { list(&values, T()) { $0.field(&$1) } }
-  /// A list of texts.
   public mutating func field(_ values: inout [String]) { list(&values, "") { $0.field(&$1) } }
-  /// A list of IDs.
   public mutating func field<Tag>(_ values: inout [ID<Tag>]) { list(&values, ID(raw: 0)) { $0.field(&$1) } }
-  /// A list of numbers.
   public mutating func field(_ values: inout [UInt64]) { list(&values, 0) { $0.field(&$1) } }
 
-  /// A list, with how one element is written and read.
+  /// Archives an array, using `body` for each element.
   public mutating func list<T>(
     _ values: inout [T], _ blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
@@ -272,7 +251,7 @@ public struct Archive: Sendable {
     field(&count)
     if isReading {
       values = []
-      // A count larger than the bytes left is nonsense: each element takes a byte at least.
+      // Each element takes at least one byte, so a count above the remaining bytes means corrupt data.
       guard count <= UInt64(unreadCount) else {
         isBroken = true
         return
@@ -287,12 +266,12 @@ public struct Archive: Sendable {
     }
   }
 
-  /// A table of texts by text: labels, options.
+  /// Archives a string map, such as labels or options.
   public mutating func field(_ table: inout Table<String, String>) {
     self.table(&table, "", "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 
-  /// A table, with how a key and a value are written and read.
+  /// Archives a map, using `key` and `value` for each entry.
   public mutating func table<K, V>(
     _ table: inout Table<K, V>, _ blankKey: K, _ blankValue: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
@@ -305,7 +284,7 @@ public struct Archive: Sendable {
     if isReading { table = Table(pairs) }
   }
 
-  /// The next bytes that are being read; none, and what is read is broken, where there are fewer.
+  /// Reads `count` bytes. If fewer remain, marks the archive as corrupt and returns none.
   private mutating func take(_ count: UInt64) -> ArraySlice<UInt8> {
     loadPiece()
     guard count <= UInt64(bytes.count - offset) else {
@@ -332,7 +311,7 @@ public struct Archive: Sendable {
   }
 }
 
-/// A value with a byte form: it lists its fields, in order, to an archive that writes or reads them.
+/// A value that can be serialized by passing its fields, in order, to an `Archive`.
 public protocol Archivable: Sendable {
   /// A blank value, for an archive to fill.
   init()
@@ -341,7 +320,7 @@ public protocol Archivable: Sendable {
 }
 
 extension Archivable {
-  /// The value's byte form.
+  /// Encodes the value.
   public func archived() -> [UInt8] {
     var archive = Archive()
     var copy = self
@@ -349,7 +328,7 @@ extension Archivable {
     return archive.exactBytes
   }
 
-  /// The value with this byte form; nil if the bytes are not one.
+  /// Decodes a value; nil if the bytes are invalid.
   public init?(archived bytes: [UInt8]) {
     self.init()
     var archive = Archive(reading: bytes)

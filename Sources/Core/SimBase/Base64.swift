@@ -1,8 +1,8 @@
-/// Bytes as text in 64 characters. Source: RFC 4648.
+/// Encodes and decodes base64. Source: RFC 4648.
 public enum Base64 {
   private static let standard = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-  /// The bytes in the standard alphabet, with `=` at the end unless told otherwise.
+  /// Encodes bytes in the standard alphabet, padded with `=` by default.
   public static func text(_ bytes: some Collection<UInt8>, padded: Bool = true) -> String {
     var text: [UInt8] = []
     text.reserveCapacity((bytes.count + 2) / 3 * 4)
@@ -20,7 +20,7 @@ public enum Base64 {
     return String(decoding: text, as: UTF8.self)
   }
 
-  /// What a text stands for; nil where it is not base64. Takes both alphabets, padded or not.
+  /// Decodes standard or URL-safe base64, with or without padding; nil if the text is invalid.
   public static func bytes(_ text: String) -> [UInt8]? {
     var bytes: [UInt8] = []
     var (word, bits): (UInt32, UInt32) = (0, 0)
@@ -39,14 +39,14 @@ public enum Base64 {
     return bytes
   }
 
-  /// Where a text ceases to be base64.
+  /// A base64 decoding error.
   public struct Corruption: Error, Equatable {
-    /// How many bytes were well before it.
+    /// The byte offset of the invalid input.
     public let place: Int
   }
 
-  /// What a padded text in the standard alphabet alone stands for. Line breaks are passed over; what is too short is refused
-  /// at the beginning of its last group of four.
+  /// Decodes padded base64 in the standard alphabet only, skipping line breaks. Truncated input is reported at the
+  /// start of its last group of four characters.
   ///
   /// Source: Go `encoding/base64` (`decodeQuantum`).
   public static func strictBytes(_ text: String) throws(Corruption) -> [UInt8] {

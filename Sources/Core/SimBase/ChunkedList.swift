@@ -1,4 +1,4 @@
-/// A list that only grows at its end, in sealed chunks: logs, events. A copy shares all chunks but the last.
+/// An append-only list stored in immutable chunks, for logs and events. A copy shares all chunks but the last.
 public struct ChunkedList<Element: Sendable>: Sendable {
   private var sealed: [Shared<[Element]>] = []
   private var open: [Element] = []
@@ -7,10 +7,8 @@ public struct ChunkedList<Element: Sendable>: Sendable {
 
   private static var chunkLimit: Int { 256 }
 
-  /// An empty list.
   public init() {}
 
-  /// A list of these elements.
   public init(_ elements: some Sequence<Element>) { for element in elements { append(element) } }
 
   /// How many elements are kept.

@@ -1,7 +1,7 @@
-/// Deadlines by name: the earliest first, ties by key. Setting one again moves it.
+/// A min-heap of keyed deadlines, with ties broken by key. Setting a key again moves its deadline.
 ///
-/// A machine with many deadlines keeps one of these and answers `nextDeadline` in O(1). Entries that were moved or
-/// cancelled stay in the heap until they come to the top, where they are told from live ones by their generation.
+/// A state machine with many deadlines uses this to answer `nextDeadline` in O(1). Moved or cancelled entries stay in
+/// the heap until they reach the top, where their generation identifies them as stale.
 public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   private struct Entry: Sendable {
     var instant: Instant
@@ -13,7 +13,6 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   private var live: [Key: (instant: Instant, generation: UInt64)] = [:]
   private var generation: UInt64 = 0
 
-  /// No deadlines.
   public init() {}
 
   /// How many keys have a deadline.
@@ -53,7 +52,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     return (top.instant, top.key)
   }
 
-  /// Invariant: the heap's top is live, so that `first` is the truth.
+  /// Removes stale entries from the top, so that `first` is always a live deadline.
   private mutating func dropStale() {
     while let top = heap.first, live[top.key]?.generation != top.generation {
       let last = heap.removeLast()

@@ -1,22 +1,22 @@
-/// Counter-based randomness: draw `n` of stream `s` is a hash of (seed, s, n).
+/// A counter-based random number generator: draw `n` of stream `s` is a hash of (seed, s, n).
 ///
-/// So a stream may skip ahead, a fork may differ from its original in one stream alone, and one more draw here moves
-/// nothing there. The algorithm is ours (SplitMix64's finaliser over the counter), because the standard library may
-/// change the order of its own draws between versions.
+/// A stream can therefore skip ahead, a fork can differ from its original in a single stream, and an extra draw in one
+/// stream does not affect another. It uses SplitMix64's finaliser over the counter rather than the standard library,
+/// whose algorithms may change between versions.
 public struct Dice: Hashable, Sendable {
-  /// What tells this stream from the others of its seed.
+  /// The stream's identity, derived from the seed and label.
   public let stream: UInt64
   /// How many draws have been made.
   public private(set) var drawn: UInt64 = 0
 
-  /// The stream with this seed and label. Labels are for people: `network`, `raft/m3`.
+  /// Creates the stream for a seed and a readable label, such as `network` or `raft/m3`.
   public init(seed: UInt64, label: String) {
     stream = Dice.mix(seed ^ Dice.mix(FNV.hash(label)))
   }
 
   private init(stream: UInt64) { self.stream = stream }
 
-  /// An independent stream below this one; the parent is not touched.
+  /// Derives an independent child stream without advancing this one.
   public func forked(_ label: String) -> Dice { Dice(stream: Dice.mix(stream &+ FNV.hash(label))) }
 
   /// The next 64 random bits.
@@ -42,14 +42,14 @@ public struct Dice: Hashable, Sendable {
     range.lowerBound + Int(below(UInt64(range.upperBound - range.lowerBound)))
   }
 
-  /// A span in `range`, to the nanosecond. An empty range gives its lower bound.
+  /// Returns a random duration in `range`, to the nanosecond. An empty range gives its lower bound.
   public mutating func duration(in range: Range<Duration>) -> Duration {
     let width = (range.upperBound - range.lowerBound).nanoseconds
     if width <= 0 { return range.lowerBound }
     return range.lowerBound + .nanoseconds(Int64(below(UInt64(width))))
   }
 
-  /// True `numerator` times in `denominator`, on average.
+  /// Returns true with probability `numerator / denominator`.
   public mutating func chance(_ numerator: UInt64, in denominator: UInt64) -> Bool {
     numerator > 0 && below(denominator) < numerator
   }
@@ -68,13 +68,13 @@ public struct Dice: Hashable, Sendable {
     return bytes
   }
 
-  /// One of the elements, or nil if there are none.
+  /// Returns a random element, or nil if there are none.
   public mutating func pick<C: RandomAccessCollection>(_ elements: C) -> C.Element? {
     if elements.isEmpty { return nil }
     return elements[elements.index(elements.startIndex, offsetBy: int(in: 0..<elements.count))]
   }
 
-  /// The elements in a random order (Fisher and Yates).
+  /// Shuffles the elements in place (Fisher-Yates).
   public mutating func shuffle<T>(_ elements: inout [T]) {
     if elements.count < 2 { return }
     for last in stride(from: elements.count - 1, to: 0, by: -1) {

@@ -1,58 +1,43 @@
-/// A span of virtual time in nanoseconds; may be negative. The range is about ±292 years, and arithmetic saturates.
+/// A duration of virtual time in nanoseconds; may be negative. The range is about ±292 years, and arithmetic saturates.
 ///
-/// It stands in for the standard library's `Duration`, whose 128 bits cost the event queue more than they give it.
+/// It replaces the standard library's `Duration`, whose 128 bits would slow the event queue down.
 public struct Duration: Hashable, Comparable, Sendable {
-  /// The whole span in nanoseconds.
   public var nanoseconds: Int64
 
-  /// A span of so many nanoseconds.
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-  /// No time at all.
   public static let zero = Duration(nanoseconds: 0)
 
-  /// A span of `n` nanoseconds.
   public static func nanoseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n) }
-  /// A span of `n` microseconds.
   public static func microseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000)) }
-  /// A span of `n` milliseconds.
   public static func milliseconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000_000)) }
-  /// A span of `n` seconds.
   public static func seconds(_ n: Int64) -> Duration { Duration(nanoseconds: n.saturatingMultiply(1_000_000_000)) }
-  /// A span of `n` minutes.
   public static func minutes(_ n: Int64) -> Duration { .seconds(n.saturatingMultiply(60)) }
-  /// A span of `n` hours.
   public static func hours(_ n: Int64) -> Duration { .seconds(n.saturatingMultiply(3_600)) }
 
-  /// The span in whole milliseconds, cut towards zero.
+  /// The duration in whole milliseconds, rounded towards zero.
   public var milliseconds: Int64 { nanoseconds / 1_000_000 }
-  /// The span in whole seconds, cut towards zero.
+  /// The duration in whole seconds, rounded towards zero.
   public var seconds: Int64 { nanoseconds / 1_000_000_000 }
 
-  /// Shorter spans come first.
   public static func < (a: Duration, b: Duration) -> Bool { a.nanoseconds < b.nanoseconds }
-  /// The two spans one after the other.
   public static func + (a: Duration, b: Duration) -> Duration {
     Duration(nanoseconds: a.nanoseconds.saturatingAdd(b.nanoseconds))
   }
-  /// What is left of `a` after `b`.
   public static func - (a: Duration, b: Duration) -> Duration {
     Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds))
   }
-  /// The span `n` times over.
   public static func * (a: Duration, n: Int64) -> Duration {
     Duration(nanoseconds: a.nanoseconds.saturatingMultiply(n))
   }
-  /// The span cut into `n` parts, rounded towards zero.
+  /// Divides the duration, rounding towards zero.
   public static func / (a: Duration, n: Int64) -> Duration { Duration(nanoseconds: a.nanoseconds / n) }
-  /// Lengthens the span.
   public static func += (a: inout Duration, b: Duration) { a = a + b }
-  /// Shortens the span.
   public static func -= (a: inout Duration, b: Duration) { a = a - b }
 }
 
 extension Duration: CustomStringConvertible {
-  /// The span as Go prints it: `1m30s`, `1.5s`, `250ms`, `0s`. Docker's texts use this form.
+  /// The duration as Go prints it: `1m30s`, `1.5s`, `250ms`, `0s`. Docker's messages use this form.
   ///
   /// Source: Go `time.Duration.String`.
   public var description: String {
@@ -81,7 +66,7 @@ extension Duration: CustomStringConvertible {
     return "\(value / unit).\(String(repeating: "0", count: width - digits.count))\(digits)"
   }
 
-  /// What Go says of a text that is no duration.
+  /// Returns Go's error message for an invalid duration.
   public static func goFault(of text: String) -> String {
     if Duration(go: text + "s") != nil { return "time: missing unit in duration \(text.goQuoted)" }
     let unit = text.drop { $0.isNumber || $0 == "." || $0 == "-" || $0 == "+" }.prefix { !$0.isNumber && $0 != "." }
@@ -91,7 +76,7 @@ extension Duration: CustomStringConvertible {
     return "time: invalid duration \(text.goQuoted)"
   }
 
-  /// Reads Go's form: `300ms`, `1.5h`, `2h45m`, `-1.5s`, `0`. Nil for anything else.
+  /// Parses a Go duration: `300ms`, `1.5h`, `2h45m`, `-1.5s`, `0`. Nil for anything else.
   ///
   /// Source: Go `time.ParseDuration`.
   public init?(go text: String) {
@@ -135,8 +120,8 @@ extension Duration: CustomStringConvertible {
     self.init(nanoseconds: negative ? -total : total)
   }
 
-  /// Reads a span as people write it: `500ms`, `5s`, `2h45m`, `3d`, `1d12h`, and a bare number as seconds. Nil for
-  /// anything else.
+  /// Parses a user's duration: `500ms`, `5s`, `2h45m`, `3d`, `1d12h`, or a bare number of seconds. Nil for anything
+  /// else.
   public init?(span text: String) {
     if let seconds = Int64(text), seconds.magnitude < 9_000_000_000 {
       self = .seconds(seconds)

@@ -1,14 +1,14 @@
 /// Fowler, Noll and Vo's 64-bit hash (FNV-1a): for labels, where a stable and simple hash is wanted.
 ///
-/// The standard library's `Hasher` is salted in every process, so nothing that decides may use it.
+/// The standard library's `Hasher` is seeded per process, so deterministic code must not use it.
 public enum FNV {
   /// The hash of the text's UTF-8 bytes.
   public static func hash(_ text: String) -> UInt64 { hash(text.utf8) }
 
-  /// The hash of no bytes.
+  /// The initial hash value (the FNV offset basis).
   public static let start: UInt64 = 0xCBF2_9CE4_8422_2325
 
-  /// The hash of the bytes, after those whose hash is given.
+  /// Hashes the bytes, continuing from an earlier hash value.
   public static func hash(_ bytes: some Sequence<UInt8>, after start: UInt64 = start) -> UInt64 {
     // The loop is not generic, so that it is fast for unoptimised callers too.
     bytes.withContiguousStorageIfAvailable { hash(buffer: $0, after: start) }
@@ -22,7 +22,7 @@ public enum FNV {
   }
 }
 
-/// A running hash over a history: equal digests mean equal words in equal order.
+/// A running, order-sensitive hash of a run's events, used to check that two runs are identical.
 ///
 /// Not cryptographic. It mixes one word at a time, cheap enough for every event of a run.
 public struct TraceHasher: Hashable, Sendable {
@@ -30,17 +30,16 @@ public struct TraceHasher: Hashable, Sendable {
   /// How many words have been mixed in.
   public private(set) var count: UInt64 = 0
 
-  /// An empty history.
   public init() {}
 
-  /// Mixes one word in.
+  /// Adds a 64-bit word to the hash.
   public mutating func mix(_ word: UInt64) {
     count &+= 1
     state = (state ^ word) &* 0x9FB2_1C65_1E98_DF25
     state ^= state >> 32
   }
 
-  /// Mixes the bytes and their number in.
+  /// Adds the bytes and their count to the hash.
   public mutating func mix(_ bytes: some Collection<UInt8>) {
     mix(UInt64(bytes.count))
     mix(FNV.hash(bytes))

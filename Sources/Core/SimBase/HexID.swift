@@ -1,7 +1,7 @@
-/// The name that an engine gives an object of its own: 64 hexadecimal digits, as a typed 256-bit value.
+/// The ID of an engine object: 64 hexadecimal digits, stored as a typed 256-bit value.
 ///
-/// Containers, local networks, endpoints, execs and images have one. They order as their texts do. The tag only tells kinds
-/// apart.
+/// Containers, local networks, endpoints, execs and images use it. IDs sort like their text. `Tag` only keeps the ID
+/// types distinct.
 public struct HexID<Tag>: Hashable, Comparable, Sendable {
   private var a: UInt64
   private var b: UInt64
@@ -15,13 +15,13 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     self.d = d
   }
 
-  /// Its first sixteen digits as a number: enough to tell one from another by.
+  /// The first sixteen digits as a number, which is enough to distinguish IDs.
   public var leadingNumber: UInt64 { a }
 
-  /// All zeros; for archives to fill.
+  /// Creates the all-zero ID, a placeholder for decoding.
   public init() { self.init(0, 0, 0, 0) }
 
-  /// A fresh ID.
+  /// Generates a random ID.
   public init(drawnFrom dice: inout Dice) { self.init(dice.next(), dice.next(), dice.next(), dice.next()) }
 
   /// The ID whose 32 bytes these are. Precondition: there are 32.
@@ -51,14 +51,14 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     self.init(digits + String(repeating: "0", count: 64 - count))
   }
 
-  /// By number, which is the order of the texts.
+  /// Compares numerically, which matches the order of the text.
   public static func < (x: HexID, y: HexID) -> Bool {
     if x.a != y.a { return x.a < y.a }
     if x.b != y.b { return x.b < y.b }
     return x.c != y.c ? x.c < y.c : x.d < y.d
   }
 
-  /// An ID that follows from this one, a number and nothing else: for what need not be kept.
+  /// Derives another ID from this one and a number, so that the derived ID need not be stored.
   public func derived<Other>(_ number: UInt64) -> HexID<Other> {
     var dice = Dice(seed: a ^ d ^ number, label: "derived")
     return HexID<Other>(drawnFrom: &dice)
@@ -81,7 +81,6 @@ extension HexID: CustomStringConvertible {
 }
 
 extension HexID: Archivable {
-  /// The four words.
   public mutating func archive(_ archive: inout Archive) {
     archive.field(&a)
     archive.field(&b)

@@ -1,6 +1,6 @@
-/// The name that swarm gives an object: 25 characters of `[0-9a-z]`, as a typed 128-bit value.
+/// The ID of a Swarm object: 25 characters of `[0-9a-z]`, stored as a typed 128-bit value.
 ///
-/// IDs order as their texts do. The tag only tells kinds apart: a `NodeID` is not a `TaskID`.
+/// IDs sort like their text. `Tag` only keeps the ID types distinct: a `NodeID` is not a `TaskID`.
 ///
 /// Source: `control-plane.md` §1.1 (moby/swarmkit `identity/randomid.go`). **Differs from Docker:** the last character is
 /// one of `0…e`, so that an ID fits 128 bits; nothing reads meaning into it.
@@ -11,14 +11,14 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
   /// The ID with this number; for decoding.
   public init(raw: UInt128) { self.raw = raw }
 
-  /// A fresh ID.
+  /// Generates a random ID.
   public init(drawnFrom dice: inout Dice) {
     var number: UInt128 = 0
     for _ in 0..<24 { number = number * 36 + UInt128(dice.below(36)) }
     raw = number * 15 + UInt128(dice.below(15))
   }
 
-  /// The ID with this text; nil unless it is one that could have been drawn here.
+  /// Parses an ID; nil unless the simulator could have generated it.
   public init?(_ text: String) {
     let bytes = Array(text.utf8)
     guard bytes.count == 25 else { return nil }
@@ -36,14 +36,14 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
     raw = number
   }
 
-  /// The least ID whose text could begin like this; nil where none can. For prefix scans of a table.
+  /// The smallest ID with this prefix, for prefix scans of a sorted map; nil if the prefix is invalid.
   public init?(leastWithPrefix prefix: String) {
     let missing = 25 - prefix.utf8.count
     guard missing >= 0 else { return nil }
     self.init(prefix + String(repeating: "0", count: missing))
   }
 
-  /// By number, which is the order of the texts.
+  /// Compares numerically, which matches the order of the text.
   public static func < (a: ID, b: ID) -> Bool { a.raw < b.raw }
 }
 

@@ -3,10 +3,8 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
   /// The four octets, the first one highest.
   public var raw: UInt32
 
-  /// The address with this number.
   public init(raw: UInt32) { self.raw = raw }
 
-  /// The address with these octets.
   public init(_ a: UInt8, _ b: UInt8, _ c: UInt8, _ d: UInt8) {
     raw = UInt32(a) << 24 | UInt32(b) << 16 | UInt32(c) << 8 | UInt32(d)
   }
@@ -36,10 +34,8 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
   /// `0.0.0.0`: every address of a host.
   public static let any = IPv4Address(raw: 0)
 
-  /// By number.
   public static func < (a: IPv4Address, b: IPv4Address) -> Bool { a.raw < b.raw }
 
-  /// The four octets.
   public var octets: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: raw >> UInt32($0)) } }
 
   /// `02:42:` and the octets: the hardware address that Docker gives an overlay's endpoint.
@@ -56,7 +52,6 @@ extension IPv4Address: CustomStringConvertible {
 extension IPv4Address: Archivable {
   /// `0.0.0.0`.
   public init() { raw = 0 }
-  /// The number.
   public mutating func archive(_ a: inout Archive) { a.field(&raw) }
 }
 
@@ -106,7 +101,7 @@ public struct IPv4Subnet: Hashable, Comparable, Sendable {
   public func contains(_ other: IPv4Subnet) -> Bool { contains(other.base) && contains(other.last) }
   /// Whether the blocks share an address.
   public func overlaps(_ other: IPv4Subnet) -> Bool { contains(other.base) || other.contains(base) }
-  /// The address so many places after the base. Precondition: it is in the block.
+  /// Returns the address at an offset from the base. Precondition: the address is in the subnet.
   public func address(at offset: UInt32) -> IPv4Address {
     precondition(UInt64(offset) < count, "address \(offset) of a block of \(count)")
     return IPv4Address(raw: base.raw + offset)
@@ -121,7 +116,6 @@ extension IPv4Subnet: CustomStringConvertible {
 extension IPv4Subnet: Archivable {
   /// `0.0.0.0/0`.
   public init() { self.init(containing: .any, prefixLength: 0) }
-  /// The base and the length.
   public mutating func archive(_ a: inout Archive) {
     a.field(&base)
     a.field(&prefixLength)

@@ -1,19 +1,17 @@
-/// A moment of virtual time: nanoseconds since the world's zero.
+/// A point in virtual time: nanoseconds since the simulation started.
 ///
-/// The world never knows a date; the door that writes an answer turns instants into dates with one epoch.
+/// The simulation has no wall-clock dates; the server converts instants to dates using an `Epoch`.
 public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Nanoseconds since the world began.
   public var nanoseconds: Int64
 
-  /// The moment so many nanoseconds after the world's zero.
   public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-  /// The world's zero.
+  /// The start of the simulation.
   public static let zero = Instant(nanoseconds: 0)
   /// Later than anything that can happen.
   public static let distantFuture = Instant(nanoseconds: .max)
 
-  /// Earlier moments come first.
   public static func < (a: Instant, b: Instant) -> Bool { a.nanoseconds < b.nanoseconds }
   /// The moment `d` after `a`; a sum past the end of time is `distantFuture`.
   public static func + (a: Instant, d: Duration) -> Instant {
@@ -27,7 +25,6 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   public static func - (a: Instant, b: Instant) -> Duration {
     Duration(nanoseconds: a.nanoseconds.saturatingSubtract(b.nanoseconds))
   }
-  /// Moves the moment on.
   public static func += (a: inout Instant, d: Duration) { a = a + d }
 
   /// Seconds with nine decimals, as trace lines show it: `12.000050000`.

@@ -4,7 +4,7 @@
 public struct NetworkAddress: Equatable, Sendable {
   /// The address; an IPv4 one below `::ffff:0:0/96`.
   public let bits: UInt128
-  /// Whether it was written in dots alone.
+  /// Whether the address was written in IPv4 dotted notation.
   public let isDotted: Bool
 
   /// Reads an IPv4 or IPv6 address; nil for anything else, zones included.
@@ -20,7 +20,7 @@ public struct NetworkAddress: Equatable, Sendable {
     }
   }
 
-  /// By the address alone, however it was written.
+  /// Compares the addresses, ignoring their notation.
   public static func == (a: NetworkAddress, b: NetworkAddress) -> Bool { a.bits == b.bits }
 
   /// The address as IPv6 writes it, the longest run of zeros left out. Source: RFC 5952.
@@ -32,10 +32,10 @@ public struct NetworkAddress: Equatable, Sendable {
     return groups[..<run.startIndex].joined(separator: ":") + "::" + groups[run.endIndex...].joined(separator: ":")
   }
 
-  /// Whether it stands for an IPv4 address.
+  /// Whether this is an IPv4 or IPv4-mapped address.
   public var isMapped: Bool { bits >> 32 == NetworkAddress.mappedPrefix >> 32 }
 
-  /// The first address of its subnet with so many host bits.
+  /// Returns the address with its lowest `hostBits` bits cleared.
   func masked(_ hostBits: Int) -> NetworkAddress {
     NetworkAddress(bits: hostBits == 128 ? 0 : (bits >> hostBits) << hostBits, isDotted: isDotted)
   }
@@ -72,7 +72,7 @@ public struct NetworkAddress: Equatable, Sendable {
     return join(left + Array(repeating: 0, count: 8 - left.count - right.count) + right)
   }
 
-  /// The place of `::`.
+  /// Returns the range of `::` in the text.
   private static func gap(in text: String) -> Range<String.Index>? {
     var last: String.Index?
     for index in text.indices {
@@ -127,15 +127,15 @@ public struct NetworkPrefix: Sendable {
     base = address.masked(hostBits)
   }
 
-  /// How many leading bits its addresses share.
+  /// The prefix length in bits.
   public var length: Int { (base.isDotted ? 32 : 128) - hostBits }
 
-  /// The address so far behind its first.
+  /// Returns the address at an offset from the subnet's first address.
   public func address(at offset: Int) -> NetworkAddress {
     NetworkAddress(bits: base.bits &+ UInt128(offset), isDotted: base.isDotted)
   }
 
-  /// Whether the address lies in the subnet: IPv4 addresses only in subnets whose own first address is one.
+  /// Returns whether the subnet contains the address. An IPv4 address matches only an IPv4 or IPv4-mapped subnet.
   public func contains(_ address: NetworkAddress) -> Bool {
     address.isMapped == base.isMapped && address.masked(hostBits) == base
   }

@@ -1,20 +1,18 @@
-/// Where machines write their orders, in the order in which they are to be obeyed.
+/// Collects the actions that state machines emit, in the order in which they must be performed.
 ///
-/// A nested machine writes into its driver's outbox; one that is drained is used again, so that a step allocates nothing.
+/// A nested state machine writes into its owner's outbox. A drained outbox is reused.
 public struct Outbox<Order: Sendable>: Sendable {
-  /// The orders so far, oldest first.
+  /// The pending actions, oldest first.
   public private(set) var orders: [Order] = []
 
-  /// An empty outbox.
   public init() {}
 
-  /// Whether nothing has been ordered.
   public var isEmpty: Bool { orders.isEmpty }
 
-  /// Adds an order.
+  /// Appends an action.
   public mutating func post(_ order: Order) { orders.append(order) }
 
-  /// Takes all orders out, oldest first, and leaves the outbox empty.
+  /// Removes and returns all actions, oldest first.
   public mutating func drain() -> [Order] {
     let drained = orders
     orders = []

@@ -1,5 +1,5 @@
-/// A pattern of paths: `*` and `?` within one part of a path, `**` across parts, `[a-z]`, and `\` before what stands
-/// for itself.
+/// A glob pattern for paths: `*` and `?` within one component, `**` across components, `[a-z]`, and `\` to escape a
+/// character.
 ///
 /// Source: moby/patternmatcher `patternmatcher.go`; Go's `path/filepath` (`Match`).
 public struct PathPattern: Sendable {
@@ -24,7 +24,7 @@ public struct PathPattern: Sendable {
           continue
         }
         rest = rest.drop { $0 == "*" }
-        // `**/` is as many parts as you like, none among them.
+        // `**/` matches zero or more path components.
         if rest.first == "/" { rest = rest.dropFirst() }
         pieces.append(.anywhere)
       case "?": pieces.append(.any)
@@ -53,10 +53,10 @@ public struct PathPattern: Sendable {
     return .oneOf(ranges, isNegated: isNegated)
   }
 
-  /// Whether a text could name more than one path.
+  /// Returns whether the text contains a glob metacharacter.
   public static func isPattern(_ text: String) -> Bool { text.contains { "*?[".contains($0) } }
 
-  /// Whether the whole path fits.
+  /// Returns whether the pattern matches the whole path.
   public func matches(_ path: String) -> Bool {
     let text = Array(path.unicodeScalars)
     // Where in the text the pieces so far can end. Backtracking would take exponential time.
@@ -66,7 +66,7 @@ public struct PathPattern: Sendable {
       switch piece {
       case .many: for index in first..<text.count where ends[index] && text[index] != "/" { ends[index + 1] = true }
       case .anywhere:
-        // It ends where a part ends, or where everything does.
+        // `**` ends at a component boundary or at the end of the path.
         if number == pieces.count - 1 { return true }
         for index in first..<text.count where text[index] == "/" { ends[index + 1] = true }
       case .exactly(let scalar): ends = [false] + zip(ends, text).map { $0 && $1 == scalar }
@@ -83,9 +83,9 @@ public struct PathPattern: Sendable {
   }
 }
 
-/// What a `.dockerignore` keeps out of a build's context.
+/// The rules of a `.dockerignore` file, which exclude paths from a build context.
 ///
-/// **Differs from Docker:** one in UTF-16, as some Windows editors write it, counts; Docker passes over it in silence.
+/// **Differs from Docker:** a UTF-16 file, as some Windows editors write, is honoured; Docker silently ignores it.
 ///
 /// Source: moby/patternmatcher `ignorefile/ignorefile.go`, `patternmatcher.go` (`MatchesOrParentMatches`).
 public struct IgnoreFile: Sendable {
@@ -104,13 +104,13 @@ public struct IgnoreFile: Sendable {
     }
   }
 
-  /// Whether anything is said at all.
+  /// Whether the file has no rules.
   public var isEmpty: Bool { rules.isEmpty }
 
-  /// Whether what is left out above may be in again below.
+  /// Whether any `!` rule may re-include an excluded path.
   public var hasExceptions: Bool { rules.contains(where: \.isException) }
 
-  /// Whether a path, without a slash at its beginning, is left out: it, or a directory above it.
+  /// Returns whether a path (without a leading slash) or one of its parent directories is excluded.
   public func excludes(_ path: String) -> Bool {
     var prefixes: [String] = []
     for part in path.split(separator: "/") { prefixes.append((prefixes.last.map { $0 + "/" } ?? "") + part) }

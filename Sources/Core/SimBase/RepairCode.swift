@@ -6,10 +6,9 @@ public struct RepairCode: Archivable, Equatable {
   private var sum: Int = 0
   private var weightedSum: Int = 0
 
-  /// The code of no bytes.
   public init() {}
 
-  /// The code of these bytes.
+  /// Computes the checksums of the bytes.
   public init(of bytes: [UInt8]) {
     for index in bytes.indices {
       sum &+= Int(bytes[index])
@@ -17,7 +16,7 @@ public struct RepairCode: Archivable, Equatable {
     }
   }
 
-  /// The bytes with one of them corrected; nil where that cannot explain the difference.
+  /// Returns the bytes with one byte corrected; nil if a single damaged byte cannot explain the mismatch.
   public func repairing(_ bytes: [UInt8]) -> [UInt8]? {
     let found = RepairCode(of: bytes)
     let change = found.sum &- sum
@@ -28,7 +27,6 @@ public struct RepairCode: Archivable, Equatable {
     return repaired
   }
 
-  /// Both sums.
   public mutating func archive(_ a: inout Archive) {
     a.field(&sum)
     a.field(&weightedSum)

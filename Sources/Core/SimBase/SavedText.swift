@@ -1,24 +1,24 @@
-/// A text file as somebody's editor saved it: the one place where its bytes become lines.
+/// A user's text file, decoded into lines whatever its encoding and line endings.
 ///
-/// A byte-order mark counts for nothing, and lines end as Unix, Windows or an old Mac ends them. A line that is no UTF-8
-/// is read as Latin-1; a reader that must not guess asks for `firstGuessedLine` and refuses. Every line keeps its bytes,
-/// so a file that is changed in one place stays as it was in all others.
+/// A byte-order mark is skipped, and LF, CRLF and CR endings are accepted. A line that is not valid UTF-8 is read as
+/// Latin-1; strict callers check `firstGuessedLine` and reject the file. Each line keeps its original bytes, so editing
+/// one line leaves the others unchanged.
 public struct SavedText: Sendable, Equatable {
   /// One line of the file.
   public struct Line: Sendable, Equatable {
-    /// What it says, without its end.
+    /// The decoded text, without the line ending.
     public let text: String
-    /// How that is saved.
+    /// The line's original bytes.
     public let bytes: [UInt8]
     /// `\n`, `\r\n` or `\r`; the last line may have none.
     fileprivate var end: String
   }
 
-  /// How its characters are saved.
+  /// The file's detected encoding.
   public let encoding: TextEncoding
-  /// Its lines; none follows the last line's end.
+  /// The file's lines. A trailing line ending does not add an empty line.
   public private(set) var lines: [Line] = []
-  /// The number, from 1, of the first line that is no valid Unicode; nil where all are.
+  /// The 1-based number of the first line that is not valid Unicode; nil if all lines are valid.
   public private(set) var firstGuessedLine: Int?
   private let mark: [UInt8]
 
@@ -37,17 +37,17 @@ public struct SavedText: Sendable, Equatable {
     encoding = form == .utf8 && mark.isEmpty && firstGuessedLine != nil ? .latin1 : form
   }
 
-  /// The lines of a text that somebody has taken for UTF-8 already.
+  /// Splits an already decoded string into lines.
   public static func lines(of text: String) -> [String] { SavedText(Array(text.utf8)).lines.map(\.text) }
 
-  /// The whole text as a clean file would have it.
+  /// The whole text with LF line endings and no byte-order mark.
   public var text: String { lines.map { $0.end.isEmpty ? $0.text : $0.text + "\n" }.joined() }
 
   /// The file's bytes.
   public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.bytes(of: $0.end) ?? []) } }
 
-  /// Puts other lines in the place of some, counted from 0, saved and ended like the line before them. False, and
-  /// nothing is changed, where the file's encoding lacks one of their characters.
+  /// Replaces a 0-based range of lines, using the file's encoding and the preceding line's ending. Returns false and
+  /// changes nothing if the encoding cannot represent the new text.
   public mutating func replace(_ range: Range<Int>, with texts: [String]) -> Bool {
     let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
     let others = texts.compactMap { text in encoding.bytes(of: text).map { Line(text: text, bytes: $0, end: end) } }
@@ -57,7 +57,7 @@ public struct SavedText: Sendable, Equatable {
     return true
   }
 
-  /// Lines are told apart by bytes: Swift holds `\r\n` as one character, which is no `\n`.
+  /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
   private static func split(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
     let (feed, back) = (form.bytes(of: "\n") ?? [], form.bytes(of: "\r") ?? [])
     let width = feed.count
@@ -83,16 +83,15 @@ public struct SavedText: Sendable, Equatable {
   }
 }
 
-/// The ways in which editors save characters.
+/// The character encoding of a text file.
 public enum TextEncoding: Sendable, Equatable {
-  /// What all should.
   case utf8
   /// What Windows calls Unicode, and what PowerShell's `>` writes.
   case utf16(isBigEndian: Bool)
   /// One byte a character, with those that Windows has added (code page 1252).
   case latin1
 
-  /// Whether it is UTF-16, in either order of bytes.
+  /// Whether the encoding is UTF-16 of either byte order.
   public var isUTF16: Bool { self != .utf8 && self != .latin1 }
 
   private static let latinCharacters: [Unicode.Scalar] = {
@@ -101,7 +100,7 @@ public enum TextEncoding: Sendable, Equatable {
     return all
   }()
 
-  /// What a file's beginning tells: by its mark, or by the zeros that UTF-16 puts beside plain letters.
+  /// Detects the encoding from the byte-order mark, or from the zero bytes of ASCII characters in UTF-16.
   fileprivate static func announced(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
     for form in [TextEncoding.utf8, .utf16(isBigEndian: false), .utf16(isBigEndian: true)] {
       if let mark = form.bytes(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
@@ -124,7 +123,7 @@ public enum TextEncoding: Sendable, Equatable {
     }
   }
 
-  /// A text saved this way; nil where it has a character that cannot be.
+  /// Encodes a text; nil if this encoding cannot represent one of its characters.
   public func bytes(of text: String) -> [UInt8]? {
     switch self {
     case .utf8: return Array(text.utf8)

@@ -1,15 +1,13 @@
-/// A large thing that never changes, kept once and pointed to: a spec, a committed object, a log entry, an image layer.
+/// A reference to a large immutable value, such as a spec, a committed object, a log entry or an image layer.
 ///
-/// It is a value all the same: its content is a `let`, so who holds it cannot tell it from a copy.
+/// It has value semantics, because its content is a `let`.
 public final class Shared<Value: Sendable>: Sendable {
-  /// What is shared.
   public let value: Value
 
-  /// Shares the value.
   public init(_ value: Value) { self.value = value }
 }
 
 extension Shared: Equatable where Value: Equatable {
-  /// Equal content; the same box is equal without a look inside.
+  /// Compares the contents, skipping the comparison if both are the same instance.
   public static func == (a: Shared, b: Shared) -> Bool { a === b || a.value == b.value }
 }

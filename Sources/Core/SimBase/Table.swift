@@ -1,9 +1,9 @@
-/// A map whose order is its keys' order: what a simulated room uses where a `Dictionary` would leak an order.
+/// A map sorted by key. The simulation uses it where a `Dictionary`'s iteration order would be nondeterministic.
 ///
 /// It is kept in sorted chunks of at most 32 entries, so a copy is cheap to take, the first write after a copy
-/// copies one chunk and the list of chunks, and a walk is as fast as an array's. Look-up is by binary search.
+/// copies one chunk and the list of chunks, and iteration is as fast as an array's. Look-up is by binary search.
 public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
-  /// Keys stand beside their values, so that a chunk is one array: copying the list of chunks counts one reference each.
+  /// Keys are stored with their values, so a chunk is one array and copying it retains a single reference.
   fileprivate typealias Entry = (key: Key, value: Value)
 
   /// Invariant: no chunk is empty; keys ascend within a chunk and from chunk to chunk.
@@ -13,10 +13,9 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   private static var chunkLimit: Int { 32 }
 
-  /// An empty table.
   public init() {}
 
-  /// A table of these pairs; a later pair replaces an earlier one of the same key.
+  /// Creates a map from pairs; a later pair replaces an earlier one with the same key.
   public init(_ pairs: some Sequence<(Key, Value)>) {
     for (key, value) in pairs { self[key] = value }
   }
@@ -24,12 +23,12 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Whether there are no entries.
   public var isEmpty: Bool { count == 0 }
 
-  /// The entry of the least key.
+  /// The entry with the smallest key.
   public var first: (key: Key, value: Value)? {
     chunks.first?.first
   }
 
-  /// The entry of the greatest key.
+  /// The entry with the largest key.
   public var last: (key: Key, value: Value)? {
     chunks.last?.last
   }
@@ -51,15 +50,15 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
-  /// Looks at a part of a value without copying the rest, as `table[key]?.part` would.
+  /// Reads part of a value without copying the whole value, which `map[key]?.part` would do.
   public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
     let place = find(key)
     return place.found ? body(chunks[place.chunk][place.index].value) : nil
   }
 
-  /// The value of a key that is known to be there, changed in place. Traps where it is not.
+  /// Accesses the value of an existing key in place. Traps if the key is missing.
   ///
-  /// It is lent, not copied: reading one field of a large value touches no reference count.
+  /// The value is borrowed, not copied, so reading one field of a large value changes no reference count.
   public subscript(existing key: Key) -> Value {
     _read {
       let place = find(key)
@@ -73,7 +72,7 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
-  /// The value of `key`, changed in place; where there is none, `initial` is put there first.
+  /// Accesses the value of `key` in place. Mutating a missing key first inserts `initial`.
   public subscript(key: Key, default initial: @autoclosure () -> Value) -> Value {
     get { self[key] ?? initial() }
     _modify {
@@ -106,7 +105,6 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     return value
   }
 
-  /// Forgets all entries.
   public mutating func removeAll() {
     chunks = []
     count = 0
@@ -160,7 +158,7 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
       chunks.append([(key, value)])
       return
     }
-    // A full chunk is split before it takes one more: an array that has grown beyond the limit keeps room for twice as many.
+    // Split a full chunk before inserting, because an array that grows past the limit doubles its capacity.
     if chunks[chunk].count == Self.chunkLimit {
       if chunk == chunks.count - 1 && index == Self.chunkLimit {
         // Keys that come in ascending order leave full chunks behind.
@@ -190,10 +188,10 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 }
 
 extension Table {
-  /// Calls `body` for every entry that may differ from an earlier copy's: first for those that are gone, with nil, then for
-  /// those that are new or changed, and for some neighbours that are not.
+  /// Calls `body` for every entry that may differ from an earlier copy: first for removed entries (with a nil new
+  /// value), then for new and changed ones. Some unchanged neighbours are reported too.
   ///
-  /// Chunks that both still share are passed over without a look at what is in them, so the price is that of the change.
+  /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
   public func changes(since old: Table, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if isShared(with: old) { return }
     let (places, formerPlaces) = (Table.places(of: chunks), Table.places(of: old.chunks))
@@ -206,12 +204,12 @@ extension Table {
     }
   }
 
-  /// Whether neither has been written to since one was copied from the other.
+  /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
   public func isShared(with other: Table) -> Bool { Table.place(of: chunks) == Table.place(of: other.chunks) }
 
   private static func places(of chunks: [[Entry]]) -> [UnsafeRawPointer?] { chunks.map { place(of: $0) } }
 
-  /// Where a list lies in memory. Of two that are both alive, one lies where the other does only if they are one.
+  /// Returns the address of an array's storage. Two live arrays have the same address only if they share storage.
   private static func place<Element>(of list: [Element]) -> UnsafeRawPointer? {
     list.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
   }
@@ -221,7 +219,7 @@ extension Table: Sequence {
   /// The entries in the order of their keys.
   public func makeIterator() -> Entries { Entries(table: self, chunk: 0, index: 0) }
 
-  /// A walk over a table's entries in the order of their keys.
+  /// An iterator over the entries in key order.
   public struct Entries: Sequence, IteratorProtocol {
     private let chunks: [[Entry]]
     private var chunk: Int
@@ -249,7 +247,6 @@ extension Table: Sequence {
 }
 
 extension Table: ExpressibleByDictionaryLiteral {
-  /// A table of the pairs.
   public init(dictionaryLiteral elements: (Key, Value)...) { self.init(elements) }
 }
 

@@ -1,4 +1,4 @@
-// Small things of text that Foundation would bring: hexadecimal, base 36, trimming, finding.
+// String helpers that avoid a dependency on Foundation: hexadecimal, base 36, trimming and searching.
 
 /// The bytes as lower-case hexadecimal digits.
 public func hexText(_ bytes: some Sequence<UInt8>) -> String {
@@ -55,7 +55,7 @@ extension StringProtocol {
   /// Whether `needle` occurs anywhere.
   public func includes(_ needle: String) -> Bool { firstRange(of: needle) != nil }
 
-  /// Every occurrence of `needle` replaced.
+  /// Returns the string with every occurrence of `needle` replaced.
   public func replacing(_ needle: String, with other: String) -> String {
     var result = ""
     var rest = String(self)[...]
@@ -87,14 +87,14 @@ extension StringProtocol {
     return result + "\""
   }
 
-  /// The text with blanks on its right up to `width` characters.
+  /// Pads the string on the right with spaces to `width` characters.
   public func padded(to width: Int) -> String {
     let missing = width - count
     return missing > 0 ? self + String(repeating: " ", count: missing) : String(self)
   }
 }
 
-/// The known word that is so few letters away from another, whatever the case; the first of the nearest, or nil.
+/// Returns the first known word closest to `word`, ignoring case; nil if none is within an edit distance of `letters`.
 public func nearest(to word: String, among known: [String], within letters: Int = 2) -> String? {
   let near = known.map { (distance: distance(from: $0.lowercased(), to: word.lowercased()), word: $0) }
   return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= letters ? $0.word : nil }
@@ -117,7 +117,7 @@ private func distance(from a: String, to b: String) -> Int {
 }
 
 extension [UInt8] {
-  /// Whether a text stands somewhere in these bytes.
+  /// Returns whether the bytes contain the UTF-8 encoding of `needle`.
   public func includes(_ needle: String) -> Bool {
     withUnsafeBufferPointer { $0.firstOffset(of: Array(needle.utf8)) != nil }
   }

@@ -1,5 +1,5 @@
 extension Timestamp {
-  /// The date as mail, HTTP and Go's errors write it, `Sat, 21 Nov 2026 03:06:55 GMT`, with this word for the zone.
+  /// Formats the date as in HTTP, `Sat, 21 Nov 2026 03:06:55 GMT`, with the given time zone name.
   ///
   /// Source: RFC 1123, 5.2.14; RFC 9110, 5.6.7.
   public func rfc1123(_ zone: String) -> String {

@@ -3,10 +3,8 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   /// Nanoseconds since 1970.
   public var unixNanoseconds: Int64
 
-  /// The date so many nanoseconds after 1970 began.
   public init(unixNanoseconds: Int64) { self.unixNanoseconds = unixNanoseconds }
 
-  /// Earlier dates come first.
   public static func < (a: Timestamp, b: Timestamp) -> Bool { a.unixNanoseconds < b.unixNanoseconds }
   /// The date `d` after `a`.
   public static func + (a: Timestamp, d: Duration) -> Timestamp {
@@ -17,7 +15,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     .nanoseconds(a.unixNanoseconds.saturatingSubtract(b.unixNanoseconds))
   }
 
-  /// The calendar's view: year, month (1–12), day (1–31), hour, minute, second, nanosecond.
+  /// The UTC calendar components: year, month (1–12), day (1–31), hour, minute, second, nanosecond.
   public var calendar: (year: Int, month: Int, day: Int, hour: Int, minute: Int, second: Int, nanosecond: Int) {
     let seconds = unixNanoseconds.flooredQuotient(1_000_000_000)
     let nanosecond = Int(unixNanoseconds &- seconds &* 1_000_000_000)
@@ -62,11 +60,11 @@ public struct Timestamp: Hashable, Comparable, Sendable {
 
   /// How many decimals of a second are written.
   public enum Decimals: Sendable {
-    /// None, and no point.
+    /// No fractional seconds.
     case none
-    /// As many as there are, trailing zeros cut; no point in a whole second.
+    /// Fractional seconds without trailing zeros; none for a whole second.
     case shortest
-    /// Always nine.
+    /// Exactly nine decimals.
     case nine
   }
 
@@ -77,7 +75,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// Adds `2026-11-21 03:06:55.18226918` with the given separator to bytes: answers have many dates.
+  /// Appends `2026-11-21 03:06:55.18226918` to a buffer. This avoids a string for each of a response's many dates.
   public func write(_ separator: String, _ decimals: Decimals, to bytes: inout [UInt8]) {
     let c = calendar
     bytes.append(number: c.year, digits: 4)
@@ -129,12 +127,11 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   }
 }
 
-/// What turns the world's instants into dates: the date of its zero.
+/// Converts between virtual time and calendar dates.
 public struct Epoch: Hashable, Sendable {
-  /// The date of the world's zero.
+  /// The date at which virtual time is zero.
   public var zero: Timestamp
 
-  /// An epoch that begins on this date.
   public init(zero: Timestamp) { self.zero = zero }
 
   /// The epoch of everything that runs in process: 2026-01-01T00:00:00Z.
@@ -147,7 +144,7 @@ public struct Epoch: Hashable, Sendable {
 }
 
 extension [UInt8] {
-  /// Adds a number from 0 up with so many decimal digits at least.
+  /// Appends a non-negative decimal number, zero-padded to at least `digits` digits.
   fileprivate mutating func append(number: Int, digits: Int) {
     let start = count
     var rest = number
