@@ -1,15 +1,14 @@
 import SimBase
 
-/// A node's disk: named files of records, in their byte form. What was not synced is lost when the power goes, not when
-/// a process dies.
+/// A node's simulated disk: named files of encoded records. Unsynced writes survive a process crash but not a power
+/// loss.
 ///
 /// A file is a list of records that grows at its end and can be replaced as a whole (write beside, sync, rename). A write
 /// is buffered until a sync that began after it has ended; the driver waits for that before it sends what depends on it.
 public struct Disk: Sendable {
-  /// One file.
   private struct File: Sendable {
     var records = ChunkedList<[UInt8]>()
-    /// Tells this content from what the file held before it was replaced or cut: within one, records are only added.
+    /// Changes whenever the file is replaced or truncated. Within one edition, records are only appended.
     var edition: UInt64
     /// How many records would survive a power cut.
     var synced = 0
@@ -42,14 +41,13 @@ public struct Disk: Sendable {
       before: old?.before ?? old.map { ChunkedList($0.records.elements(from: 0).prefix($0.synced)) } ?? ChunkedList())
   }
 
-  /// Removes a file; at once and for good.
+  /// Removes a file immediately and durably.
   public mutating func remove(_ name: String) { files[name] = nil }
 
-  /// Makes everything written so far durable: called when a sync ends for what was there when it began, and by
-  /// whoever writes small files for which nothing waits.
+  /// Makes all of a file's records durable. Also used for small files whose writers do not wait for a sync.
   public mutating func sync(_ name: String) { sync(name, upTo: .max) }
 
-  /// Makes the first `count` records of a file durable: the end of a sync that began when there were so many.
+  /// Makes the first `count` records durable, completing a sync that began when the file had that many.
   public mutating func sync(_ name: String, upTo count: Int) {
     files.update(name) { file in
       file.synced = Swift.max(file.synced, Swift.min(count, file.records.count))
@@ -60,7 +58,7 @@ public struct Disk: Sendable {
   /// How many records a file has.
   public func count(_ name: String) -> Int { files[name]?.records.count ?? 0 }
 
-  /// The power goes: what was not synced is gone.
+  /// Simulates a power loss, discarding all unsynced writes.
   public mutating func losePower() {
     for (name, file) in files where file.before != nil || file.synced < file.records.count {
       let left = file.before ?? ChunkedList(file.records.elements(from: 0).prefix(file.synced))
@@ -68,7 +66,7 @@ public struct Disk: Sendable {
     }
   }
 
-  /// Whether any file has this record. Up to format 4, a large one was stored by itself.
+  /// Returns whether any file contains this record. Up to storage format 4, large records were stored separately.
   public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records($0).contains(record) } }
 
   private mutating func nextEdition() -> UInt64 {
@@ -78,16 +76,16 @@ public struct Disk: Sendable {
 }
 
 extension Disk {
-  /// Whether nothing has been written to it since an earlier copy was made.
+  /// Returns whether the disk is unchanged since an earlier copy.
   public func isUntouched(since old: Disk) -> Bool { files.isShared(with: old.files) }
 
-  /// What has been written since an earlier copy of it; when reading, this disk takes that in, as safely written.
+  /// Archives the writes since an earlier copy. When reading, applies them as already synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
     a.changes(
       of: &files, since: old.files, "", File(edition: 0),
       isSame: { $0.edition == $1.edition && $0.records.count == $1.records.count }, key: { $0.field(&$1) }
     ) { a, file, former in
-      // A file that only grew is continued, any other is written anew.
+      // A file that only grew is written as its new records; any other is written in full.
       var isNew = file.edition != former.edition
       a.field(&isNew)
       if a.isReading && isNew { file.records = ChunkedList() }

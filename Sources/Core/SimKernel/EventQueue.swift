@@ -1,19 +1,18 @@
 import SimBase
 
-/// What is to happen, and when: the world's one queue, ordered by (time, sequence number).
+/// The simulation's single queue of pending events, ordered by time and then sequence number.
 ///
 /// Events are trivial values (no strings, no references); what a message carries waits in a `Slab`. Two events of one
 /// instant happen in the order in which they were scheduled, whatever the heap does inside.
 public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   /// A scheduled event.
   public struct Entry: BitwiseCopyable, Sendable {
-    /// When it happens.
+    /// The event's virtual time, in nanoseconds.
     public var instant: Int64
-    /// Its number, from 1: the identity by which causes name it.
+    /// The event's sequence number, starting at 1. Other events refer to it in `cause`.
     public var sequence: UInt64
     /// The number of the event that caused it; 0 for an input from outside.
     public var cause: UInt64
-    /// What happens.
     public var event: Event
   }
 
@@ -21,13 +20,12 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   private var heap: [Entry] = []
   private var lastSequence: UInt64 = 0
 
-  /// An empty queue.
   public init() {}
 
-  /// How many events wait.
+  /// The number of pending events.
   public var count: Int { heap.count }
 
-  /// When the next event happens; nil if none waits.
+  /// The time of the next event; nil if the queue is empty.
   public var nextInstant: Instant? { heap.first.map { Instant(nanoseconds: $0.instant) } }
 
   /// Schedules an event and returns its number.

@@ -1,21 +1,21 @@
 import SimBase
 
-/// Rules for what comes in at a host. The first that matches decides.
+/// A host's rules for inbound traffic. The first matching rule wins.
 public struct Firewall: Sendable, Equatable {
   public enum Action: Sendable {
     case allow, drop
-    /// The caller hears `connection refused`.
+    /// The client gets `connection refused`.
     case refuse
-    /// The caller hears `no route to host`.
+    /// The client gets `no route to host`.
     case prohibit
   }
 
   public struct Rule: Sendable, Equatable {
     public var action: Action
     public var ports: ClosedRange<UInt16>
-    /// Nil for connections and datagrams alike.
+    /// True for UDP, false for TCP, nil for both.
     public var isForDatagrams: Bool?
-    /// Nil for anybody.
+    /// The source subnet; nil matches any source.
     public var source: IPv4Subnet?
 
     public init(_ action: Action, ports: ClosedRange<UInt16>, isForDatagrams: Bool?, source: IPv4Subnet?) {
@@ -50,13 +50,13 @@ extension SimNetwork.Cables {
 }
 
 extension SimNetwork {
-  /// Replaces a host's firewalls. They also judge connections that are open already.
+  /// Replaces a host's firewalls. The new rules also apply to established connections.
   public mutating func setFirewalls(_ firewalls: [Firewall], of host: HostID, at now: Instant) {
     cables.firewalls[host] = firewalls.isEmpty ? nil : firewalls
     for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
   }
 
-  /// Whether the firewalls of one host let in what another sends.
+  /// Returns whether host `b`'s firewalls allow traffic from host `a` to a port.
   public func admits(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
     cables.action(on: port, from: a, to: b, datagrams: datagrams) == .allow
   }

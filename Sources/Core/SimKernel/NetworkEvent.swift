@@ -1,38 +1,38 @@
-/// Why a dial came to nothing.
+/// The reason why a connection attempt failed.
 public enum DialFailure: Sendable {
   /// The host is there but nothing listens.
   case refused
   /// No host has the address.
   case noRoute
-  /// Nobody answered in time.
+  /// The connection attempt timed out.
   case timedOut
 }
 
-/// What the network schedules for itself.
+/// An internal event of the simulated network.
 public enum NetworkEvent: BitwiseCopyable, Sendable {
-  /// A dialled connection reaches the other side, or nobody.
+  /// A connection request arrives at its destination.
   case arrive(ConnectionID)
   /// The other side's answer comes back: the dialler may send.
   case established(ConnectionID)
-  /// Nobody listens there, or nobody is there.
+  /// A connection attempt fails because nothing listens or the host is unreachable.
   case refused(ConnectionID)
   /// A message arrives at one side.
   case deliver(ConnectionID, message: UInt32, toDialler: Bool)
   /// One side learns that the other is gone.
   case reset(ConnectionID, toDialler: Bool)
-  /// A dialler or sender has waited long enough for a silent peer.
+  /// A connection's timer for an unresponsive peer expires.
   case timeout(ConnectionID, generation: UInt32)
 }
 
-/// What the network tells a host.
+/// A notification from the network to a host.
 public enum NetworkNotice<Message: Sendable>: Sendable {
-  /// Somebody has connected to a port of this host.
+  /// A peer connected to one of this host's ports.
   case accepted(ConnectionID, from: HostID)
   /// A connection this host dialled is up.
   case connected(ConnectionID)
-  /// A connection this host dialled came to nothing.
+  /// A connection attempt by this host failed.
   case failed(ConnectionID, DialFailure)
-  /// A message came.
+  /// A message arrived on a connection.
   case received(ConnectionID, Message)
   /// The connection is gone: the other side closed it, died, or has been silent for too long.
   case closed(ConnectionID)

@@ -3,9 +3,9 @@ import SimBase
 extension SimNetwork {
   struct Side: Sendable {
     var host: HostID
-    /// Messages under way from this side.
+    /// The number of messages in flight from this side.
     var underWay = 0
-    /// Messages that wait for room or for a mended link.
+    /// Messages waiting for space in the send window or for the link to heal.
     var waiting: [Message] = []
     /// When the last message from this side arrives: the next may not overtake it.
     var lastArrival = Instant.zero
@@ -18,10 +18,10 @@ extension SimNetwork {
     var address: NetAddress
     var dialledAt: Instant = .zero
     var isRoutable = true
-    /// Whether the acceptor knows of it; a mended link may make the dialler knock twice.
+    /// Whether the listener has accepted the connection. After a link heals, the request may arrive twice.
     var isAccepted = false
     var isEstablished = false
-    /// Counts progress, so that a timeout that was overtaken by progress is told from a real one.
+    /// Incremented on progress, so that stale timeouts can be recognized.
     var generation: UInt32 = 0
     var hasTimer = false
 
@@ -32,16 +32,16 @@ extension SimNetwork {
     }
   }
 
-  /// What is on its way, and when it arrives.
+  /// The messages in flight, their scheduled events and the latency model.
   struct Wires: Sendable {
     var link: Link
     var dice: Dice
     var messages = Slab<Message>()
     var schedule: [Schedule] = []
 
-    /// What is wrong with the cables of hosts that can be reached.
+    /// The added latency and packet loss of each degraded host.
     var badCables = Table<HostID, BadCable>()
-    /// How many messages those have lost.
+    /// The number of messages lost on each degraded host's link.
     var lost = Table<HostID, UInt64>()
 
     mutating func delay(_ a: HostID, _ b: HostID) -> Duration {
@@ -55,7 +55,7 @@ extension SimNetwork {
       delay(connection.dialler.host, connection.acceptor.host)
     }
 
-    /// What a bad cable adds: its slowness, and TCP's waits for what was lost, which double from one try to the next.
+    /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
     private mutating func extraDelay(at host: HostID) -> Duration {
       guard let cable = badCables[host] else { return .zero }
       var (extra, wait) = (cable.slowness, SimNetwork.resendDelay)
@@ -78,7 +78,7 @@ extension SimNetwork {
       schedule.append((.deliver(id, message: place, toDialler: !fromDialler), arrival))
     }
 
-    /// Sends what waits at a side, as far as there is room.
+    /// Sends one side's queued messages until the send window is full.
     mutating func flush(
       _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Cables, at now: Instant
     ) {

@@ -1,11 +1,11 @@
 import SimBase
 
-/// What comes of it with time: the kernel hands the network its events back.
+/// Handles the network's scheduled events when the kernel delivers them.
 extension SimNetwork {
-  /// All that was to be scheduled is. The room is used again: to hand the list out would cost a new one each time.
+  /// Clears `schedule` after the kernel has queued its events, keeping the capacity to avoid reallocation.
   public mutating func forgetSchedule() { wires.schedule.removeAll(keepingCapacity: true) }
 
-  /// Handles one of the network's events; returns whom to tell what, if anybody.
+  /// Handles a network event. Returns the host to notify and the notification, if any.
   public mutating func handle(
     _ event: NetworkEvent, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
@@ -54,15 +54,15 @@ extension SimNetwork {
     return (acceptor, .accepted(id, from: dialler))
   }
 
-  /// The host that gets the message; nil where it cannot, or nobody is there.
+  /// Delivers a message and returns the receiving host; nil if the link is down or the receiver has closed.
   ///
-  /// Static, as `put` is: the connection is looked up once and lent, beside the other parts of the network.
+  /// Static, like `put`, so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliver(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
     _ cables: inout Cables, _ wires: inout Wires, _ darkHosts: Table<HostID, Bool>, at now: Instant
   ) -> HostID? {
     connection[!toDialler].underWay -= 1
-    // A cut that came while the message was on the wire loses the segment; TCP sends it again after the mend.
+    // A link cut while the message was in flight loses it; TCP retransmits after the link heals.
     guard cables.pass(connection) else {
       cables.noteStopped(connection.dialler.host, connection.acceptor.host)
       connection[!toDialler].waiting.insert(message, at: 0)
@@ -71,7 +71,7 @@ extension SimNetwork {
     }
     let host = connection[toDialler].host
     if connection[toDialler].isClosed {
-      // Nobody is there. A machine without power says nothing, so that the sender's patience runs out; any other resets.
+      // The receiver has closed. A powered-off host stays silent, so the sender times out; any other sends a reset.
       if !darkHosts.contains(host) {
         wires.schedule.append((.reset(id, toDialler: !toDialler), now + wires.delay(on: connection)))
       }

@@ -1,8 +1,8 @@
 import SimBase
 
-/// What befalls hosts and the cables between them.
+/// Fault injection for hosts and the links between them.
 extension SimNetwork {
-  /// What can be between two hosts, and what could not pass there.
+  /// The partitions, blocked ports and firewalls between hosts, with counts of the traffic that they blocked.
   struct Cables: Sendable {
     var cutHosts = Table<HostID, Bool>()
     var blocked = Table<UInt64, Bool>()
@@ -11,16 +11,16 @@ extension SimNetwork {
     var blockedPorts = Table<UInt64, Bool>()
     /// The blocked ports at which a firewall answers that the host is prohibited.
     var rejectingPorts: Table<UInt64, Bool> = [:]
-    /// Ports that get no datagrams. The swarm's own messages are none.
+    /// Ports with UDP blocked. Swarm's own control messages are not affected.
     var blockedDatagrams = Table<UInt64, Bool>()
     var firewalls: Table<HostID, [Firewall]> = [:]
-    /// Where firewalls see a host come from.
+    /// Each host's source address, as firewalls see it.
     var addresses: Table<HostID, IPv4Address> = [:]
     /// Messages and dials that could not pass, by pair of hosts.
     var stopped = Table<UInt64, UInt64>()
 
     func reach(_ a: HostID, _ b: HostID) -> Bool {
-      // Mostly nothing is cut anywhere.
+      // Fast path: usually no link is cut.
       if cutHosts.isEmpty && blocked.isEmpty { return true }
       return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pair(a, b)))
     }
@@ -48,16 +48,16 @@ extension SimNetwork {
     }
   }
 
-  /// What is wrong with a cable through which everything passes in the end.
+  /// The added latency and packet loss of a link that still delivers eventually.
   struct BadCable: Sendable, Equatable {
-    /// How much longer everything takes, each way.
+    /// The added latency in each direction.
     var slowness = Duration.zero
-    /// How many of a hundred messages are lost, each way.
+    /// The percentage of messages lost in each direction.
     var lossPercent: UInt64 = 0
   }
 
-  /// A host's processes die: ports close and peers that can be reached are told. With `silently` (the power went) nobody
-  /// is told, and they find out by waiting.
+  /// Kills a host's processes, closing its ports and resetting reachable peers. With `silently` (a power loss), peers
+  /// get no reset and time out instead.
   public mutating func crash(_ host: HostID, silently: Bool, at now: Instant) {
     for (address, listener) in listeners where listener == host { listeners[address] = nil }
     if silently { darkHosts[host] = true }
@@ -75,36 +75,36 @@ extension SimNetwork {
     byHost[host] = nil
   }
 
-  /// A host has power again: who still sends to its former life gets a reset.
+  /// Powers a host on. Peers that still use its old connections get a reset.
   public mutating func powerOn(_ host: HostID) { darkHosts[host] = nil }
 
-  /// Pulls a host's cable.
+  /// Disconnects a host from the network.
   public mutating func cut(_ host: HostID) { cables.cutHosts[host] = true }
 
-  /// Plugs a host's cable in again: what waited goes on.
+  /// Reconnects a host and resumes its stalled connections.
   public mutating func heal(_ host: HostID, at now: Instant) {
     cables.cutHosts[host] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
   }
 
-  /// Blocks the way between two hosts, both ways.
+  /// Blocks traffic between two hosts in both directions.
   public mutating func block(_ a: HostID, _ b: HostID) { cables.blocked[cables.pair(a, b)] = true }
 
-  /// Unblocks the way between two hosts.
+  /// Unblocks traffic between two hosts.
   public mutating func unblock(_ a: HostID, _ b: HostID, at now: Instant) {
     cables.blocked[cables.pair(a, b)] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[a]?.keys ?? [] { resume(id, at: now) }
   }
 
-  /// Blocks what one host begins with another, as a stateful firewall does, or unblocks it.
+  /// Blocks or unblocks connections initiated by `a` to `b`, like a stateful firewall.
   public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
     cables.blockedOneWay[cables.direction(a, b)] = isBlocked ? true : nil
     if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resume(id, at: now) } }
   }
 
-  /// Whether the way between two hosts is blocked.
+  /// Returns whether traffic between two hosts is blocked.
   public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { cables.blocked.contains(cables.pair(a, b)) }
 
   /// Blocks a port of a host: connections to it get nothing through, either way.
@@ -113,28 +113,28 @@ extension SimNetwork {
     cables.blockedPorts[cables.place(host, port)] = true
   }
 
-  /// Lets a port of a host be reached again.
+  /// Unblocks a host's port.
   public mutating func unblockPort(_ port: UInt16, of host: HostID, at now: Instant) {
     cables.blockedPorts[cables.place(host, port)] = nil
     cables.rejectingPorts[cables.place(host, port)] = nil
     for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resume(id, at: now) }
   }
 
-  /// Lets no datagram to or from a port of a host pass, or lets them pass again.
+  /// Blocks or unblocks UDP traffic to and from a host's port.
   public mutating func blockDatagrams(_ port: UInt16, of host: HostID, _ isBlocked: Bool) {
     cables.blockedDatagrams[cables.place(host, port)] = isBlocked ? true : nil
   }
 
-  /// Makes all that a host sends and gets take so much longer, each way, and lose so many messages of a hundred.
+  /// Adds latency and packet loss to a host's link, in both directions.
   public mutating func spoilCable(of host: HostID, by slowness: Duration, lossPercent: Int) {
     let cable = BadCable(slowness: slowness, lossPercent: UInt64(Swift.max(0, Swift.min(lossPercent, 100))))
     wires.badCables[host] = cable == BadCable() ? nil : cable
   }
 
-  /// How many messages of these hosts were lost on bad cables so far, and sent again.
+  /// Returns how many messages have been lost on these hosts' degraded links.
   public func lost(at hosts: [HostID]) -> UInt64 { hosts.reduce(0) { $0 + (wires.lost[$1] ?? 0) } }
 
-  /// How many messages and dials of these hosts could not pass so far.
+  /// Returns how many messages and connection attempts involving these hosts have been blocked.
   public func stopped(at hosts: [HostID]) -> UInt64 {
     cables.stopped.reduce(0) { sum, entry in
       let (a, b) = (HostID(Int(entry.key >> 32)), HostID(Int(entry.key & 0xFFFF_FFFF)))

@@ -2,26 +2,24 @@ import SimBase
 
 /// The simulated network: hosts, links with latency, and ordered connections over them.
 ///
-/// A connection is TCP as far as the swarm can see: messages of one direction arrive in order, once, or not at all after a
-/// reset. A cut link delivers nothing; what is sent meanwhile waits and arrives after the cut is mended, unless the connection
-/// has timed out first (20 s without progress: gRPC's keep-alive). A process that dies resets its connections at once, a host
-/// that loses power does not. At most `window` messages of a direction are under way; more wait with the sender
-/// (`backlog`). Latency is base ± jitter per message, drawn from the network's own dice; a host may be slow or lose packets on top of
-/// that, and what TCP has lost it sends again.
+/// Connections behave like TCP: messages arrive in order and once, or not at all after a reset. Messages sent over a cut
+/// link wait until it heals, unless the connection times out first (20 s without progress: gRPC's keep-alive). A
+/// process crash resets its connections at once; a power loss does not. At most `window` messages are in flight in each
+/// direction, and the rest wait at the sender (`backlog`). Latency is base ± jitter per message, drawn from the
+/// network's own RNG. A host may have added latency or packet loss, and lost messages are retransmitted.
 ///
-/// Here is what hosts do; `+Faults` is what befalls them, `+Events` what comes of both with time. A `Connection` is what two
-/// sides have of each other, `Cables` tell what can pass, `Wires` carry it.
+/// This file has the socket operations, `+Faults` the fault injection and `+Events` the event handling.
+/// `Connectivity` decides what can pass, and `Transport` carries it.
 ///
 /// **Differs from Docker:** no bytes, no segments, no slow start; a message is the unit.
 public struct SimNetwork<Message: Sendable>: Sendable {
   /// Latency of a link.
   public struct Link: Sendable {
-    /// One way, on average.
+    /// The mean one-way latency.
     public var latency: Duration
-    /// More or less.
+    /// The maximum deviation from the mean latency.
     public var jitter: Duration
 
-    /// A link.
     public init(latency: Duration, jitter: Duration) {
       self.latency = latency
       self.jitter = jitter
@@ -35,26 +33,26 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var byHost = Table<HostID, Table<ConnectionID, Bool>>()
   var hosts = Table<String, HostID>()
   var listeners = Table<NetAddress, HostID>()
-  /// Hosts without power: nobody answers there, not even with a reset.
+  /// Powered-off hosts, which send nothing, not even resets.
   var darkHosts = Table<HostID, Bool>()
   var lastConnection: UInt64 = 0
   var cables = Cables()
   var stalls: Table<UInt64, Stall> = [:]
   var wires: Wires
-  /// Where all hosts are processes of one machine, its addresses; nil where each is a machine.
+  /// The machine's addresses if all hosts are processes on one machine; nil if each host is its own machine.
   public var sharedAddresses: [String]?
 
-  /// What to schedule; the kernel looks after each call, and then says `forgetSchedule`.
+  /// The events to schedule. The kernel reads them after each call and then calls `clearSchedule`.
   public var schedule: [Schedule] { _read { yield wires.schedule } }
-  /// Messages of one direction under way at most.
+  /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
   /// How long a connection lives without progress while something waits.
   public static var patience: Duration { .seconds(20) }
   /// How long ARP asks for an address that nobody has.
   static var noRouteDelay: Duration { .milliseconds(3_060) }
-  /// How long TCP waits before it sends again what was lost for the first time. Source: Linux `TCP_RTO_MIN`.
+  /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.
   static var resendDelay: Duration { .milliseconds(200) }
-  /// No message is lost more often than until the next wait would be this long: by then connections time out.
+  /// A message stops being lost once its retransmission timeout reaches this; by then connections time out.
   static var resendLimit: Duration { .seconds(12) }
 
   /// A network without hosts.
@@ -62,9 +60,9 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     wires = Wires(link: link, dice: dice)
   }
 
-  // MARK: What hosts do
+  // MARK: Socket operations
 
-  /// Gives a host its address. The first host of an address is who answers where nothing listens.
+  /// Assigns an IP address to a host. The first host with an address refuses connections to its closed ports.
   public mutating func attach(_ host: HostID, ip: String) {
     cables.addresses[host] = IPv4Address(ip)
     if hosts.contains(ip) { return }
@@ -72,10 +70,10 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     for address in listeners.keys where sharedAddresses == nil && address.ip == ip { listeners[address] = nil }
   }
 
-  /// Takes an address from a host that is gone for good.
+  /// Releases the address of a host that was permanently removed.
   public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
-  /// Opens a port of an address, unless that is another host's. On a shared machine the first to ask has it.
+  /// Listens on an address unless it belongs to another host. On a shared machine, the first listener wins.
   public mutating func listen(_ host: HostID, at address: NetAddress) {
     let isFree = sharedAddresses == nil ? hosts[address.ip] ?? host == host : !listeners.contains(address)
     if isFree { listeners[address] = host }
@@ -118,7 +116,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return id
   }
 
-  /// On a shared machine an address leads to whoever listens on it, else to whoever listens on all.
+  /// On a shared machine, resolves an address to its exact listener, or else to the wildcard listener.
   private func listenAddress(for address: NetAddress) -> NetAddress {
     guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
     let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address
@@ -166,7 +164,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
       let last = connection[isDialler].lastArrival
       wires.schedule.append((.reset(id, toDialler: !isDialler), Swift.max(last, now + wires.delay(on: connection))))
     } else {
-      // Nobody can be told; the other side's own timer will find out.
+      // The peer is unreachable and will time out by itself.
       wires.startTimer(id, &connections[existing: id], at: now)
     }
   }

@@ -1,15 +1,13 @@
-/// Where messages wait while their events are in the queue: places are numbered and used again.
+/// Holds messages in reusable numbered slots while their events are in the queue.
 public struct Slab<Element: Sendable>: Sendable {
   private var places: [Element?] = []
   private var free: [UInt32] = []
 
-  /// An empty slab.
   public init() {}
 
-  /// How many elements it holds.
   public var count: Int { places.count - free.count }
 
-  /// Puts an element away and returns its place.
+  /// Stores an element and returns its slot.
   public mutating func insert(_ element: Element) -> UInt32 {
     if let place = free.popLast() {
       places[Int(place)] = element
@@ -19,7 +17,7 @@ public struct Slab<Element: Sendable>: Sendable {
     return UInt32(places.count - 1)
   }
 
-  /// Takes the element at a place out. Traps if the place is empty: each event owns its message.
+  /// Removes and returns the element in a slot. Traps if the slot is empty, because each event owns its message.
   public mutating func remove(_ place: UInt32) -> Element {
     guard let element = places[Int(place)].take() else { preconditionFailure("slab place \(place) is empty") }
     free.append(place)

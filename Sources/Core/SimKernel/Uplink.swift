@@ -1,9 +1,9 @@
 import SimBase
 
-/// A host's end of its cable: what its processes want of the network, until the world has it done.
+/// Queues a host's network operations until the simulation performs them.
 ///
-/// A host hands on no network that others share. It posts orders here, and each is carried out at the instant of the event
-/// that it was posted in, in order.
+/// A host never mutates the shared network directly. It posts actions here, and they are performed in order at the time
+/// of the event that posted them.
 public struct Uplink<Message: Sendable>: Sendable {
   enum Order: Sendable {
     case listen(NetAddress)
@@ -16,10 +16,9 @@ public struct Uplink<Message: Sendable>: Sendable {
   }
 
   fileprivate var orders: [Order] = []
-  /// Connections are numbered as they are dialled, all over the world.
+  /// The most recent connection number. Numbers are unique across the simulation.
   fileprivate var lastConnection: UInt64 = 0
 
-  /// A cable to which nothing has happened yet.
   public init() {}
 
   /// Opens a port of an address.
@@ -41,7 +40,7 @@ public struct Uplink<Message: Sendable>: Sendable {
   /// Closes a connection: the other side learns of it after what was sent before.
   public mutating func close(_ id: ConnectionID) { orders.append(.close(id)) }
 
-  /// All processes die; with `silently` (the power went) nobody is told.
+  /// Kills all of the host's processes. With `silently` (a power loss), peers get no reset.
   public mutating func crash(silently: Bool) { orders.append(.crash(silently: silently)) }
 
   /// The machine has power again.
@@ -49,10 +48,10 @@ public struct Uplink<Message: Sendable>: Sendable {
 }
 
 extension SimNetwork {
-  /// Readies a host's uplink for what happens there now.
+  /// Gives an uplink the current connection counter before its host handles an event.
   public func lend(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
 
-  /// Does what a host has posted.
+  /// Performs the network actions that a host has queued.
   public mutating func carryOut(_ uplink: inout Uplink<Message>, of host: HostID, at now: Instant) {
     if uplink.orders.isEmpty { return }
     for order in uplink.orders {
