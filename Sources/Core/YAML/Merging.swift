@@ -1,10 +1,10 @@
 import SimBase
 
-/// What a document's mappings mean: keys stand once, and `<<` brings in the keys of others.
+/// Resolves `<<` merge keys in a YAML document and detects duplicate keys.
 struct Merging {
   private var repeated: [(key: String, line: Int, first: Int)] = []
 
-  /// The document with its merge keys filled in. Throws where keys stand twice, and names them all.
+  /// Returns the document with its merge keys resolved. Throws an error that lists all duplicate keys.
   static func settled(_ root: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
     var merging = Merging()
     let node = try merging.settled(root)
@@ -33,7 +33,7 @@ struct Merging {
       guard let key = first.key.text else { continue }
       for pair in pairs[(place + 1)...] where pair.key.text == key {
         repeated.append((key, pair.key.line, first.key.line))
-        // A file of one key, thousands of times, has said enough.
+        // Limit the report for a file that repeats a key thousands of times.
         if repeated.count > 1000 { return false }
       }
     }

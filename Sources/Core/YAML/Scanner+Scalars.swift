@@ -1,6 +1,6 @@
-// Texts: in quotes, in blocks, and plain.
+// Scanning of plain, quoted and block scalars.
 
-/// Blanks and ends of lines between two words: one end of a line reads as a blank, more as one less.
+/// Whitespace between two words of a scalar. One line break folds to a space, and n breaks fold to n - 1 breaks.
 private struct Gap {
   var blanks: [UInt8] = []
   var firstBreak: [UInt8] = []
@@ -23,7 +23,7 @@ private struct Gap {
     }
   }
 
-  /// What it reads as.
+  /// The bytes that the whitespace folds to.
   var meaning: [UInt8] {
     if !hasBreak { return blanks }
     if firstBreak != [0x0A] { return firstBreak + moreBreaks }
@@ -34,7 +34,7 @@ private struct Gap {
 extension Scanner {
   // MARK: Plain
 
-  /// A text without quotes; and whether the next token stands on a line of its own.
+  /// Scans an unquoted scalar. `endsLine` tells whether the next token is on a new line.
   mutating func plainScalar() throws(YAMLTrouble) -> (token: Token, endsLine: Bool) {
     let start = source.mark
     var end = start
@@ -89,7 +89,7 @@ extension Scanner {
           source.copy(to: &text)
         } else if source[0] == UInt8(ascii: "\\"), quote == UInt8(ascii: "\"") {
           if source.isBreak(1) {
-            // The line goes on in the next one, without a blank.
+            // An escaped line break joins the lines without a space.
             source.skip()
             source.skipBreak()
             gap.hasBreak = true
@@ -143,8 +143,8 @@ extension Scanner {
 
   // MARK: In blocks
 
-  /// `|` keeps its lines, `>` folds them. After it stand `-` or `+`, which cut or keep the ends of lines at its end, and
-  /// a digit for its indentation.
+  /// Scans a block scalar: `|` keeps line breaks and `>` folds them. The header may have `-` or `+` to strip or keep
+  /// trailing breaks, and a digit for the indentation.
   mutating func blockScalar(folds: Bool) throws(YAMLTrouble) -> Token {
     let start = source.mark
     source.skip()
@@ -193,7 +193,7 @@ extension Scanner {
     return (chomping, depth)
   }
 
-  /// Goes past indentation and empty lines; the first line with something in it sets the column where that is open.
+  /// Skips indentation and empty lines. If `column` is nil, the first non-empty line sets it.
   private mutating func blockBreaks(
     column: inout Int?, since start: Mark
   ) throws(YAMLTrouble) -> (breaks: [UInt8], end: Mark) {

@@ -1,7 +1,7 @@
-// Names: anchors, aliases, tags, and the lines with `%` that shorten tags.
+// Scanning of anchors, aliases, tags and `%` directives.
 
 extension Scanner {
-  /// `&name`, and `*name` for what was called so.
+  /// Scans an anchor (`&name`) or an alias (`*name`).
   mutating func anchor() throws(YAMLTrouble) -> Token {
     let start = source.mark
     let isAlias = source[0] == UInt8(ascii: "*")
@@ -54,7 +54,7 @@ extension Scanner {
     return "!\(name)!"
   }
 
-  /// The letters of an address, `%41` read as `A`.
+  /// Scans a tag URI, decoding percent escapes.
   private mutating func address(
     after head: String = "", isOptional: Bool = false, since start: Mark
   ) throws(YAMLTrouble) -> String {

@@ -1,12 +1,12 @@
-/// Splits a text into tokens, those among them that only indentation shows.
+/// Splits YAML text into tokens, including those implied by indentation.
 ///
-/// It finds what is wrong in the order of go-yaml, whose words `docker stack deploy` prints: like that it is two tokens
-/// ahead of who asks. Source: go-yaml v3 `scannerc.go`; YAML 1.2 §6–§8.
+/// Like go-yaml, it scans two tokens ahead of the parser, so it reports the same first error as `docker stack deploy`.
+/// Source: go-yaml v3 `scannerc.go`; YAML 1.2 §6–§8.
 struct Scanner {
-  /// Where a key may have begun that only a later `:` makes one.
+  /// The start of a token that becomes a mapping key if a `:` follows.
   private struct PossibleKey {
     var isPossible = false
-    /// In a block, what stands at the level's own column can be nothing else.
+    /// Whether the token must be a key because it starts at the block's indentation column.
     var isRequired = false
     /// The number of its first token, counted from the start of the text.
     var token = 0
@@ -19,10 +19,10 @@ struct Scanner {
   private var head = 0
   private var taken = 0
   private var isReady = false
-  /// The column of the block that is open; -1 outside of all.
+  /// The indentation column of the current block; -1 outside any block.
   private(set) var indent = -1
   private var outerIndents: [Int] = []
-  /// One for the block, and one for each open bracket.
+  /// One candidate key for the block context, plus one for each open flow collection.
   private var possibleKeys = [PossibleKey()]
   private var mayBeginKey = true
 
@@ -32,14 +32,14 @@ struct Scanner {
 
   // MARK: For the parser
 
-  /// The next token; it stays.
+  /// Returns the next token without consuming it.
   mutating func peek() throws(YAMLTrouble) -> Token {
     if !isReady { while try needsMore() { try fetch() } }
     isReady = true
     return tokens[head]
   }
 
-  /// Takes the token that was seen.
+  /// Consumes the token that `peek` returned.
   mutating func advance() {
     isReady = false
     taken += 1
@@ -112,7 +112,7 @@ struct Scanner {
     tokens.append(token)
   }
 
-  /// A plain text begins with anything but an indicator; `-`, `?` and `:` are none before a letter.
+  /// Whether a plain scalar starts here. Indicators cannot start one, except `-`, `?` and `:` before a non-space.
   private var beginsPlainScalar: Bool {
     switch Unicode.Scalar(source[0]) {
     case "-": !source.isBlank(1)
@@ -122,7 +122,7 @@ struct Scanner {
     }
   }
 
-  /// Goes past blanks, comments and ends of lines. A tab may not indent a block.
+  /// Skips whitespace, comments and line breaks. A tab may not indent a block.
   private mutating func skipToToken() {
     while true {
       while source[0] == UInt8(ascii: " ") || source.isBlank() && (isInFlow || !mayBeginKey) { source.skip() }
@@ -139,14 +139,14 @@ struct Scanner {
     tokens.append(Token(kind: kind, start: start, end: source.mark))
   }
 
-  /// What is wrong here, in something that began at `context`.
+  /// Returns an error at the current position, within a construct that began at `context`.
   func trouble(_ problem: String, since context: Mark) -> YAMLTrouble {
     YAMLTrouble(scanning: problem, since: context, at: source.mark)
   }
 
   // MARK: Levels
 
-  /// Opens a block where the column is deeper than the open one's; its token goes before the one of this number.
+  /// Opens a block if the column is deeper than the current one, inserting its start token before token number `token`.
   private mutating func openBlock(_ kind: Token.Kind, at mark: Mark, before token: Int? = nil) {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)
@@ -176,7 +176,7 @@ struct Scanner {
     append(kind)
   }
 
-  /// What follows belongs to no block and is no key.
+  /// Closes all open blocks and discards any candidate key.
   private mutating func leaveBlocks() throws(YAMLTrouble) {
     closeBlocks(downTo: -1, at: source.mark)
     try dropPossibleKey()
@@ -185,7 +185,7 @@ struct Scanner {
 
   // MARK: Keys and entries
 
-  /// A key fits into one line and 1,024 characters.
+  /// Returns whether a candidate key is still valid: a key must fit on one line and within 1,024 characters.
   private mutating func isStillPossible(_ place: Int) throws(YAMLTrouble) -> Bool {
     let key = possibleKeys[place]
     guard key.isPossible else { return false }
@@ -231,7 +231,7 @@ struct Scanner {
     append(.key)
   }
 
-  /// A `:`, which makes a key of what stands before it.
+  /// Scans a `:`, turning the preceding candidate into a key.
   private mutating func value() throws(YAMLTrouble) {
     let place = possibleKeys.count - 1
     if try isStillPossible(place) {

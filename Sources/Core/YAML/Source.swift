@@ -1,16 +1,16 @@
 import SimBase
 
-/// A place in the text: lines and columns count characters from zero.
+/// A position in the YAML text. Lines and columns are 0-based and count characters.
 struct Mark: Sendable, Equatable {
-  /// How many characters stand before it.
+  /// The offset from the start of the text, in characters.
   var index = 0
   var line = 0
   var column = 0
 }
 
-/// The text that is read, with a place in it.
+/// The YAML input and the scanner's position in it.
 struct Source {
-  /// UTF-8 with nothing in it that YAML forbids; zeros follow it, so that one may look ahead.
+  /// Validated UTF-8, padded with zeros to allow lookahead.
   private let bytes: [UInt8]
   private let end: Int
   private var offset = 0
@@ -20,7 +20,7 @@ struct Source {
   init(_ raw: [UInt8]) throws(YAMLTrouble) {
     let saved = SavedText(raw)
     if let line = saved.firstGuessedLine {
-      // Go's parser has its own words for each way in which bytes are no text.
+      // go-yaml has a distinct message for each kind of encoding error.
       if saved.encoding.isUTF16 { throw YAMLTrouble("incomplete UTF-16 character", line: line) }
       try Source.check(raw)
       throw YAMLTrouble("invalid length of a UTF-8 sequence", line: line)
@@ -31,17 +31,17 @@ struct Source {
     bytes = text + [0, 0, 0, 0]
   }
 
-  /// The byte that stands so many bytes ahead; zero past the end.
+  /// The byte at an offset from the current position; zero past the end.
   subscript(ahead: Int) -> UInt8 { bytes[min(offset + ahead, end)] }
 
   var isAtEnd: Bool { offset >= end }
 
-  // MARK: What stands here
+  // MARK: Lookahead
 
-  /// Whether a blank or a tab stands there.
+  /// Returns whether the byte at the offset is a space or tab.
   func isBlank(_ ahead: Int = 0) -> Bool { self[ahead] == UInt8(ascii: " ") || self[ahead] == UInt8(ascii: "\t") }
 
-  /// Whether a line ends there; YAML 1.1 knows Unicode's ends of lines too.
+  /// Returns whether a line break is at the offset, including YAML 1.1's Unicode line breaks.
   func isBreak(_ ahead: Int = 0) -> Bool {
     switch self[ahead] {
     case 0x0A, 0x0D: true
@@ -51,13 +51,13 @@ struct Source {
     }
   }
 
-  /// Whether a line ends there, or the text.
+  /// Returns whether a line break or the end of the text is at the offset.
   func isLineEnd(_ ahead: Int = 0) -> Bool { self[ahead] == 0 || isBreak(ahead) }
 
-  /// Whether a word ends there.
+  /// Returns whether whitespace, a line break or the end of the text is at the offset.
   func isGap(_ ahead: Int = 0) -> Bool { isBlank(ahead) || isLineEnd(ahead) }
 
-  /// Whether a letter, a digit, `_` or `-` stands here.
+  /// Whether the current character is a letter, a digit, `_` or `-`.
   var isWordCharacter: Bool {
     switch self[0] {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
@@ -67,7 +67,7 @@ struct Source {
     }
   }
 
-  /// The value of the digit that stands there in this radix.
+  /// Returns the value of the digit at the offset; nil if it is not a digit in this radix.
   func digit(_ ahead: Int = 0, radix: Int = 10) -> Int? {
     Character(Unicode.Scalar(self[ahead])).hexDigitValue.flatMap { $0 < radix ? $0 : nil }
   }
@@ -78,23 +78,23 @@ struct Source {
     return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isGap(3)
   }
 
-  // MARK: Going on
+  // MARK: Advancing
 
-  /// Goes past one character, which is no end of a line.
+  /// Skips one character, which must not be a line break.
   mutating func skip() {
     offset += Source.width(bytes[offset])
     mark.index += 1
     mark.column += 1
   }
 
-  /// Copies one character, which is no end of a line.
+  /// Consumes and copies one character, which must not be a line break.
   mutating func copy(to text: inout [UInt8]) {
     let width = Source.width(bytes[offset])
     text += bytes[offset..<offset + width]
     skip()
   }
 
-  /// Goes past the end of a line; gives what it means in a text.
+  /// Skips a line break and returns its normalized bytes.
   @discardableResult
   mutating func skipBreak() -> [UInt8] {
     guard isBreak() else { return [] }
@@ -107,19 +107,19 @@ struct Source {
 
   mutating func skipBlanks() { while isBlank() { skip() } }
 
-  /// Goes to the end of the line where a comment stands here.
+  /// Skips to the end of the line if a comment starts here.
   mutating func skipComment() {
     if self[0] == UInt8(ascii: "#") { while !isLineEnd() { skip() } }
   }
 
-  /// The text ends with a whole line, whether it is written so or not.
+  /// Moves to the next line, as if the text ended with a line break.
   mutating func endLastLine() { if mark.column != 0 { mark = Mark(index: mark.index, line: mark.line + 1, column: 0) } }
 
   // MARK: Bytes
 
   private static func width(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
 
-  /// Throws at the first byte that is no text, or none that YAML allows.
+  /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
   private static func check(_ bytes: [UInt8]) throws(YAMLTrouble) {
     var (line, place) = (1, 0)
     while place < bytes.count {

@@ -1,4 +1,4 @@
-/// A piece of a YAML text that means something.
+/// A token produced by the YAML scanner.
 struct Token {
   enum Kind: Equatable {
     case streamEnd
@@ -10,7 +10,7 @@ struct Token {
     case documentStart
     /// `...`.
     case documentEnd
-    /// Where a deeper level begins, which nothing but its indentation shows.
+    /// The start of a block collection, implied by indentation.
     case blockSequenceStart, blockMappingStart
     case blockEnd
     /// Brackets and braces.
@@ -19,7 +19,7 @@ struct Token {
     case flowEntry
     /// `-`.
     case blockEntry
-    /// Before a key, written as `?` or not.
+    /// The start of a key, whether explicit (`?`) or implied.
     case key
     /// `:`.
     case value

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A value in a user's YAML file and where it stands: it reads as what it must be, or says what is wrong with it.
+/// A value in a user's YAML file, with typed accessors whose errors give its file, line and key path.
 package struct YAMLField {
   package let node: YAMLNode
   /// The keys that lead to it: `health.interval`.
@@ -19,31 +19,31 @@ package struct YAMLField {
     return documents.filter { !$0.isNothing }
   }
 
-  /// What is wrong with it.
+  /// Returns an error with this value's location.
   package func trouble(_ message: String) -> YAMLFileError {
     YAMLFileError(file, line: node.line, path.isEmpty ? message : "`\(path)`: \(message)")
   }
 
   // MARK: Scalars
 
-  /// Whether it is a single text.
+  /// Whether the value is a scalar.
   package var isText: Bool { node.text != nil }
 
-  /// Whether nothing stands here, as after a key whose lines are all commented out.
+  /// Whether the value is null, as after a key whose lines are all commented out.
   package var isNothing: Bool { (try? node.scalar()) == .null }
 
-  /// Whether it is a whole number without quotes.
+  /// Whether the value is an unquoted integer.
   package var isBareNumber: Bool {
     if case .scalar(let text, let isPlain) = node.content { isPlain && Int(text) != nil } else { false }
   }
 
-  /// A text; a number or a word such as `true` is taken as it is written.
+  /// Returns the scalar as a string. A number or Boolean is returned as written.
   package func text() throws(YAMLFileError) -> String {
     guard let text = node.text else { throw trouble("a text belongs here.") }
     return text
   }
 
-  /// One of these words.
+  /// Returns the value of the choice that the scalar names, or throws if none matches.
   package func choice<Value>(_ choices: [(word: String, value: Value)]) throws(YAMLFileError) -> Value {
     let word = try text()
     if let choice = choices.first(where: { $0.word == word }) { return choice.value }
@@ -57,7 +57,7 @@ package struct YAMLField {
     return value
   }
 
-  /// A whole number of this range.
+  /// Parses an integer within a range.
   package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
     let text = try text()
     guard let number = Int(text), range.contains(number) else {
@@ -66,10 +66,10 @@ package struct YAMLField {
     return number
   }
 
-  /// A span of time: `200ms`, `5s`, `2h45m`, `21d`.
+  /// Parses a duration: `200ms`, `5s`, `2h45m`, `21d`.
   package func span() throws(YAMLFileError) -> Duration { try span(text()) }
 
-  /// The span that this text, a part of the value, stands for.
+  /// Parses part of this value as a duration, reporting errors at this value's location.
   package func span(_ text: String) throws(YAMLFileError) -> Duration {
     guard let span = Duration(span: text), span >= .zero else {
       throw trouble("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
@@ -113,7 +113,7 @@ package struct YAMLField {
     return texts
   }
 
-  /// A command: a list is its words, a text is a line for the shell, as in a Dockerfile.
+  /// Parses a command as in a Dockerfile: a list is the arguments, and a string is run by the shell.
   package func command() throws(YAMLFileError) -> [String] {
     if let line = node.text, !isNothing { return ["/bin/sh", "-c", line] }
     return try texts()
@@ -142,11 +142,11 @@ package struct YAMLField {
         return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
       }
     }
-    // An entry without a name says nothing. It is no fault either: labs have stored such files, and must open.
+    // Entries without a name are skipped, not rejected: existing labs have stored such files and must still open.
     return pairs.filter { !$0.key.isEmpty }
   }
 
-  /// A key that nobody reads here.
+  /// Returns the error for an unknown key, listing the valid keys.
   package func unknown(_ known: [String]) -> YAMLFileError {
     trouble("there is no such key; there are \(known.joined(separator: ", ")).")
   }

@@ -1,7 +1,7 @@
-/// What is wrong with a file that a user wrote: where, what, and what to write instead.
+/// An error in a user's YAML file, with its location.
 public struct YAMLFileError: Error, Equatable, CustomStringConvertible {
   public let file: String
-  /// Counted from 1; nil where it is about the whole file.
+  /// The 1-based line number; nil if the error concerns the whole file.
   public let line: Int?
   public let message: String
 

@@ -1,10 +1,10 @@
 import SimBase
 
-/// A value in a YAML document, with the line where it stands.
+/// A value in a YAML document, with its line number.
 public struct YAMLNode: Sendable, Equatable {
-  /// What it is: a text, a list or keys with values.
+  /// A node's content: a scalar, a sequence or a mapping.
   public enum Content: Sendable, Equatable {
-    /// A text as written; a plain one, without quotes, may stand for a number or a truth.
+    /// A scalar as written. A plain (unquoted) scalar may resolve to a number or Boolean.
     case scalar(String, isPlain: Bool)
     /// A list.
     case sequence([YAMLNode])
@@ -14,21 +14,19 @@ public struct YAMLNode: Sendable, Equatable {
 
   /// A key with its value.
   public struct Pair: Sendable, Equatable {
-    /// Mostly a text, but YAML lets it be anything.
+    /// The key: usually a scalar, though YAML allows any node.
     public var key: YAMLNode
-    /// What it holds.
     public var value: YAMLNode
   }
 
-  /// What it is.
   public var content: Content
   /// The tag before it, as `!!str`; nil where there is none.
   public var tag: String?
   /// The line where it begins, counted from 1.
   public var line: Int
-  /// How many values it is made of, itself among them: what it costs to write it out where an alias stands.
+  /// The number of nodes in this subtree, which is the cost of expanding an alias to it.
   let weight: Int
-  /// How many levels it has.
+  /// The depth of this subtree.
   let height: Int
 
   init(_ content: Content, tag: String? = nil, at mark: Mark) {
@@ -52,7 +50,7 @@ public struct YAMLNode: Sendable, Equatable {
   /// The text, or nil for anything else.
   public var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
 
-  /// What a text stands for; nil for a list or a mapping. Throws where its tag says what it is not.
+  /// Resolves a scalar to a typed value; nil for a sequence or mapping. Throws if the value does not match its tag.
   public func scalar() throws(YAMLTrouble) -> YAMLScalar? {
     guard case .scalar(let text, let isPlain) = content else { return nil }
     guard let tag else { return isPlain ? YAMLScalar(plain: text) : .text(text) }

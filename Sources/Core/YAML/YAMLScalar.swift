@@ -1,8 +1,8 @@
 import SimBase
 
-/// What a text without quotes stands for.
+/// The typed value of a YAML scalar.
 ///
-/// Source: go-yaml v3 `resolve.go`: YAML 1.2's numbers and truths, 1.1's octal numbers and dates; `yes` is a text.
+/// Source: go-yaml v3 `resolve.go`: YAML 1.2 numbers and Booleans, 1.1 octal numbers and dates; `yes` is a string.
 public enum YAMLScalar: Sendable, Equatable {
   /// `null`, `~` or nothing.
   case null
@@ -12,12 +12,12 @@ public enum YAMLScalar: Sendable, Equatable {
   case int(Int64)
   /// Any other number.
   case double(Double)
-  /// A date, in the words in which Go prints one.
+  /// A date, formatted as Go prints it.
   case date(String)
   /// Anything else.
   case text(String)
 
-  /// What a plain text stands for.
+  /// Resolves the type of an unquoted scalar.
   public init(plain text: String) {
     switch text {
     case "", "~", "null", "Null", "NULL": self = .null
@@ -30,7 +30,7 @@ public enum YAMLScalar: Sendable, Equatable {
     }
   }
 
-  /// What a text with a tag stands for; nil where it is not what the tag says.
+  /// Resolves a tagged scalar; nil if the text does not match the tag.
   init?(_ text: String, tag: String) {
     switch tag {
     case "!!binary":
@@ -49,7 +49,7 @@ public enum YAMLScalar: Sendable, Equatable {
     }
   }
 
-  /// The tag that it would have.
+  /// The YAML tag for this value's type.
   var tag: String {
     switch self {
     case .null: "!!null"
@@ -65,7 +65,7 @@ public enum YAMLScalar: Sendable, Equatable {
     guard let first = text.utf8.first, "0123456789+-.".utf8.contains(first) else { return nil }
     let digits = first == UInt8(ascii: ".") ? text : text.replacing("_", with: "")
     if let value = whole(digits) { return .int(value) }
-    // Past what a signed number holds it stays what was written, and all its digits with it.
+    // An integer too large for `Int64` stays a string, so that no digits are lost.
     if first != UInt8(ascii: "0"), UInt64(digits) != nil { return .text(digits) }
     return isFraction(digits) ? Double(digits).flatMap { $0.isFinite ? .double($0) : nil } : nil
   }

@@ -1,21 +1,21 @@
 import SimBase
 
-/// Reads a YAML text, document by document: every form of YAML 1.1 and 1.2, as go-yaml reads it and docker with it.
+/// Parses YAML 1.1 and 1.2 one document at a time, with the same behaviour as go-yaml, which Docker uses.
 ///
 /// Source: go-yaml v3 `parserc.go`, `decode.go`.
 public struct YAMLStream {
-  /// How deep values may stand in each other.
+  /// The maximum nesting depth.
   public static let depthLimit = InputLimits.nesting
 
   private var scanner: Scanner
   private var isAtStart = true
   private var depth = 0
-  /// What the short forms of tags in this document stand for.
+  /// The prefix of each tag handle in the current document.
   private var tagPrefixes = Table<String, String>()
-  /// The values that have a name; nil for one that is not read to its end.
+  /// The anchored nodes by name. `node` is nil while the node is still being parsed.
   private var anchors = Table<String, (number: Int, node: YAMLNode?)>()
   private var anchorCount = 0
-  /// What is wrong with the meaning of a document whose form may be right: said when it is read to its end.
+  /// A semantic error, deferred until the whole document has been checked for syntax errors.
   private var troubleOfMeaning: YAMLTrouble?
   /// How many values there are, and how many of them an alias repeated.
   private var (weight, repeatedWeight) = (0, 0)
@@ -61,7 +61,7 @@ public struct YAMLStream {
     }
   }
 
-  /// The lines with `%`, up to the `---` that must follow them.
+  /// Parses the `%` directives up to the `---` that must follow them.
   private mutating func directives() throws(YAMLTrouble) {
     var hasVersion = false
     var handles: [String] = []
@@ -82,7 +82,7 @@ public struct YAMLStream {
     }
   }
 
-  /// Takes the token that was seen and shows the next.
+  /// Consumes the current token and returns the next one.
   private mutating func following() throws(YAMLTrouble) -> Token {
     scanner.advance()
     return try scanner.peek()
@@ -92,7 +92,7 @@ public struct YAMLStream {
 
   // MARK: Values
 
-  /// A value with its name and its tag. A list that is a key's value may stand in the key's own column.
+  /// Parses a node with its anchor and tag. A sequence that is a mapping value may be at its key's indentation.
   private mutating func node(inFlow: Bool = false, mayStandBelowKey: Bool = false) throws(YAMLTrouble) -> YAMLNode {
     depth += 1
     defer { depth -= 1 }
@@ -153,7 +153,7 @@ public struct YAMLStream {
     }
   }
 
-  /// What an alias stands for. A few lines of aliases to aliases can stand for more than any memory holds.
+  /// Resolves an alias. Expansion is limited, because a few nested aliases could exhaust memory.
   private mutating func value(of name: String, at mark: Mark) throws(YAMLTrouble) -> YAMLNode {
     guard let anchor = anchors[name] else {
       throw YAMLTrouble("unknown anchor '\(name)' referenced", line: mark.line + 1)
@@ -193,7 +193,7 @@ public struct YAMLStream {
     return elements
   }
 
-  /// A list in the column of the key that holds it: no token shows where it begins and ends.
+  /// Parses a sequence at the same indentation as its key, which has no start or end token.
   private mutating func bareSequence() throws(YAMLTrouble) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try scanner.peek()
@@ -223,7 +223,7 @@ public struct YAMLStream {
     return pairs
   }
 
-  /// The key or value after its mark, which may be missing.
+  /// Parses the possibly empty key or value that follows a key or value token.
   private mutating func blockPart(after token: Token) throws(YAMLTrouble) -> YAMLNode {
     let isEmpty = [.key, .value, .blockEnd].contains(try following().kind)
     return try isEmpty ? empty(at: token.end) : node(mayStandBelowKey: true)

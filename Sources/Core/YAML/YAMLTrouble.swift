@@ -1,38 +1,38 @@
 import SimBase
 
-/// Why a text is not YAML.
+/// A YAML parse error.
 public struct YAMLTrouble: Error, Equatable {
   /// What is wrong: `did not find expected key`.
   public let problem: String
-  /// The line where it shows, counted from 1; nil where it is about the whole text.
+  /// The 1-based line of the error; nil if it concerns the whole text.
   public let line: Int?
-  /// The same as Go's parser says it: `yaml: line 2: did not find expected key`.
+  /// The error as go-yaml words it: `yaml: line 2: did not find expected key`.
   ///
-  /// That parser has its own way to count. It names where the collection began in which something is wrong, and
-  /// counts from zero there, and it names no line that comes out as zero.
+  /// go-yaml numbers lines differently: it reports the 0-based line where the enclosing collection began, and omits the
+  /// line if that is zero.
   public let message: String
 
-  /// What stands in the way of characters, or of the meaning of well-formed text: no line in Go's words.
+  /// Creates an encoding or semantic error. go-yaml's message for these has no line number.
   init(_ problem: String, line: Int?) {
     self.problem = problem
     self.line = line
     message = "yaml: \(problem)"
   }
 
-  /// What a reader of documents refuses in words of its own.
+  /// Creates an error with a custom message, for code that interprets a parsed document.
   public init(_ message: String, problem: String, line: Int?) {
     self.message = message
     self.problem = problem
     self.line = line
   }
 
-  /// What cannot be split into tokens.
+  /// Creates a scanner error.
   init(scanning problem: String, since context: Mark, at mark: Mark) {
     let named = context.line != 0 ? context.line : mark.line
     self.init(problem, at: mark, named: named == 0 ? 0 : named + 1)
   }
 
-  /// Tokens that do not fit together.
+  /// Creates a parser error.
   init(parsing problem: String, since context: Mark? = nil, at mark: Mark) {
     let start = context?.line ?? 0
     self.init(problem, at: mark, named: start != 0 ? start : mark.line)
@@ -44,7 +44,7 @@ public struct YAMLTrouble: Error, Equatable {
     message = line == 0 ? "yaml: \(problem)" : "yaml: line \(line): \(problem)"
   }
 
-  /// Keys that stand twice, each with its line and that of the first.
+  /// Creates a duplicate key error from each key's line and the line of its first occurrence.
   init(repeated keys: [(key: String, line: Int, first: Int)]) {
     let lines = keys.map { "  line \($0.line): mapping key \($0.key.goQuoted) already defined at line \($0.first)" }
     problem = keys.first.map { "the key `\($0.key)` stands there twice" } ?? ""
