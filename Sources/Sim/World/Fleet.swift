@@ -2,26 +2,25 @@ import Engine
 import SimBase
 import SimKernel
 
-/// The machines that are containers on the laptop's own Docker, and those that have come to the lab since it was made.
+/// Tracks which machines are containers on the laptop's Docker engine, and which were added after the lab was created.
 ///
-/// The laptop itself is the first that comes, when somebody first asks its Docker for something; machines that the lab was
-/// made with are then containers there as if they always had been.
+/// The laptop is the first machine added, on the first request to its engine. The lab's initial machines then appear
+/// there as containers that have been running all along.
 struct Fleet: Sendable, Equatable {
-  /// What came later, in the order of the numbers that follow on the plan's.
+  /// The machines added after creation, in order of host ID. Their IDs follow those of the plan's nodes.
   var added: [WorldPlan.NodePlan] = []
-  /// Which machine a container is.
+  /// Maps each node container on the laptop to its machine.
   var machines = Table<ContainerID, HostID>()
-  /// Machines that somebody has switched off.
+  /// Machines that the user has switched off.
   var off: [HostID] = []
-  /// Machines whose containers were removed. Their numbers are never used again.
+  /// Machines whose containers were removed. Their host IDs are never reused.
   var gone: [HostID] = []
 
-  /// The container that a machine is.
+  /// Returns the laptop's container that represents the machine.
   func container(of host: HostID) -> ContainerID? { machines.first { $0.value == host }?.key }
 }
 
 extension Fleet: Archivable {
-  /// All fields.
   mutating func archive(_ a: inout Archive) {
     a.list(&added, WorldPlan.NodePlan(name: "", ip: "")) { a, node in
       var words = node.daemon.words
@@ -41,13 +40,13 @@ extension Fleet: Archivable {
   }
 }
 
-/// The network of the laptop's Docker on which a lab's own machines are.
+/// The Docker network on the laptop that connects the lab's initial machines.
 struct MachineNetwork {
   static let name = "lab"
   let subnet: IPv4Subnet
   let gateway: IPv4Address
 
-  /// The smallest block that holds all addresses, at least as wide as a home's.
+  /// Chooses the smallest subnet, at least a /24, that contains all node addresses.
   init(of nodes: [WorldPlan.NodePlan]) {
     let addresses = nodes.compactMap { IPv4Address($0.ip) }
     let first = addresses.first ?? IPv4Address(192, 168, 99, 100)

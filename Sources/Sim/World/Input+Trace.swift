@@ -6,12 +6,12 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// How an input enters the hashes of a history. Its payload and its details are together the whole input.
+/// Hashes inputs into the trace. `mixPayload` and `mixDetails` together cover the whole input.
 extension Input {
-  /// Headers that tell how a request came, and that no engine reads.
+  /// Headers that depend on how the request was sent, and that no engine reads.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
-  /// Mixes in what `World.replayHash` covers. Stored journals hold that hash, so this must not change.
+  /// Hashes the part of the input that `World.replayHash` covers. Journals store that hash, so this must not change.
   func mixPayload(into hasher: inout TraceHasher) {
     switch self {
     case .request(_, _, let request):
@@ -25,7 +25,7 @@ extension Input {
     }
   }
 
-  /// Mixes in the rest: the kind of input, whom it concerns, and all of a fault.
+  /// Hashes what `mixPayload` omits: the kind of input, its target, and the whole of a fault.
   func mixDetails(into hasher: inout TraceHasher) {
     switch self {
     case .request(let id, let node, let request):
@@ -60,7 +60,7 @@ extension Input {
 }
 
 extension TraceHasher {
-  /// Mixes in the name of an enum's case and its numbers.
+  /// Hashes an enum case's name and numeric values.
   fileprivate mutating func mix(_ name: String, _ numbers: UInt64...) {
     mix(name.utf8)
     for number in numbers { mix(number) }
@@ -78,7 +78,7 @@ extension Origin {
 }
 
 extension DaemonEvent {
-  /// Only the kind: a world of `swarmlab dockerd` has no history that anybody compares.
+  /// Hashes only the kind of event, because traces of `swarmlab dockerd` are never compared.
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {
     case .started: hasher.mix("started")
@@ -121,7 +121,7 @@ extension RealReport {
 }
 
 extension NetOrder {
-  /// Covers the orders that the packets of a real container lead to.
+  /// Hashes the network actions that a real container's packets can cause.
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {
     case .resolve(let question): hasher.mix("resolve \(question.name)")

@@ -6,44 +6,44 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// Everything that may change the world from outside. A door writes it to the journal before the world accepts it.
+/// An external input to the world. The lab server writes it to the journal before the world accepts it.
 public enum Input: Sendable {
-  /// A request at a node's API.
+  /// A request to a node's Engine API.
   case request(RequestID, node: HostID, EngineRequest)
   /// Bytes that a client sends on a hijacked connection.
   case bytes(RequestID, [UInt8])
-  /// A client will send nothing more.
+  /// A client has closed the writing half of its connection.
   case closeWriting(RequestID)
-  /// A client has gone.
+  /// A client has disconnected.
   case hangUp(RequestID)
-  /// Somebody connects to an address of the lab from where he stands; bytes go both ways from then on.
+  /// A client opens a bidirectional connection from an origin to an address in the lab.
   case connect(RequestID, from: Origin, to: SocketAddress, over: Transport = .tcp)
-  /// Somebody runs a network command on a machine itself: `curl`, `ping`.
+  /// A user runs a network command, such as `curl` or `ping`, directly on a machine.
   case run(RequestID, at: Origin, [String])
-  /// Something breaks, or is mended; what lasts is mended by itself after the time that is given.
+  /// A fault or remedy is applied. A fault with a duration is healed automatically when that expires.
   case fault(Fault, for: Duration? = nil, selectors: [String] = [])
-  /// Something becomes of a node that is a `dockerd` of the user's machine.
+  /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
   case daemon(HostID, DaemonEvent)
-  /// Something has happened at the real engine that runs containers for a node.
+  /// A report from the real engine that runs containers for a node.
   case real(HostID, RealReport)
-  /// A prompt of a lab file or of the page has changed a node's files.
+  /// A shell prompt in a lab file or in the dashboard has changed a node's files.
   case files(HostID, FileChanges)
 
-  /// The node that a new request or a report is for.
+  /// The node that a new API request or a real engine's report is addressed to; nil for other inputs.
   var host: HostID? {
     switch self {
     case .request(_, let node, _), .real(let node, _): node
     case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon, .files: nil
     }
   }
-  /// The request that it begins with; nil for one that goes on, and for a fault.
+  /// The ID of the request that this input opens; nil if it opens none.
   public var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _, _, _), .run(let id, _, _): id
     case .bytes, .closeWriting, .hangUp, .fault, .daemon, .real, .files: nil
     }
   }
-  /// The request that it goes on with.
+  /// The ID of the open request that this input continues; nil if it continues none.
   var request: RequestID? {
     switch self {
     case .bytes(let id, _), .closeWriting(let id), .hangUp(let id): id

@@ -4,15 +4,15 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// What outlives the processes of a lab's machines: their disks, the faults that last, what was pushed to registries out in
-/// the world, and how late it is.
+/// The state of a lab that survives a restart: the machines' disks, the active faults, images pushed to external
+/// registries, and the virtual time.
 ///
-/// A lab on the laptop's disk is a first such state and what has changed since, change after change (`changes`, `take`). A
-/// world made of one is as after a laptop's reboot: every machine starts again from its disk.
+/// A lab is stored as an initial state followed by deltas (`encodeChanges`, `applyChanges`). A world restored from it
+/// behaves as after a reboot of the laptop: every machine starts again from its disk.
 ///
-/// The numbers and the order of the fields are for ever; a later build adds new ones at the end.
+/// The field numbers and their order must never change; add new fields at the end.
 public struct KeptWorld: Sendable {
-  /// How late it is.
+  /// The virtual time.
   public private(set) var now = Instant.zero
   private(set) var faults = FaultBook()
   private(set) var outside = RegistryShelf()
@@ -20,13 +20,13 @@ public struct KeptWorld: Sendable {
   private(set) var outsideFiles: FileTree = FileTree()
   private var nodes: [KeptNode]
 
-  /// What new machines have: nothing.
+  /// Creates the empty state of `count` new machines.
   public init(nodes count: Int) { nodes = Array(repeating: KeptNode(), count: count) }
 
-  /// What a machine has on its disk; nil if it is new.
+  /// Returns a machine's persisted disk; nil if the machine is new.
   func node(_ number: Int) -> KeptNode? { nodes.indices.contains(number) ? nodes[number] : nil }
 
-  /// What is kept of a world, and all of it in bytes for `take`.
+  /// Returns the world's persistent state, and its full encoding for `applyChanges`.
   public static func whole(of world: inout World) -> (KeptWorld, [[UInt8]]) {
     var kept = KeptWorld(nodes: world.plan.nodes.count)
     world.touchAllHosts()
@@ -34,20 +34,21 @@ public struct KeptWorld: Sendable {
     return (kept, bytes)
   }
 
-  /// What has changed in a world since this was up to date with it, in bytes for `take`; it is up to date afterwards.
+  /// Catches up with the world, and returns the encoded delta for `applyChanges`.
   public mutating func changes(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(KeptNode()) }
     let touched = world.takeTouchedHosts().map { ($0, world[$0].kept) }
     return update(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
   }
 
-  /// All of it in bytes for `take`.
+  /// The full state, encoded for `applyChanges`.
   public var whole: [[UInt8]] {
     var blank = KeptWorld(nodes: nodes.count)
     return blank.update(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
-  /// Names what consists of these bytes, for a report of damage. `planned` are the names of the lab's first nodes.
+  /// Returns the names of the stored items that consist of these bytes, for a corruption report. `planned` holds the
+  /// names of the lab's initial nodes.
   public func users(of bytes: [UInt8], planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
       node.users(of: bytes).map { "\($0) on \(name)" }
@@ -80,7 +81,7 @@ public struct KeptWorld: Sendable {
     return a.exactPieces
   }
 
-  /// Takes in what `changes` wrote; false where that makes no sense.
+  /// Applies a delta that `encodeChanges` wrote. Returns false if the delta is malformed.
   public mutating func take(_ pieces: [[UInt8]]) -> Bool {
     var a = Archive(readingPieces: pieces)
     a.field(&now)
@@ -91,12 +92,12 @@ public struct KeptWorld: Sendable {
     var touched: [HostID] = []
     a.list(&touched, HostID(0)) { a, host in
       a.field(&host.number)
-      // Machines may have come since the lab was made.
+      // Machines may have been added since the lab was created.
       if host.index > nodes.count + KeptWorld.mostAtOnce { return a.markBroken() }
       while nodes.count <= host.index { nodes.append(KeptNode()) }
       nodes[host.index].archiveChanges(&a, since: KeptNode())
     }
-    // Up to format 2 that was all.
+    // Up to format 2 the record ends here.
     if a.isAtEnd { return a.isWhole }
     var hasOtherFleet = false
     a.field(&hasOtherFleet)
@@ -105,6 +106,6 @@ public struct KeptWorld: Sendable {
     return a.isWhole && a.isAtEnd
   }
 
-  /// More machines do not come between two notes.
+  /// An upper bound on the machines that one delta can add; a larger number means corrupt data.
   private static let mostAtOnce = 100_000
 }

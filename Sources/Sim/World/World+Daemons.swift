@@ -4,24 +4,24 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// What becomes of a node that is a `dockerd` of the user's machine.
+/// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
 public enum DaemonEvent: Sendable {
-  /// It starts from this disk: as the next of the world's machines, or in the place that it had.
+  /// The daemon starts from this disk, either as a new machine or under its previous host ID.
   case started(hostname: String, DaemonFlags, KeptNode)
-  /// Its machine tells it something.
+  /// The daemon receives a notification from the real machine.
   case told(MachineWord)
-  /// It begins to go down in good order.
+  /// The daemon begins a graceful shutdown.
   case stopping
-  /// Its process has ended. It takes its disk with it.
+  /// The daemon's process has exited, and its disk leaves the world with it.
   case ended
 }
 
-/// A world whose nodes are daemons on the laptop itself: they share its addresses, and their managers differ by port.
+/// Supports worlds whose nodes are daemons on the laptop. They share its addresses, and their managers differ by port.
 extension World {
-  /// Each daemon has an address of its own all the same, which only the traffic between containers uses. Source: RFC 6598.
+  /// The base of the per-daemon addresses, which only container-to-container traffic uses. Source: RFC 6598.
   private static let firstDaemonAddress = IPv4Address(100, 64, 0, 0)
 
-  /// A world without nodes, for daemons to come to, whose clock reads `now`.
+  /// Creates a world without nodes, which daemons can join. Its clock starts at `now`.
   public init(forDaemonsLike engine: EngineConfig, seed: UInt64, at now: Instant) {
     var plan = WorldPlan(seed: seed, nodes: [])
     plan.engine = engine
@@ -54,7 +54,7 @@ extension World {
       install(node, as: host, kept: disk)
     } else {
       plan.nodes[host.index] = node
-      // With other dice, or it would draw its IDs again.
+      // Use a new RNG label, or the node would generate the same IDs again.
       sites[host].node = machine(of: node, as: host, kept: disk, dice: "node/\(host.number)/\(sites[host].boot)")
       fleet.gone.removeAll { $0 == host }
       plugIn(host)

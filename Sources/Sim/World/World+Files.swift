@@ -5,13 +5,14 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// A node owns its files. Prompts, the editor and the node's container on the laptop's Docker, where `docker exec` and
-/// `docker cp` go, get a view and send their writes to `apply(_:to:)`. A view that is out of date cannot change the node.
+/// Synchronizes node files. The node owns them; shells, the editor and the node's container on the laptop (used by
+/// `docker exec` and `docker cp`) get a view and send their writes to `apply(_:to:)`. A stale view cannot change the
+/// node.
 ///
-/// What `/var/lib/docker` shows of the swarm and of volumes is costly to make, so a container's view has it only while a
-/// process may look.
+/// The swarm state and volumes under `/var/lib/docker` are expensive to render, so a container's view includes them
+/// only while a process may read them.
 extension World {
-  /// A view of a node's files, also while it is down. It is the same copy for as long as they do not change.
+  /// Returns a view of a node's files, even while the node is down. The view is cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].kept
     if let known = shownFiles[host], disk.showsSameFiles(as: known.disk) { return known.files }
@@ -32,8 +33,8 @@ extension World {
     apply(files.takeWrites(), to: host)
   }
 
-  /// After a step of the laptop, sends nodes what was written through their containers. After a step of a node, renews its
-  /// container's view.
+  /// Propagates file changes after a step. For the laptop, sends nodes the writes made through their containers. For a
+  /// node, refreshes its container's view.
   mutating func passOnFileChanges(at host: HostID) {
     if host == laptop { return deliverNodeWrites() }
     guard let viewed = sites[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
@@ -42,7 +43,7 @@ extension World {
     showFiles(of: host, in: container)
   }
 
-  /// Gives a node's container a new view, and passes writes on between the node and the container's mounts.
+  /// Refreshes the view in a node's container, and syncs writes between the node and the container's mounts.
   mutating func showFiles(of host: HostID, in container: ContainerID) {
     renewView(of: host, in: container)
     let now = now
@@ -50,7 +51,7 @@ extension World {
     deliverNodeWrites()
   }
 
-  /// Gives a node's container a view that has the swarm's folder and the volumes.
+  /// Gives a node's container a view that includes the swarm state and the volumes under `/var/lib/docker`.
   mutating func showDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
@@ -58,7 +59,7 @@ extension World {
     sites[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
   }
 
-  /// Does that for the container of a `docker cp` or a `docker export`.
+  /// Calls `showDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
   mutating func showDataRoot(copiedBy request: EngineRequest) {
     let parts = request.target.prefix { $0 != "?" }.split(separator: "/").suffix(2)
     guard parts.last == "archive" || parts.last == "export", let name = parts.first,
@@ -67,7 +68,7 @@ extension World {
     showDataRoot(in: container.id)
   }
 
-  /// Repairs what lab format 5 may have left: see `SwarmNode.setAsideStaleCopy`.
+  /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleCopy`.
   mutating func setAsideStaleCopy(of host: HostID, in container: ContainerID) {
     guard let copy = sites[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
       let path = sites[host].node.setAsideStaleCopy(copy, at: now)

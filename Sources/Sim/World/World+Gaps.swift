@@ -6,7 +6,7 @@ import SwarmNode
 import SwarmStore
 
 extension World {
-  /// What is in use and not modelled: a line for each kind, with what it concerns.
+  /// The features in use that are not modelled: one line per feature, naming the objects that use it.
   public var unmodelled: [String] {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {

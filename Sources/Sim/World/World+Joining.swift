@@ -3,8 +3,8 @@ import SimBase
 import SimKernel
 
 extension World {
-  /// A request in which a machine is told to join a manager by name: `docker swarm join manager:2377`. The machine looks the
-  /// name up before it dials; what it does not find stays, and is refused.
+  /// Returns a join request with manager host names, as in `docker swarm join manager:2377`, resolved to addresses. A
+  /// name that does not resolve is left unchanged, and the join then fails.
   func lookingUpManagers(in request: EngineRequest, at host: HostID) -> EngineRequest {
     guard request.method == "POST", request.target.hasSuffix("/swarm/join"),
       let body = try? JSON.parse(request.body), let remotes = body["RemoteAddrs"].array, let fields = body.fields

@@ -5,26 +5,26 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// The laptop's own Docker, and machines that are containers on it.
+/// Simulates the laptop's Docker engine, and the machines that run as containers on it.
 ///
-/// It is a machine like the others, but that containers of the image `docker:dind` on it are machines of the lab: `docker run`
-/// adds one, `docker stop` switches it off, `docker pause` lets it stand still. What befalls a machine in another way, its
-/// container is told.
+/// The laptop is an ordinary machine, except that its `docker:dind` containers are machines of the lab: `docker run`
+/// adds one, `docker stop` switches it off and `docker pause` freezes it. When a machine changes state for another
+/// reason, its container is updated to match.
 extension World {
-  /// Whether somebody has asked the laptop's own Docker for something yet.
+  /// Whether the laptop exists. It is created on the first request to its engine.
   public var hasLaptop: Bool { plan.nodes.count > laptop.index }
-  /// The machines of the lab, without the laptop that they run on.
+  /// The lab's machines, excluding the laptop that they run on.
   public var machines: [HostID] { hosts.filter { $0 != laptop } }
 
-  /// Whether a machine is still there.
+  /// Returns whether the machine has not been removed.
   public func isThere(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
 
-  /// The node that a container of the laptop's Docker is; nil where it is none.
+  /// Returns the node that a container on the laptop represents; nil for any other container.
   func machine(_ container: ContainerID, on host: HostID) -> HostID? {
     host == laptop ? fleet.machines[container] : nil
   }
 
-  /// Adds a machine, which runs.
+  /// Adds a running machine.
   private mutating func add(_ node: WorldPlan.NodePlan) -> HostID {
     let host = HostID(plan.nodes.count)
     plan.nodes.append(node)
@@ -36,7 +36,7 @@ extension World {
 
   // MARK: The laptop
 
-  /// Brings the laptop in, with the lab's machines as containers that have run since the lab was made.
+  /// Creates the laptop, with the lab's machines as containers that have run since the lab was created.
   mutating func raiseLaptop() {
     if hasLaptop { return }
     let network = MachineNetwork(of: plan.nodes)
@@ -61,7 +61,7 @@ extension World {
     }
   }
 
-  /// A machine has died or begun to live in another way than by its container: that follows.
+  /// Updates a machine's container on the laptop after the machine stopped or started for another reason.
   mutating func tellLaptop(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -76,7 +76,7 @@ extension World {
     }
   }
 
-  /// The same for a machine that stands still, or goes on.
+  /// Pauses or unpauses a machine's container on the laptop after the machine was frozen or thawed.
   mutating func tellLaptop(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -91,10 +91,10 @@ extension World {
     }
   }
 
-  // MARK: Its containers
+  // MARK: Node containers
 
-  /// Takes out what has become of the laptop's containers. Each piece of news is an event of its own: one event touches one
-  /// machine.
+  /// Queues the laptop's pending node container events. Each becomes a separate world event, so that one event touches
+  /// one machine.
   mutating func takeMachineNews() {
     let news = connected(laptop) { site in
       site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineNews() }
@@ -105,7 +105,7 @@ extension World {
     }
   }
 
-  /// Does with a machine what somebody has done with its container.
+  /// Applies the oldest queued node container event to its machine.
   mutating func handleMachineNews() {
     if machineNews.isEmpty { return }
     let news = machineNews.removeFirst()
@@ -115,7 +115,7 @@ extension World {
     continueNodeCommand(id)
   }
 
-  /// Changes which machines run, and lets the others find out.
+  /// Runs a change to the set of running machines, then updates gossip and the network schedule.
   mutating func changeFleet(_ change: (inout World) -> Void) {
     fleetMark += 1
     noteClusters()
@@ -143,7 +143,7 @@ extension World {
     }
   }
 
-  /// Takes a machine out of the world, with all that it has.
+  /// Removes a machine from the world and erases its disk.
   mutating func remove(_ host: HostID) {
     switchOff(host, inGoodOrder: false)
     sites[host].node.wipe()
@@ -171,13 +171,14 @@ extension World {
     let host = add(node)
     fleet.machines[container] = host
     showFiles(of: host, in: container)
-    // A `daemon.json` may have come with the container's mounts.
+    // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
     if (try? node.daemon.configured(by: self[host].engine.machineFiles)) == node.daemon { return }
     switchOff(host, inGoodOrder: true)
     start(host)
   }
 
-  /// A machine without a network has its cable pulled, and one that is connected anew has the address that it is given.
+  /// Applies `docker network connect` or `disconnect` to a machine: it takes the new address, or is cut off if it has
+  /// no network left.
   private mutating func rewire(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     sites[host].isRewired = true

@@ -6,9 +6,9 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// How machines start, stop, die and freeze.
+/// Starts, stops, crashes and freezes machines.
 extension World {
-  /// Starts the machines of a world that was kept, with its faults as they were.
+  /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
   mutating func restore(_ kept: FaultBook) {
     faults = kept
     for active in faults.active {
@@ -23,8 +23,8 @@ extension World {
     scheduleNetwork(cause: 0)
   }
 
-  /// Switches all machines off in good order, as a laptop's system does that goes down, and gives their containers the time
-  /// that they take, at most `patience`. Whoever has asked something finds the connection gone.
+  /// Shuts all machines down gracefully, and waits up to the timeout for their containers to stop. Open API requests
+  /// lose their connections.
   public mutating func shutDown(patience: Duration = .seconds(15)) {
     isShuttingDown = true
     for host in hosts where sites[host].node.isUp && !sites[host].isFrozen { beginShutDown(of: host) }
@@ -34,14 +34,14 @@ extension World {
     }
   }
 
-  /// A machine answers no more, and asks its containers to stop.
+  /// Closes a machine's API connections and asks its containers to stop.
   mutating func beginShutDown(of host: HostID) {
     sites[host].service = EngineService()
     touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
     closeRequests(at: host)
   }
 
-  /// A machine begins to shut down. Its tasks first leave their services, for as long as other nodes need to hear of it.
+  /// Starts a graceful stop. The tasks first leave the load balancers, and other nodes get time to learn of that.
   mutating func beginStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)
@@ -52,7 +52,7 @@ extension World {
     queue.schedule(.stopping(host, boot: sites[host].boot), at: due, causedBy: 0)
   }
 
-  /// Asks its containers to stop, and switches it off once they have.
+  /// Continues a graceful stop: asks the machine's containers to stop, and switches it off once they have.
   mutating func continueStop(of host: HostID, boot: UInt32) {
     if sites[host].boot != boot { return }
     if self[host].isUp, !self[host].engine.isShuttingDown { beginShutDown(of: host) }
@@ -66,10 +66,10 @@ extension World {
     if !sites[host].runsWithoutEngine { tellLaptop(of: host, isUp: false) }
   }
 
-  /// Whether a machine runs, with its engine or without.
+  /// Returns whether a machine is powered on, even if its engine is not running.
   public func isOn(_ host: HostID) -> Bool { self[host].isUp || sites[host].runsWithoutEngine }
 
-  /// A machine is switched on, and its container on the laptop's Docker with it.
+  /// Powers a machine on, and marks its container on the laptop as running.
   mutating func boot(_ host: HostID) {
     if sites[host].isStopping { finishStop(of: host) }
     if sites[host].node.isUp { return }
@@ -78,7 +78,7 @@ extension World {
     tellLaptop(of: host, isUp: true)
   }
 
-  /// A machine, or only its engine, starts from its disk. Where the engine refuses to, the machine runs without it.
+  /// Starts a machine, or only its engine, from its disk. If the engine fails to start, the machine runs without it.
   mutating func start(_ host: HostID) {
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
@@ -106,7 +106,7 @@ extension World {
     return true
   }
 
-  /// A machine's processes are gone; if that is to be in good order, after its containers were asked to stop.
+  /// Ends a machine's processes. With `inGoodOrder`, its containers are asked to stop first.
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
     if !sites[host].node.isUp { return }
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
@@ -117,7 +117,7 @@ extension World {
     if inGoodOrder, !isShuttingDown { sites[host].node.removeTaskContainers(at: now) }
   }
 
-  /// A machine stands still.
+  /// Suspends a machine's processes.
   mutating func halt(_ host: HostID) { sites[host].isFrozen = true }
 
   private mutating func end(_ host: HostID, losingPower: Bool) {
@@ -134,7 +134,7 @@ extension World {
     closeRequests(at: host)
   }
 
-  /// The node's processes go on: first with what came while they stood still, in its order, then with what became due.
+  /// Resumes a frozen node. It first handles the queued events in order, then the timers that have become due.
   mutating func thaw(_ host: HostID) {
     if !sites[host].isFrozen { return }
     sites[host].isFrozen = false

@@ -4,16 +4,16 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// The seam to a real engine: what nodes order is an output of the world, and what is reported an input (`Input.real`).
-/// So a history with real containers repeats without them.
+/// Connects the world to a real engine. Nodes' actions are outputs of the world and the engine's reports are inputs
+/// (`Input.real`), so a run with real containers can be replayed without them.
 extension World {
-  /// Takes out what nodes want of the real engine, in order.
+  /// Removes and returns the nodes' pending actions for the real engine, in order.
   public mutating func drainRealOrders() -> [(host: HostID, order: RealOrder)] {
     defer { realOrders = [] }
     return realOrders
   }
 
-  /// Whether a node's cable is out.
+  /// Returns whether a `cut` fault disconnects the node from the network.
   public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
   mutating func takeRealOrders(of host: HostID) {
@@ -27,7 +27,7 @@ extension World {
     }
   }
 
-  /// Leaves it to the real engine to find an image that no registry of the lab has; false where the image is simulated.
+  /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
   mutating func orderFetch(_ call: RegistryCall, from host: HostID) -> Bool {
     let (config, reference) = (self[host].engine.config, call.reference)
     guard config.real?.includes(reference) ?? false, call.image == nil,

@@ -6,10 +6,10 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-// Registries that run in the lab: whole images go to them at once, over the way that a connection would take.
+// Image transfers to and from registries in the lab are instantaneous, but follow the route of a TCP connection.
 
 extension World {
-  /// Answers what a node's engine asks of registries, until it asks no more.
+  /// Answers a node's pending registry calls until its engine makes no more.
   mutating func carryRegistryCalls(from host: HostID, into out: inout Outbox<EngineOutput>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainedRegistryCalls(of: host) {
@@ -34,16 +34,16 @@ extension World {
     let isSelf = name == "localhost" || name.hasPrefix("127.")
     let owner = IPv4Address(name) ?? machineAddress(named: name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
-      // A bare word is nobody's name out in the world.
+      // A name without a dot cannot be an internet host.
       return name.contains(".") ? askOutside(call, from: host) : .unknownHost
     }
-    // The engine asks as any program on its machine does.
+    // The engine connects like any other program on its machine.
     let verdict = route(.node(host), to: SocketAddress(address, number), over: .tcp)
     if case .outside = verdict { return askOutside(call, from: host) }
     guard case .reached(let listener, let way) = verdict, let container = listener.container, passes(way) else {
       return .refused
     }
-    // A registry that is not on the machine itself must speak TLS, which those of a lab do not.
+    // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.
     let isTrusted = self[host].engine.trusts(registry: call.address)
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
@@ -52,7 +52,7 @@ extension World {
     } ?? .refused
   }
 
-  /// What a registry answers that is down or rate-limited; nil where no such fault applies.
+  /// Returns the error reply of a registry that is down or rate-limited; nil if no such fault applies.
   private mutating func registryFault(of call: RegistryCall) -> RegistryReply? {
     for active in faults.active {
       guard case .registry(let name, let failure) = active.fault,
@@ -69,7 +69,8 @@ extension World {
     return nil
   }
 
-  /// Registries out in the world keep what was made here and pushed there; of all else they have what they always had.
+  /// Answers a call to an external registry. It stores only pushed images that were built here or are real; other
+  /// images are looked up elsewhere.
   private mutating func askOutside(_ call: RegistryCall, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(

@@ -4,18 +4,18 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// Whether the file servers and log collectors answer that a starting container waits for.
+/// Connects starting containers to the file servers and log collectors that they depend on.
 extension World {
-  /// Who answers.
+  /// Where a file server or log collector runs.
   enum ServerPlace: Sendable, Equatable {
-    /// One that was declared to be outside the lab.
+    /// Outside the lab, as declared with `up --outside-server`.
     case outside
     case node(HostID)
     case container(HostID, ContainerID)
   }
 
   struct ServerFailure: Error {
-    /// As `strerror` has it.
+    /// The error text, worded like `strerror`.
     let reason: String
     var delay: Duration = .zero
     var address: IPv4Address?
@@ -43,7 +43,7 @@ extension World {
     return (nil, .zero)
   }
 
-  /// One in the lab goes before one that was declared.
+  /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
   mutating func find(_ server: OutsideServer, from host: HostID) throws(ServerFailure) -> ServerPlace {
     var failure = ServerFailure(reason: "no such host")
     var address = IPv4Address(server.host)

@@ -4,21 +4,22 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// A volume of a node that is a folder of a file server.
+/// A node's volume that is mounted from an NFS or SMB server.
 struct ShareMount: Sendable {
   let host: HostID
   let volume: String
   let share: NetworkShare
   var server: World.ServerPlace
-  /// The folder among the server's files.
+  /// The path of the shared folder on the server.
   var path: String
-  /// Its files when the node's copy was last in step.
+  /// The folder's contents at the last sync between the node and the server.
   var synced: FileTree
 }
 
-/// NFS and SMB volumes. A node works on a copy, which is exchanged with the server before and after each of its steps.
+/// Simulates NFS and SMB volumes. A node works on a copy, which is synced with the server around each of its steps.
 ///
-/// **Differs from Docker:** while the server is away nothing hangs: the node keeps its writes, and sends them later.
+/// **Differs from Docker:** nothing hangs while the server is unreachable; the node buffers writes and sends them
+/// later.
 extension World {
   mutating func mount(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerFailure) {
     let server = try find(share.server, from: host)
@@ -29,7 +30,7 @@ extension World {
     sites[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
 
-  /// Sends a node's writes to its servers; with `fetching`, also fetches those of others.
+  /// Sends a node's writes to its file servers. With `fetching`, also fetches the writes of other nodes.
   mutating func syncShares(of host: HostID, fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
@@ -58,7 +59,7 @@ extension World {
     }
   }
 
-  /// Whether the server answers; another container may have taken its place.
+  /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
   private mutating func reconnect(_ mount: inout ShareMount) -> Bool {
     if reachesServer(mount) { return true }
     guard case .container = mount.server, let server = try? find(mount.share.server, from: mount.host),
@@ -79,7 +80,7 @@ extension World {
       if exports.contains(where: { $0.path == "/" || (asked + "/").hasPrefix($0.path + "/") }) { paths.append(asked) }
       if paths.isEmpty { throw ServerFailure(reason: "permission denied") }
     case .container(let host, let id):
-      // Images of file servers export what is mounted into them.
+      // File server images export the folders that are mounted into their containers.
       let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
       paths = targets.map { $0 + asked } + [asked]
     }

@@ -7,33 +7,32 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// The whole lab as one value: clock, queue, network, nodes, requests in flight.
+/// The whole simulated lab as one value: clock, event queue, network, nodes and requests in flight.
 ///
-/// It changes in one way only: an input is accepted, or the run loop takes the next event and lets the node that owns it
-/// step. Equal seeds, plans and inputs at equal instants give equal histories, and a copy is a snapshot: the copy and the
-/// original go on alike, or apart.
+/// It changes only when it accepts an input, or when the run loop passes the next event to the node that owns it. Equal
+/// seeds, plans and timed inputs give equal runs. A copy is a snapshot that can run independently of the original.
 public struct World: Sendable {
-  /// What can be in the queue.
+  /// An entry in the world's event queue.
   enum Event: BitwiseCopyable, Sendable {
-    /// A node asked to be woken.
+    /// A node's timer fires.
     case wake(HostID)
-    /// The network has something to do.
+    /// An event of the simulated network between nodes.
     case network(NetworkEvent)
-    /// A sync of a node's log ends; so many records are durable, unless the node has died meanwhile.
+    /// A sync of a node's log completes and makes `records` records durable, unless the node has died since.
     case synced(HostID, records: UInt32, boot: UInt32)
-    /// A lasting fault's time is over.
+    /// A fault's duration expires.
     case faultEnds(FaultID)
-    /// A node that shuts down takes its next step, unless it has died meanwhile.
+    /// A node takes the next step of its graceful stop, unless it has died since.
     case stopping(HostID, boot: UInt32)
-    /// Something that containers or people send each other goes on.
+    /// An application traffic event.
     case traffic(TrafficEvent)
-    /// Somebody has done something with a machine on the laptop's own Docker.
+    /// A node's container on the laptop's Docker engine has changed.
     case machine
-    /// A command that administers a node goes on.
+    /// A waiting node administration command resumes.
     case nodeCommand(Int)
   }
 
-  /// What waits for a node that stands still.
+  /// An event that is queued for a frozen node.
   enum Stashed: Sendable {
     case notice(NetworkNotice<Wire>)
     case synced(records: UInt32, boot: UInt32)
@@ -41,10 +40,11 @@ public struct World: Sendable {
     case news(ProgramID, NetEvent)
   }
 
-  /// All nodes by number, each behind a pointer: a snapshot shares those to which nothing happens.
+  /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
   struct Sites: Sendable {
     private var places: [Aside<Site>] = []
-    /// To which something has happened since `takeTouched`, in the order in which it did, and the same by number.
+    /// The nodes modified since `drainTouched`, in order of first modification. `isTouched` indexes the same set by
+    /// host.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
 
@@ -77,85 +77,86 @@ public struct World: Sendable {
     }
   }
 
-  /// A node, the requests at its API, and what the loop knows about it.
+  /// A node, its open API requests, and the run loop's state for it.
   struct Site: Sendable {
     var node: SwarmNode
     var service: EngineService
-    /// When the earliest wake in the queue comes; an earlier deadline adds another, a later one does not.
+    /// The time of the node's earliest scheduled wake-up. Only an earlier deadline schedules another one.
     var armed: Instant?
-    /// Counts boots, so that a sync that was under way at a crash is told from later ones.
+    /// The boot count, used to ignore disk syncs that began before a crash.
     var boot: UInt32 = 0
-    /// Whether its processes stand still.
+    /// Whether the node's processes are suspended.
     var isFrozen = false
-    /// Whether it is shutting down, and takes no more requests.
+    /// Whether the node is shutting down and refuses new requests.
     var isStopping: Bool = false
-    /// What has come for it meanwhile.
+    /// The events that arrived while the node was frozen.
     var stash: [Stashed] = []
-    /// Whether the machine is on although its engine is not, or is to stay on once that has stopped.
+    /// Whether the machine is on while its engine is down, or is to stay on after its engine stops.
     var runsWithoutEngine: Bool = false
-    /// Whether its container's networks were changed while it was off.
+    /// Whether the networks of the node's container changed while the node was off.
     var isRewired: Bool = false
     /// The node's stored files when its container on the laptop's Docker last got a view; nil without such a container.
     var filesInView: FileTree?
   }
 
-  /// The clock.
+  /// The current virtual time.
   public internal(set) var now = Instant.zero
   /// How many events have been handled.
   public private(set) var handledEvents: UInt64 = 0
-  /// The node at which something last happened: an event or an input touches one at most.
+  /// The node that was stepped last. An event or input touches at most one node.
   public private(set) var touchedHost: HostID?
-  /// How often a manager was asked for `--force-new-cluster` or given a backup, which may lose what was committed.
+  /// How often a manager ran `--force-new-cluster` or was restored from a backup; either may lose committed entries.
   public internal(set) var forcedClusters: Int = 0
   private var last: Event?
 
-  /// What it was made of, and the machines that have come since.
+  /// The plan that the world was created from, plus the machines added since.
   public internal(set) var plan: WorldPlan
-  /// The nodes that there are, in the plan's order.
+  /// The existing nodes, in the plan's order.
   public internal(set) var hosts: [HostID]
-  /// The laptop itself, on whose own Docker machines are containers. It is there once somebody has asked that for something.
+  /// The host ID of the laptop, whose engine runs the machines as containers. It is valid once `hasLaptop` is true.
   public let laptop: HostID
   var fleet: Fleet
-  /// Another number as soon as machines have come or gone, or have been switched on or off on the laptop's Docker.
+  /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
   public internal(set) var fleetMark = 0
-  /// What has become of machines there, and is yet to be seen to.
+  /// Node container events from the laptop's engine that have not been handled yet.
   var machineNews: [MachineNews] = []
   var nodeCommands: Table<Int, NodeCommand> = [:]
-  /// What shells have seen of nodes, and the disks that it was made from.
+  /// The cached file view of each node, with the disk that it was built from.
   var shownFiles: Table<HostID, (files: FileTree, disk: KeptNode)> = [:]
-  /// What the user should know of how the disks of an earlier build were migrated.
+  /// Messages for the user about how disks written by an earlier version were migrated.
   public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
-  /// The faults that last now.
+  /// The active faults.
   public internal(set) var faults = FaultBook()
-  /// What each lasting fault has stopped. Where the network counts that, minus its count at the fault's beginning.
+  /// The number of messages that each active fault has affected. If the network keeps that count, this holds the
+  /// negated count at the fault's start.
   var faultHits: Table<FaultID, Int> = [:]
-  /// How many faults had had an effect when they were mended.
+  /// How many of the healed faults had an effect.
   public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<Event>()
   var network: SimNetwork<Wire>
-  /// The nodes' addresses, by number.
+  /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
   var traffic: Traffic
   var sites = Sites()
-  /// What was pushed to registries out in the world.
+  /// The images that were pushed to external registries.
   var outside = RegistryShelf()
-  /// What was written to file servers out in the world, in a folder for each.
+  /// The files written to external file servers, in one folder per server.
   var outsideFiles: FileTree = FileTree()
-  /// When a start last failed for want of a server, by its address.
+  /// The last time that a container failed to start because a server was unreachable, by server address.
   var missingServers: Table<String, Instant> = [:]
   var shareMounts: [ShareMount] = []
   private var hostsByRequest = Table<RequestID, HostID>()
   private var outputs: [EngineOutput] = []
   var realOrders: [(host: HostID, order: RealOrder)] = []
   private var hasher = TraceHasher()
-  /// Covers what `hasher` leaves out of the inputs.
+  /// Hashes the parts of the inputs that `hasher` omits.
   private var inputHasher: TraceHasher = TraceHasher()
 
-  /// A world of machines that have just been switched on: new ones, in no swarm, or those that were kept.
+  /// Creates a world of freshly booted machines: new ones that are in no swarm, or those of a persisted world.
   ///
-  /// Kept ones start again from their disks, at the instant at which they were left, but for those that a fault keeps down;
-  /// faults that have a time of their own end when they would have.
+  /// Persisted machines boot from their disks at the saved time, unless a fault keeps them down. Faults with a duration
+  /// end at their original time.
   public init(_ plan: WorldPlan, from kept: KeptWorld? = nil) {
     fleet = kept?.fleet ?? Fleet()
     laptop = HostID(plan.nodes.count)
@@ -179,7 +180,7 @@ public struct World: Sendable {
     }
   }
 
-  /// Puts a machine in its place, and on the network.
+  /// Creates a machine's node slot and attaches the machine to the network.
   mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?) {
     var node = node
     if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
@@ -189,14 +190,14 @@ public struct World: Sendable {
     if !fleet.gone.contains(host) { plugIn(host) }
   }
 
-  /// Puts a machine on the network.
+  /// Attaches a machine to the network.
   mutating func plugIn(_ host: HostID) {
     network.attach(host, ip: plan.nodes[host.index].ip)
     hosts.append(host)
     fleetMark += 1
   }
 
-  /// The machine that a plan asks for, with the dice of this label.
+  /// Creates the node that a plan describes, with an RNG derived from `label`.
   func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, dice label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
@@ -215,22 +216,22 @@ public struct World: Sendable {
       kept: kept, syncTime: plan.diskSync, dice: Dice(seed: plan.seed, label: "world").forked(label), engine: engine)
   }
 
-  // MARK: Looking
+  // MARK: Queries
 
-  /// When the next event happens; nil if nothing will ever happen by itself.
+  /// The time of the next event; nil if the queue is empty.
   public var nextEventAt: Instant? { queue.nextInstant }
-  /// The hash of the history so far: every input, event and output.
+  /// The hash of the run so far: every input, event and output.
   public var traceHash: UInt64 { wholeHasher.digest }
-  /// The part of that which a journal records, to notice that a replay of the same inputs goes another way.
+  /// The partial trace hash that journals record, to detect when a replay of the same inputs diverges.
   public var replayHash: UInt64 { hasher.digest }
-  /// The hash of the history so far, as sixteen hexadecimal digits.
+  /// The trace hash as sixteen hexadecimal digits.
   public var traceHex: String { wholeHasher.hex }
   private var wholeHasher: TraceHasher {
     var whole = hasher
     whole.mix(inputHasher.digest)
     return whole
   }
-  /// What was handled last, in words, for comparing two histories event by event.
+  /// A description of the last handled event, for comparing two runs event by event.
   public var lastEvent: String {
     switch last {
     case .wake(let host): "wake \(host.number)"
@@ -244,20 +245,20 @@ public struct World: Sendable {
     case nil: "input"
     }
   }
-  /// A node.
+  /// Returns a copy of a node.
   public func node(_ host: HostID) -> SwarmNode { sites[host].node }
-  /// A node, lent: who asks for one field of it pays for no copy.
+  /// Borrows a node, so that reading one field does not copy the whole node.
   public subscript(host: HostID) -> SwarmNode { _read { yield sites[host].node } }
-  /// The node of this name; nil if there is none.
+  /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
-  /// Whether packets pass between two nodes.
+  /// Returns whether packets pass between two nodes.
   public func canReach(_ a: HostID, _ b: HostID) -> Bool { network.canReach(a, b) }
-  /// Whether a node's processes stand still.
+  /// Returns whether a node's processes are suspended.
   public func isFrozen(_ host: HostID) -> Bool { sites[host].isFrozen }
 
   // MARK: Running
 
-  /// Accepts something from outside, at the world's present instant.
+  /// Accepts an external input at the current virtual time.
   public mutating func accept(_ input: Input) {
     last = nil
     traffic.sightings = []
@@ -270,7 +271,7 @@ public struct World: Sendable {
     scheduleTraffic(cause: 0)
   }
 
-  /// Does what an input asks for, or keeps it for a node that stands still.
+  /// Performs an input, or queues it if its node is frozen.
   mutating func perform(_ input: Input) {
     if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), sites[host].isFrozen {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
@@ -318,7 +319,7 @@ public struct World: Sendable {
     }
   }
 
-  /// Handles the events that are due up to `limit`, at most so many; then, if none is left before it, the clock reads `limit`.
+  /// Handles up to `events` events that are due by `limit`. If fewer were due, advances the clock to `limit`.
   ///
   /// Returns how many events were handled.
   @discardableResult
@@ -333,16 +334,16 @@ public struct World: Sendable {
     return handled
   }
 
-  /// Takes out what has been answered, in order.
+  /// Removes and returns the pending outputs, in order.
   public mutating func drainOutputs() -> [EngineOutput] {
     defer { outputs = [] }
     return outputs
   }
 
-  /// The nodes to which something has happened since this was last asked.
+  /// Returns the nodes modified since the last call.
   mutating func takeTouchedHosts() -> [HostID] { sites.takeTouched() }
 
-  /// Lets `takeTouchedHosts` name them all.
+  /// Marks all nodes as modified for `drainTouchedHosts`.
   mutating func touchAllHosts() { sites.touchAll() }
 
   private mutating func handle(_ entry: EventQueue<Event>.Entry) {
@@ -388,7 +389,7 @@ public struct World: Sendable {
     switch event {
     case .knock(let id): knock(id)
     case .arrive(let id): arrive(id)
-    case .deliver(let place): arrived(traffic.deliveries.remove(place), cause: cause)
+    case .deliver(let index): arrived(traffic.deliveries.remove(index), cause: cause)
     case .resend(let id, let fromCaller): resend(id, fromCaller: fromCaller)
     case .hostCommandDue(let id): wakeHostCommand(id)
     case .asked(let id): asked(id)
@@ -412,10 +413,10 @@ public struct World: Sendable {
   }
 
   private mutating func wake(_ host: HostID, _ entry: EventQueue<Event>.Entry) {
-    // A wake that an earlier one has made needless finds another armed instant.
+    // Ignore a wake-up that an earlier one has superseded.
     if sites[host].armed != now { return }
     sites[host].armed = nil
-    // What is due is seen to when the node goes on.
+    // A frozen node handles its due timers when it is thawed.
     if sites[host].isFrozen { return }
     touch(host, cause: entry.sequence) { site, now, out in
       site.node.wake(at: now)
@@ -434,7 +435,7 @@ public struct World: Sendable {
     }
   }
 
-  /// Lets something happen at a node, and sees to what follows: requests that were waiting for it, wakes, syncs, packets.
+  /// Runs `body` on a node, then handles the consequences: waiting requests, wake-ups, disk syncs and packets.
   mutating func touch(
     _ host: HostID, cause: UInt64,
     _ body: (inout Site, Instant, inout Outbox<EngineOutput>) -> Void
@@ -448,7 +449,7 @@ public struct World: Sendable {
       body(&site, now, &out)
       site.resume(at: now, into: &out)
     }
-    // Lent by `self`: through `sites[host].node` Swift 6.3 gives the node back before its engine is read, in debug builds.
+    // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { carryRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointNews { takeEndpointNews(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
@@ -467,7 +468,7 @@ public struct World: Sendable {
     arm(host, cause: cause)
   }
 
-  /// Lets something happen at a node, and has done what it then wants of the network.
+  /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
   mutating func connected<Result>(_ host: HostID, _ body: (inout Site) -> Result) -> Result {
     network.lend(&sites[host].node.uplink)
@@ -501,18 +502,18 @@ public struct World: Sendable {
     }
   }
 
-  /// Hands an output to whoever asked: out of the world, or to a program in it.
+  /// Routes an output to its requester: an external client or a program inside the lab.
   private mutating func give(_ output: EngineOutput) {
     if output.request.isWithin { answerWithin(output) } else { outputs.append(output) }
   }
 
-  /// Hands something out that no request at a node's API has asked for.
+  /// Emits an output that does not belong to an Engine API request.
   mutating func post(_ output: EngineOutput) {
     output.mix(into: &hasher)
     outputs.append(output)
   }
 
-  /// Who has asked something of a node that has just died finds the connection gone.
+  /// Closes the connections of all open API requests at a node that has just gone down.
   mutating func closeRequests(at host: HostID) {
     for (id, owner) in hostsByRequest where owner == host {
       hostsByRequest[id] = nil
@@ -527,7 +528,7 @@ public struct World: Sendable {
 }
 
 extension World.Site {
-  /// Lets requests hear what the node has for them, until neither has more for the other.
+  /// Resumes open API requests until neither they nor the node have more work for each other.
   mutating func resume(at now: Instant, into out: inout Outbox<EngineOutput>) {
     while node.hasNews || service.isDueToServe(node) {
       service.resume(on: &node, at: now, into: &out)

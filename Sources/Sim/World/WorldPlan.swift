@@ -3,22 +3,20 @@ import EngineTypes
 import SimBase
 import SimKernel
 
-/// What a world is made of: its seed, its nodes, and what things cost in it.
+/// The configuration of a world: its seed, its nodes and its simulated latencies.
 public struct WorldPlan: Sendable {
-  /// A node of the plan.
+  /// The configuration of one node.
   public struct NodePlan: Sendable, Equatable {
-    /// Its name in the lab; unique.
+    /// The node's unique name in the lab.
     public var name: String
-    /// Its host name, where that is another one.
+    /// The node's hostname; nil if it equals `name`.
     public var hostname: String?
-    /// Its address.
     public var ip: String
-    /// The block that this is in, where its own networks are to have others.
+    /// The subnet that contains `ip`, which the node's own Docker networks must avoid.
     public var subnet: IPv4Subnet?
-    /// What its engine is started with.
+    /// The flags that the node's `dockerd` is started with.
     public var daemon: DaemonFlags
 
-    /// A node.
     public init(name: String, ip: String, daemon: DaemonFlags = DaemonFlags()) {
       self.name = name
       self.ip = ip
@@ -26,22 +24,21 @@ public struct WorldPlan: Sendable {
     }
   }
 
-  /// The seed of all its dice.
+  /// The seed of all RNGs in the world.
   public var seed: UInt64
-  /// The source of its engines' certificates, which stay the same when a lab starts anew; nil for the seed.
+  /// The key source for the engines' certificates, which survive a reset of the lab; nil to derive them from the seed.
   public var authority: DockerAuthority.KeySource?
-  /// Its nodes, in order.
+  /// The nodes, in order of host ID.
   public var nodes: [NodePlan]
-  /// One way over a link, and how much it varies.
+  /// The one-way latency of a link.
   public var linkLatency = Duration.microseconds(50)
-  /// How much a link's latency varies, more or less.
+  /// How much a link's latency varies in either direction.
   public var linkJitter = Duration.microseconds(10)
-  /// What a sync of a disk takes.
+  /// How long a disk sync takes.
   public var diskSync = Duration.microseconds(20)
-  /// What engines and their images cost.
+  /// The engine configuration shared by all nodes, including simulated timings.
   public var engine = EngineConfig()
 
-  /// A plan.
   public init(seed: UInt64, nodes: [NodePlan]) {
     self.seed = seed
     self.nodes = nodes

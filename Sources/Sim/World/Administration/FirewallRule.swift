@@ -5,16 +5,16 @@ import SimKernel
 public enum FirewallTool: String, Sendable, CaseIterable {
   case ufw, firewalld
 
-  /// The node's file with the rules that count now.
+  /// The path of the file on the node that holds the rules currently in force.
   var activePath: String { self == .ufw ? permanentPath : "/run/firewalld/rules" }
   var permanentPath: String { self == .ufw ? "/etc/ufw/user.rules" : "/etc/firewalld/rules" }
 }
 
-/// A rule of either firewall. In a node's files it is a line of its three words.
+/// A ufw or firewalld rule. It is stored in the node's files as one line: action, target and source.
 struct FirewallRule: Equatable {
   /// `allow`, `deny` or `reject`.
   var action: String
-  /// `2377/tcp`, `8000:8010/udp`, `80,443/tcp`, a service's name, `any`, or `default` for what no other rule matches.
+  /// `2377/tcp`, `8000:8010/udp`, `80,443/tcp`, a service name, `any`, or `default` for the fallback policy.
   var target: String
   /// An address, a subnet or `any`.
   var source: String = "any"
@@ -27,7 +27,7 @@ struct FirewallRule: Equatable {
 
   var isService: Bool { target.first?.isLetter == true && target != "any" }
 
-  /// Nil where its target or source makes no sense.
+  /// The packet filter rules that this rule expands to; nil if its target or source is invalid.
   var parts: [Firewall.Rule]? {
     let subnet = IPv4Subnet.parse(source.contains("/") ? source : source + "/32")?.1
     if subnet == nil, source != "any" { return nil }

@@ -2,11 +2,11 @@ import Engine
 import SimBase
 import SimKernel
 
-/// `firewall-cmd`, for the zone `public` and the sources of `trusted`. Source: firewalld 1.3.
+/// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
   mutating func firewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let (host, tool) = (command.host, FirewallTool.firewalld)
-    // A port that a fault has closed stands for a firewall that runs.
+    // A fault that closes a port makes firewalld appear to be running.
     let runs = faults.active.contains {
       $0.fault == .firewall(host, tool) || $0.fault.closedPort != nil && $0.fault.hosts == [host]
     }

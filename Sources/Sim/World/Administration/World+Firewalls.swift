@@ -5,7 +5,7 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// A node's firewalls. One is on while its fault lasts, and has the rules in the node's files.
+/// Simulates node firewalls. An enabled firewall is an active `Fault.firewall`; its rules are in the node's files.
 extension World {
   private static let firewalldLink: String = "/etc/systemd/system/multi-user.target.wants/firewalld.service"
 
@@ -34,7 +34,7 @@ extension World {
     activate(permanent, of: tool, on: host, opening: permanent.filter { !before.contains($0) })
   }
 
-  /// Makes these the rules that count. New ones that allow a port also end `block-port` and `reject-port` there.
+  /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
   mutating func activate(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
     save(rules, at: tool.activePath, on: host)
     changeFleet { $0.layFirewalls(of: host) }
@@ -64,13 +64,13 @@ extension World {
     write(starts ? "" : nil, to: Self.firewalldLink, on: host)
   }
 
-  /// At a machine's boot firewalld forgets what was not permanent, and runs if it is enabled.
+  /// Drops firewalld's runtime rules at boot, and starts firewalld if it is enabled.
   mutating func bootFirewalld(of host: HostID) {
     setFirewall(.firewalld, isOn: false, on: host)
     if startsFirewalld(host) { setFirewall(.firewalld, isOn: true, on: host) }
   }
 
-  /// Nil removes the file.
+  /// Writes a file on the node, or removes the file if `text` is nil.
   private mutating func write(_ text: String?, to path: String, on host: HostID) {
     let now = now
     changeFiles(of: host) { files in

@@ -18,7 +18,7 @@ struct JournalLine {
 }
 
 extension EngineJournal.Entry {
-  /// Source: systemd 252; a real 28.5.2 engine.
+  /// The journal lines that systemd and dockerd write for this entry. Source: systemd 252; a real 28.5.2 engine.
   var lines: [JournalLine] {
     func systemd(_ text: String, isError: Bool = false) -> JournalLine {
       JournalLine(instant: instant, speaker: "systemd[1]", message: text, isError: isError)
@@ -49,7 +49,7 @@ extension EngineJournal.Entry {
   }
 }
 
-/// What `journalctl` is asked for.
+/// The parsed options of a `journalctl` command.
 private struct JournalQuery {
   var count: Int = .max
   var since: Instant = .zero
@@ -81,7 +81,7 @@ private struct JournalQuery {
     }
   }
 
-  /// `-xeu` as three options, `-n5` and `--lines=5` as an option and its value.
+  /// Splits `-xeu` into three options, and `-n5` or `--lines=5` into an option and its value.
   private static func split(_ word: String) -> [String] {
     if word.hasPrefix("--") { return word.split(separator: "=", maxSplits: 1).map(String.init) }
     guard word.first == "-", word.dropFirst().first?.isLetter == true else { return [word] }
@@ -90,7 +90,7 @@ private struct JournalQuery {
     return (flags + rest.prefix(1)).map { "-\($0)" } + (rest.count > 1 ? [String(rest.dropFirst())] : [])
   }
 
-  /// `today`, `10 minutes ago`, `-1h`.
+  /// Parses a `--since` value such as `today`, `10 minutes ago` or `-1h`.
   private static func instant(_ text: String, at now: Instant) -> Instant? {
     if text == "today" { return now - .seconds((now - Instant.zero).seconds % 86_400) }
     guard text.first == "-" || text.hasSuffix("ago") else { return nil }

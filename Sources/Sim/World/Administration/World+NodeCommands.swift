@@ -5,12 +5,12 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// A command that administers a node, while it runs.
+/// A running node administration command, such as `systemctl` or `ufw`.
 struct NodeCommand: Sendable {
   let name: String
   let arguments: [String]
   let host: HostID
-  /// How far it had come when it last had to wait; nil at first.
+  /// The command's progress when it last had to wait; nil on its first run.
   var progress: Int?
 
   init(_ words: [String], on host: HostID) {
@@ -24,9 +24,10 @@ struct NodeCommand: Sendable {
   }
 }
 
-/// `systemctl`, `reboot`, `ufw` and their like. They run in a node's container on the laptop, whose engine passes them here.
+/// Runs `systemctl`, `reboot`, `ufw` and similar commands. They start in a node's container on the laptop, and the
+/// laptop's engine forwards them to the world.
 extension World {
-  /// How long a rebooted machine is away, its shutdown included.
+  /// How long a reboot takes, including the shutdown.
   private static let rebootTime: Duration = .seconds(20)
 
   mutating func continueNodeCommand(_ id: Int) {

@@ -3,7 +3,7 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// `systemctl` and `service`, for the units that a node has. Source: systemd 252 with Docker's `docker.service`.
+/// Simulates `systemctl` and `service` for a node's units. Source: systemd 252 with Docker's `docker.service`.
 extension World {
   private enum Unit {
     case docker, containerd, nfs
@@ -82,7 +82,7 @@ extension World {
     return NodeCommandReply()
   }
 
-  /// Stops the engine and waits for that, starts it, or does both.
+  /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
   private mutating func switchEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandReply)
     -> NodeCommandReply
   {

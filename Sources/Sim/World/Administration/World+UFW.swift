@@ -2,25 +2,25 @@ import Engine
 import SimBase
 import SimKernel
 
-/// `ufw`, for what comes in over IPv4. Source: ufw 0.36.
+/// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
   mutating func ufw(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let (host, words) = (command.host, command.arguments.filter { $0 != "--force" })
     let isOn = faults.contains(.firewall(host, .ufw))
     var rules = rules(at: FirewallTool.ufw.activePath, on: host)
     let before = rules
-    let said: String
+    let output: String
     switch words.first {
     case "status":
       return NodeCommandReply(output: isOn ? Self.table(of: rules, style: words.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
-      said = "Firewall is active and enabled on system startup"
+      output = "Firewall is active and enabled on system startup"
     case "disable", "reset":
       setFirewall(.ufw, isOn: false, on: host)
       if words.first == "reset" { rules = [] }
-      said = "Firewall stopped and disabled on system startup"
-    case "reload": said = isOn ? "Firewall reloaded" : "Firewall not enabled (skipping reload)"
+      output = "Firewall stopped and disabled on system startup"
+    case "reload": output = isOn ? "Firewall reloaded" : "Firewall not enabled (skipping reload)"
     case "default" where words.count > 1 && ["allow", "deny", "reject"].contains(words[1]):
       let direction = words.count > 2 ? words[2] : "incoming"
       if direction == "incoming" {
@@ -28,14 +28,14 @@ extension World {
       } else if words[1] != "allow" {
         throw command.notModelled("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
       }
-      said = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
+      output = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
     default:
       let done = try Self.edit(&rules, as: words, command)
-      said = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
+      output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
     let named = (try? Self.rule(words[...], command)).map { [$0] } ?? []
     activate(rules, of: .ufw, on: host, opening: named + rules.filter { !before.contains($0) })
-    return NodeCommandReply(output: said + "\n")
+    return NodeCommandReply(output: output + "\n")
   }
 
   private static func edit(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
@@ -53,20 +53,20 @@ extension World {
     let isPrefixed = words.first == "delete" || words.first == "prepend"
     let rule = try rule(words.dropFirst(isPrefixed ? 1 : 0), command)
     if words.first == "delete" {
-      guard let place = all.firstIndex(of: rule) else { return "Could not delete non-existent rule" }
-      all.remove(at: place)
+      guard let index = all.firstIndex(of: rule) else { return "Could not delete non-existent rule" }
+      all.remove(at: index)
       return "Rule deleted"
     }
     if all.contains(rule) { return "Skipping adding existing rule" }
-    guard let place = all.firstIndex(where: { ($0.target, $0.source) == (rule.target, rule.source) }) else {
+    guard let index = all.firstIndex(where: { ($0.target, $0.source) == (rule.target, rule.source) }) else {
       all.insert(rule, at: isPrefixed ? 0 : all.count)
       return "Rule added"
     }
-    all[place] = rule
+    all[index] = rule
     return "Rule updated"
   }
 
-  /// `allow 2377/tcp`, or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
+  /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
   private static func rule(_ given: ArraySlice<String>, _ command: NodeCommand) throws(NodeCommandReply) -> FirewallRule
   {
     let refusal = command.notModelled("this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")

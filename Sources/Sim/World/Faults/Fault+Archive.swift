@@ -3,9 +3,9 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// The byte form of faults, as a lab's folder keeps them. The numbers of the kinds are for ever.
+/// The binary encoding of faults in a lab's folder. The `Kind` numbers are persisted and must never change.
 extension Fault: Archivable {
-  /// A blank one, for an archive to fill.
+  /// Creates a placeholder value for an archive to decode into.
   public init() { self = .restart(HostID(0)) }
 
   private enum Kind: UInt16 {
@@ -44,14 +44,14 @@ extension Fault: Archivable {
     }
   }
 
-  /// Its kind, the nodes on either side of it, and a number that is a port, a percentage, a span or a fault's. Faults of
-  /// tasks and registries add texts.
+  /// Encodes or decodes the kind, two lists of nodes, and one number (a port, percentage, duration or fault ID). Task
+  /// and registry faults also have a list of strings.
   public mutating func archive(_ a: inout Archive) {
     var (kind, some, others, amount) = (kind, hosts, [HostID](), Int64(0))
     var texts: [String] = []
     switch self {
     case .partition(let one, let other): (some, others) = (one, other)
-    // Above a port stands its protocol, from 1; 0 is for all.
+    // The low 16 bits hold the port. The bits above hold the protocol plus 1, or 0 for all protocols.
     case .blockPort(_, let port, let transport), .rejectPort(_, let port, let transport),
       .unblockPort(_, let port, let transport):
       amount = Int64(port) | Int64(transport.map { $0.rawValue + 1 } ?? 0) << 16

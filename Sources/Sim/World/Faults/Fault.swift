@@ -3,57 +3,57 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// What can be broken, and mended again.
+/// An injected failure, or a remedy that ends one.
 public enum Fault: Sendable, Equatable {
   /// The node's processes die; its disk stays.
   case kill(HostID)
-  /// The node loses power: unsynced writes are gone, and nobody is told.
+  /// The node loses power: unsynced writes are lost, and peers get no connection reset.
   case powerCut(HostID)
-  /// The node shuts down in good order: its tasks leave their services and are asked to stop.
+  /// The node shuts down gracefully: its tasks leave the load balancers and are then asked to stop.
   case stop(HostID)
   /// The node starts again.
   case restart(HostID)
-  /// The node's processes stand still. Its machine goes on: connections stay, and what arrives waits.
+  /// The node's processes are suspended. Connections stay open, and incoming messages are queued.
   case freeze(HostID)
-  /// The node's processes go on with what has waited.
+  /// The node's processes resume and handle the queued messages.
   case thaw(HostID)
-  /// The node's cable is pulled.
+  /// The node is disconnected from the network.
   case cut(HostID)
-  /// The node's cable is plugged in again.
+  /// The node is reconnected to the network.
   case heal(HostID)
-  /// Nothing passes between two nodes.
+  /// All traffic between two nodes is dropped.
   case block(HostID, HostID)
   /// The first node cannot open connections to the second; those that the second opens work.
   case blockOneWay(HostID, HostID)
-  /// Everything passes between two nodes again.
+  /// Traffic flows between two nodes again.
   case unblock(HostID, HostID)
-  /// Nothing passes between any node of the one side and any of the other.
+  /// All traffic between the two groups of nodes is dropped.
   case partition([HostID], [HostID])
-  /// Nothing passes to a port of the node, nor from it to that port of others; with a protocol, nothing of that one.
+  /// Traffic to this port of the node, and from the node to this port of others, is dropped. A nil protocol means all.
   case blockPort(HostID, UInt16, over: Transport? = nil)
-  /// As `blockPort`, but a caller is told at once.
+  /// Like `blockPort`, but connection attempts fail immediately.
   case rejectPort(HostID, UInt16, over: Transport? = nil)
   /// The port can be reached again.
   case unblockPort(HostID, UInt16, over: Transport? = nil)
-  /// All that the node sends and gets takes so much longer, each way.
+  /// All traffic to and from the node is delayed by this duration in each direction.
   case slow(HostID, Duration)
-  /// So many of a hundred messages that the node sends or gets are lost, and sent again later.
+  /// This percentage of the node's messages is lost and retransmitted later.
   case lossy(HostID, percent: Int)
   /// The node dies, and comes back as a machine with an empty disk.
   case wipe(HostID)
-  /// The node's cable silently drops packets of more than so many bytes.
+  /// The node's link silently drops packets larger than this number of bytes.
   case narrowMTU(HostID, Int)
   /// Nothing more can be written to the node's disk.
   case fullDisk(HostID)
   /// The node's firewall is on, with the rules in the node's files.
   case firewall(HostID, FirewallTool)
-  /// The node's clock is so much ahead.
+  /// The node's clock is ahead by this duration, or behind if it is negative.
   case skew(HostID, Duration)
-  /// Something happens to the container of a task, which has this short name.
+  /// A fault in a task's container. `name` is the task's short name, such as `web.1`.
   case task(ContainerFault, HostID, ContainerID, name: String)
-  /// The registry at this address fails, or every one for `all`.
+  /// The registry at this address fails. The address `all` means every registry.
   case registry(String, RegistryFailure)
-  /// One lasting fault is mended, and no other.
+  /// Ends the one active fault with this ID.
   case mend(FaultID)
 
   public enum RegistryFailure: String, Sendable {
@@ -61,7 +61,7 @@ public enum Fault: Sendable, Equatable {
     case rateLimited = "registry-limit"
   }
 
-  /// The nodes that it names.
+  /// The nodes that the fault refers to.
   public var hosts: [HostID] {
     switch self {
     case .kill(let host), .powerCut(let host), .stop(let host), .restart(let host), .freeze(let host), .thaw(let host),
@@ -75,7 +75,7 @@ public enum Fault: Sendable, Equatable {
     }
   }
 
-  /// The node that is down while it lasts.
+  /// The node that this fault keeps down; nil if it keeps no node down.
   public var downedHost: HostID? {
     switch self {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): host
@@ -83,7 +83,7 @@ public enum Fault: Sendable, Equatable {
     }
   }
 
-  /// Whether it ends other faults, and breaks nothing.
+  /// Whether this is a remedy, which ends other faults and breaks nothing.
   public var isRemedy: Bool {
     switch self {
     case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: true
@@ -91,7 +91,7 @@ public enum Fault: Sendable, Equatable {
     }
   }
 
-  /// Whether it is a remedy for a lasting fault.
+  /// Returns whether this is a remedy that ends the given active fault.
   public func ends(_ lasting: ActiveFault) -> Bool {
     switch (self, lasting.fault) {
     case (.restart(let host), let fault): fault.downedHost == host
@@ -106,7 +106,7 @@ public enum Fault: Sendable, Equatable {
     }
   }
 
-  /// Whether it keeps packets from passing between two nodes.
+  /// Returns whether this fault blocks all traffic between the two nodes.
   public func separates(_ a: HostID, _ b: HostID) -> Bool {
     switch self {
     case .block(let one, let other): (one, other) == (a, b) || (one, other) == (b, a)
@@ -123,7 +123,7 @@ public enum Fault: Sendable, Equatable {
     }
   }
 
-  /// Whether it closes a port of a node for a protocol.
+  /// Returns whether this fault closes the node's port for the given protocol.
   func closes(_ port: UInt16, of host: HostID, over transport: Transport) -> Bool {
     switch self {
     case .blockPort(host, port, let blocked), .rejectPort(host, port, let blocked):

@@ -1,29 +1,26 @@
 import SimBase
 import SimKernel
 
-/// A lasting fault, by a number that is never used again in its world.
+/// Identifies an active fault. IDs are never reused within a world.
 public struct FaultID: Hashable, Comparable, BitwiseCopyable, Sendable, CustomStringConvertible {
-  /// Its number, from 1.
+  /// The sequence number, starting at 1.
   public var number: UInt32
-  /// The fault with this number.
   public init(number: UInt32) { self.number = number }
-  /// `f3`.
+  /// The ID as users type it, such as `f3`.
   public var description: String { "f\(number)" }
-  /// By number.
   public static func < (a: FaultID, b: FaultID) -> Bool { a.number < b.number }
 }
 
-/// A fault that lasts until it is mended.
+/// An injected fault that stays in effect until it is healed.
 public struct ActiveFault: Sendable, Equatable {
-  /// Its name.
   public let id: FaultID
-  /// What it is.
   public let fault: Fault
-  /// Since when.
+  /// When the fault was injected.
   public let since: Instant
-  /// When it ends by itself; nil for one that does not.
+  /// When the fault ends automatically; nil if it lasts until it is healed.
   public let until: Instant?
-  /// The words that chose its nodes, such as `leader`. A remedy with one of them means the same nodes. Not stored.
+  /// The selectors that chose the fault's nodes, such as `leader`. A remedy with the same selector targets the same
+  /// nodes. Not persisted.
   public let selectors: [String]
 
   public init(id: FaultID, fault: Fault, since: Instant, until: Instant?, selectors: [String] = []) {
@@ -31,13 +28,12 @@ public struct ActiveFault: Sendable, Equatable {
   }
 }
 
-/// The faults that last now. Each is a layer of its own: what two of them break stays broken until both are mended.
+/// The active faults. They stack: what two faults break stays broken until both are healed.
 public struct FaultBook: Sendable, Equatable {
   /// The faults, oldest first.
   public private(set) var active: [ActiveFault] = []
   private var last: UInt32 = 0
 
-  /// No faults.
   public init() {}
 
   mutating func add(_ fault: Fault, since now: Instant, until: Instant?, selectors: [String]) -> FaultID {
@@ -47,22 +43,22 @@ public struct FaultBook: Sendable, Equatable {
     return id
   }
 
-  /// Takes out the faults that are meant, oldest first.
-  mutating func remove(where isMeant: (ActiveFault) -> Bool) -> [ActiveFault] {
-    let removed = active.filter(isMeant)
-    active.removeAll(where: isMeant)
+  /// Removes and returns the matching faults, oldest first.
+  mutating func remove(where matches: (ActiveFault) -> Bool) -> [ActiveFault] {
+    let removed = active.filter(matches)
+    active.removeAll(where: matches)
     return removed
   }
 
-  /// Whether a fault like this lasts already.
+  /// Returns whether an equal fault is already active.
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
-  /// Whether one of them keeps a machine down.
+  /// Returns whether an active fault keeps the node down.
   public func keepsDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }
 
 extension FaultBook: Archivable {
-  /// The last number given, and the faults.
+  /// Encodes or decodes the last assigned ID and the active faults.
   public mutating func archive(_ a: inout Archive) {
     a.field(&last)
     a.list(&active, .blank) { a, active in

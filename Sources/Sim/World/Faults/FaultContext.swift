@@ -6,23 +6,24 @@ import SwarmModel
 import SwarmNode
 import SwarmStore
 
-/// What the words of a fault refer to: the nodes, their roles, and the faults that last. A world has that, and so has a
-/// real swarm.
+/// The cluster state against which a fault command is resolved: nodes, their roles and the active faults. Both the
+/// simulated world and a real swarm provide it.
 public protocol FaultContext {
   var machines: [HostID] { get }
-  /// The faults that last, oldest first.
+  /// The active faults, oldest first.
   var lastingFaults: [ActiveFault] { get }
-  /// What `one(…)` and its like draw from.
+  /// The RNG for random selectors such as `one(…)`.
   var targetDice: Dice { get }
 
   func host(named name: String) -> HostID?
   func hostname(of host: HostID) -> String
   func isUp(_ host: HostID) -> Bool
-  /// Nil for a node that is in no swarm. One that is down has the role that it had.
+  /// Returns the node's role, or nil if it is in no swarm. A node that is down keeps its last role.
   func role(of host: HostID) -> SwarmRole?
-  /// The labels of a node and of its engine, as `key=value`.
+  /// Returns the node labels and engine labels of a node, as `key=value`.
   func labels(of host: HostID) -> [String]
-  /// The tasks of a service that run and are meant to; nil where there is no such service. Throws where nobody can tell.
+  /// Returns a service's tasks that are running and desired to run; nil if there is no such service. Throws if the
+  /// swarm's state is unavailable.
   func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]?
 }
 
@@ -30,9 +31,9 @@ public enum SwarmRole: Sendable {
   case leader, follower, worker
 }
 
-/// A running task, as far as a fault needs it.
+/// A running task that a fault can target.
 public struct TaskTarget: Sendable {
-  /// What follows the service's name in its own: the slot, or the node of a global service.
+  /// The suffix of the task's name: its slot number, or the node's hostname for a global service.
   let slot: String
   let host: HostID
   let container: ContainerID?
@@ -46,14 +47,14 @@ public struct TaskTarget: Sendable {
 extension World: FaultContext {
   public var lastingFaults: [ActiveFault] { faults.active }
 
-  /// Follows from the seed and from how far the history has come, so a replay draws the same.
+  /// Derived from the seed, the event count and the time, so that a replay selects the same targets.
   public var targetDice: Dice { Dice(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }
 
   public func hostname(of host: HostID) -> String { self[host].hostname }
 
   public func isUp(_ host: HostID) -> Bool { self[host].isUp }
 
-  /// The managers that lead, without those that are frozen or cut off and have yet to hear of a successor.
+  /// The current Raft leaders, excluding stale ones that are frozen or cut off and have not seen the newer term.
   public var leaders: [HostID] {
     let leading = hosts.filter { self[$0].isLeading }
     func term(_ host: HostID) -> UInt64 { self[host].raftStatus?.term ?? 0 }

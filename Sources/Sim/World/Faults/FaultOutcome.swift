@@ -2,15 +2,15 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// What a fault command comes to.
+/// Whether a fault command changes anything, and if not, why.
 public enum FaultOutcome: Sendable, Equatable {
   case effective
-  /// A remedy found nothing to mend: things are as the user wants them.
+  /// A remedy found nothing to heal; the cluster is already in the requested state.
   case needless(String)
-  /// Nothing changed, and things are not as the user meant to make them.
+  /// The command changed nothing, and did not achieve what the user intended.
   case moot(String)
 
-  /// Judges orders before they are carried out.
+  /// Predicts the outcome of faults before they are applied.
   public init(of orders: [FaultParser.Order], in cluster: any FaultContext) {
     let (faults, lasting) = (orders.map(\.fault), cluster.lastingFaults)
     if faults.contains(where: { Self.changes(cluster, $0) }) {
@@ -25,7 +25,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Why nothing changed.
+  /// Why nothing changed; nil if the command is effective.
   public var reason: String? {
     switch self {
     case .effective: nil
@@ -45,7 +45,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Whether a lasting fault keeps broken what a remedy is meant to mend.
+  /// Returns whether an active fault keeps broken what the remedy is meant to heal.
   private static func defeats(_ lasting: Fault, _ remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b): lasting.separates(a, b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(lasting)

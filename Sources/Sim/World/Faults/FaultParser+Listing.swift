@@ -3,9 +3,9 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// Faults written out as words.
+/// Formats faults as text.
 extension FaultParser {
-  /// What lasts now: a line each, with what it has done so far.
+  /// Returns one table row per active fault, including its effect so far.
   public static func listing(of world: World) -> [[String]] {
     world.faults.active.map { active in
       [
@@ -15,10 +15,10 @@ extension FaultParser {
     }
   }
 
-  /// The head of that list.
+  /// The header row of the table of active faults.
   public static let listingHead = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
 
-  /// Such rows in columns, the head first.
+  /// Formats table rows as aligned columns. `rows` must include the header row.
   public static func text(ofListing rows: [[String]]) -> String {
     let widths = listingHead.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { row in
@@ -27,7 +27,7 @@ extension FaultParser {
     }.joined()
   }
 
-  /// A fault as one would write it.
+  /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
   public static func words(for fault: Fault, in world: any FaultContext) -> String {
     func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
     func port(_ host: HostID, _ number: UInt16, _ transport: Transport?) -> String {

@@ -3,14 +3,14 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// A fault as people write it: `kill node1`, `cut worker* --for 30s`, `partition leader | followers`. One table for running
-/// labs, labs in process, and their transcripts.
+/// Parses fault commands such as `kill node1`, `cut worker* --for 30s` or `partition leader | followers`. Lab servers,
+/// in-process labs and lab files all use this parser.
 public enum FaultParser {
-  /// Why words are no fault.
+  /// An invalid fault command.
   public struct ParseError: Error, Sendable, Equatable {
-    /// What is wrong and what would be right.
+    /// The error message, with a hint at the correct usage.
     public var reason: String
-    /// Whether the words are none in any world: the verb or its form is wrong, not what it is to hit.
+    /// Whether the verb or the syntax is wrong, as opposed to a target that this cluster does not have.
     public var isUsage = false
 
     public init(reason: String, isUsage: Bool = false) { (self.reason, self.isUsage) = (reason, isUsage) }
@@ -57,17 +57,16 @@ public enum FaultParser {
     Verb(word: "heal", usage: "ID | NODES | all", sentence: "end one fault, those of some nodes, or all"),
   ]
 
-  /// A fault with its time.
+  /// A fault or remedy to apply, with its optional duration.
   public struct Order: Sendable, Equatable {
-    /// What is to be broken or mended.
     public var fault: Fault
-    /// After which time it is mended; nil for never.
+    /// The time after which the fault is healed automatically; nil for never.
     public var span: Duration?
-    /// The words that chose its nodes.
+    /// The selectors that chose the fault's nodes, such as `leader`.
     public var selectors: [String] = []
   }
 
-  /// The faults that the words mean in this world, in the nodes' order.
+  /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
   public static func orders(_ words: [String], in world: any FaultContext) throws(ParseError) -> [Order] {
     var (words, span) = try takeSpan(from: words)
     guard let verb = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
@@ -167,17 +166,17 @@ public enum FaultParser {
     return faults
   }
 
-  /// What `chaos heal` mends: a fault by its name; all that name a node, a task or a registry; all there are.
+  /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
   private static func healing(
     _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
   ) throws(ParseError) -> [Fault] {
     if words == ["all"] { return world.lastingFaults.map { .mend($0.id) } }
-    var meant: [FaultID] = []
+    var ids: [FaultID] = []
     for word in words where word.hasPrefix("f") {
       guard let fault = world.lastingFaults.first(where: { $0.id.description == word }) else { continue }
-      meant.append(fault.id)
+      ids.append(fault.id)
     }
-    var others = words.filter { word in !meant.contains { $0.description == word } }
+    var others = words.filter { word in !ids.contains { $0.description == word } }
     for word in others where world.host(named: word) == nil {
       let named = world.lastingFaults.filter { active in
         switch active.fault {
@@ -186,7 +185,7 @@ public enum FaultParser {
         default: false
         }
       }
-      meant += named.map(\.id)
+      ids += named.map(\.id)
       if !named.isEmpty { others.removeAll { $0 == word } }
     }
     if let gone = others.first(where: { $0.hasPrefix("f") && UInt32($0.dropFirst()) != nil }),
@@ -197,10 +196,10 @@ public enum FaultParser {
     if !others.isEmpty || words.isEmpty {
       let hosts = try each(others, "heal", &targets)
       for fault in world.lastingFaults where fault.fault.hosts.contains(where: hosts.contains) {
-        meant.append(fault.id)
+        ids.append(fault.id)
       }
     }
-    return meant.sorted().map(Fault.mend)
+    return ids.sorted().map(Fault.mend)
   }
 
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
@@ -223,13 +222,13 @@ public enum FaultParser {
   }
 
   private static func takeSpan(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {
-    // `partition 'a | b'` comes as one word where it was quoted.
+    // A quoted `partition 'a | b'` arrives as a single argument.
     var rest = words.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
     }
-    guard let place = rest.firstIndex(where: { $0 == "--for" || $0.hasPrefix("--for=") }) else { return (rest, nil) }
-    var text = String(rest.remove(at: place).dropFirst("--for=".count))
-    if text.isEmpty && place < rest.count { text = rest.remove(at: place) }
+    guard let index = rest.firstIndex(where: { $0 == "--for" || $0.hasPrefix("--for=") }) else { return (rest, nil) }
+    var text = String(rest.remove(at: index).dropFirst("--for=".count))
+    if text.isEmpty && index < rest.count { text = rest.remove(at: index) }
     guard let span = Duration(span: text), span > .zero else {
       throw ParseError(reason: "--for takes a span of time: 500ms, 30s, 2m, 1d", isUsage: true)
     }
@@ -245,7 +244,7 @@ public enum FaultParser {
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }
   }
 
-  /// Whether a name matches a pattern in which `*` stands for any text.
+  /// Returns whether a name matches a glob pattern in which `*` stands for any text.
   public static func matches(_ pattern: String, _ name: String) -> Bool {
     PathPattern(pattern).matches(name)
   }

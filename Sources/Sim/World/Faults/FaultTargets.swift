@@ -1,35 +1,35 @@
 import SimBase
 import SimKernel
 
-/// Which nodes words mean: names, patterns, roles, and what is composed of them.
+/// Resolves the selectors of a fault command (names, patterns, roles and functions of them) to nodes and tasks.
 ///
-/// | Word | Nodes |
+/// | Selector | Nodes |
 /// |---|---|
 /// | `node1`, `worker*` | the node of this name; those whose names match |
 /// | `all` | every node |
-/// | `leader`, `followers` | the manager that leads; the other managers |
-/// | `managers`, `workers` | those that are managers, or not, as it is now |
+/// | `leader`, `followers` | the Raft leader; the other managers |
+/// | `managers`, `workers` | the nodes that currently have this role |
 /// | `label:zone=a`, `label:gpu` | those with this node label or engine label |
-/// | `one(X)` | one of X, drawn |
-/// | `random(2,X)`, `random(30%,X)` | so many of X, drawn |
-/// | `majority(X)`, `minority(X)` | more than half of X, and as many as leave a majority, drawn |
+/// | `one(X)` | a random node of X |
+/// | `random(2,X)`, `random(30%,X)` | this number or share of X, chosen at random |
+/// | `majority(X)`, `minority(X)` | a random smallest majority, or largest minority, of X |
 /// | `node-of(web.2)` | where this task runs; `node-of(web)` for all tasks of a service |
 struct FaultTargets {
   private let cluster: any FaultContext
   private var dice: Dice
 
-  /// Whether the words are a remedy's. Roles and labels then also mean nodes that are down.
+  /// Whether the selectors belong to a remedy. Roles and labels then also match nodes that are down.
   private let areForRemedy: Bool
-  /// The words that chose each node.
+  /// The selectors that chose each node.
   private(set) var selectors: Table<HostID, [String]> = [:]
 
   init(_ cluster: any FaultContext, forRemedy: Bool = false) {
     (self.cluster, dice, areForRemedy) = (cluster, cluster.targetDice, forRemedy)
   }
 
-  /// The nodes that a word means, in the nodes' order; never none.
+  /// Returns the nodes that a selector matches, in node order. Throws if it matches none.
   mutating func hosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
-    // `heal leader` after `cut leader` means the node that was cut, whoever leads now.
+    // `heal leader` after `cut leader` targets the node that was cut, even if another node leads now.
     let earlier =
       areForRemedy ? cluster.lastingFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
     let others = earlier.isEmpty ? try select(word) : word.contains("(") ? [] : (try? select(word)) ?? []
@@ -38,7 +38,7 @@ struct FaultTargets {
     return found
   }
 
-  /// The running tasks that a word means, with their short names: `web`, `web.1`, `one(web)`, `random(2,web)`.
+  /// Returns the running tasks, with short names, that a selector such as `web`, `web.1` or `random(2,web)` matches.
   mutating func tasks(_ word: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
     var (name, amount) = (word, "100%")
     if word.hasPrefix("one("), word.hasSuffix(")") { (name, amount) = (String(word.dropFirst(4).dropLast()), "1") }
@@ -120,7 +120,7 @@ struct FaultTargets {
 
   private func count(_ text: String, of whole: Int) throws(FaultParser.ParseError) -> Int {
     if text.hasSuffix("%"), let share = Int(text.dropLast()), (0...100).contains(share) {
-      // A share of something is at least one.
+      // A nonzero percentage selects at least one.
       return share == 0 ? 0 : max(1, whole * share / 100)
     }
     if let count = Int(text), count >= 0 { return min(count, whole) }
@@ -133,7 +133,7 @@ struct FaultTargets {
     return mixed.prefix(count).sorted()
   }
 
-  /// A service's running tasks, or those in one slot.
+  /// Returns the running tasks of a service (`web`) or of one of its slots (`web.1`).
   private func running(_ text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
     var (name, tasks) = (text, try cluster.runningTasks(ofService: text))
     if tasks == nil, let dot = text.lastIndex(of: ".") {

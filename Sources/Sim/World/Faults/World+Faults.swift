@@ -5,9 +5,9 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// Breaking things, and mending them.
+/// Injects and heals faults.
 extension World {
-  /// What a fault has done so far, in words, and whether that is anything at all.
+  /// Returns a description of the fault's effect so far, and whether it has had any effect.
   public func effect(of active: ActiveFault) -> (text: String, isAny: Bool) {
     let hits = faultHits[active.id, default: 0] + networkHits(of: active.fault)
     switch active.fault {
@@ -26,7 +26,7 @@ extension World {
     }
   }
 
-  /// What the network has counted at a fault's nodes since the world began.
+  /// Returns how many messages the network has blocked or lost at the fault's nodes since the world was created.
   private func networkHits(of fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
@@ -56,7 +56,7 @@ extension World {
       sites[host].runsWithoutEngine = false
       beginStop(of: host)
     case .wipe(let host):
-      // A machine that is down already can lose its disk, too.
+      // A machine that is already down can be wiped too.
       let isNew = crash(host, losingPower: false)
       touch(host, cause: 0) { site, _, _ in site.node.wipe() }
       if isNew { begin(order) }
@@ -81,10 +81,10 @@ extension World {
     }
   }
 
-  /// A lasting fault's time is over, unless it was mended before.
+  /// Heals a fault whose duration has expired. Does nothing if it was healed earlier.
   mutating func faultEnds(_ id: FaultID) { befall(.mend(id)) }
 
-  /// The faults of a node's tasks end with their containers.
+  /// Removes the task faults on this node whose containers have exited.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
     let dead = faults.active.filter { active in
       if case .task(_, host, let container, _) = active.fault { !self[host].engine.isAlive(container) } else { false }
@@ -120,7 +120,7 @@ extension World {
     touch(host, cause: 0) { site, now, _ in site.node.changeEngine(at: now) { change(&$0, now, &$1) } }
   }
 
-  /// Brings network and machines to what all lasting faults together make of them, where this one matters.
+  /// Recomputes the network or machine state that this fault affects, from all active faults combined.
   mutating func update(for fault: Fault) {
     switch fault {
     case .cut(let host):
@@ -156,7 +156,7 @@ extension World {
     network.blockDatagrams(port, of: host, faults.active.contains { $0.fault.closes(port, of: host, over: .udp) })
   }
 
-  /// Of several such faults on one cable the worst of each kind counts.
+  /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
   private mutating func layBadCable(of host: HostID) {
     var (slowness, loss) = (Duration.zero, 0)
     for active in faults.active {

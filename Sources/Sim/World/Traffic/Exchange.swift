@@ -3,34 +3,33 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// A request and what came of it, as somebody sees it who listens on the cable.
+/// A request and its outcome, as an observer of the network sees them.
 public struct Exchange: Sendable {
-  /// What came of it.
+  /// How a request ended.
   public enum Outcome: String, Sendable {
-    /// An answer has begun to arrive.
+    /// A response has started to arrive.
     case answered
-    /// The answer is HTTP's word for a server's error.
+    /// The response has an HTTP 5xx status.
     case error
-    /// Nobody listens there.
+    /// The connection was refused.
     case refused
-    /// The connection ended before the answer.
+    /// The connection ended before a response arrived.
     case reset
-    /// The caller has given up waiting.
+    /// The caller gave up waiting.
     case unanswered
   }
 
-  /// Where the caller stands.
+  /// Where the caller connected from.
   public let origin: Origin
-  /// What he has called.
+  /// The address that the caller connected to.
   public let target: SocketAddress
-  /// The container that it was handed to; nil where there was none.
+  /// The container that the connection was routed to; nil if there was none.
   public let answerer: (host: HostID, container: ContainerID)?
-  /// What came of it.
   public let outcome: Outcome
 }
 
 extension World {
-  /// Notes what a caller hears, if that settles a request.
+  /// Records an exchange if this event, delivered to the caller, decides the outcome of its request.
   mutating func sight(_ event: NetEvent, on id: FlowID, _ flow: Flow) {
     switch event {
     case .received(_, let bytes):
@@ -42,7 +41,7 @@ extension World {
     }
   }
 
-  /// Notes the outcome of what a caller waits for, if he does.
+  /// Records the outcome of the caller's pending request, if it has one.
   mutating func settle(_ id: FlowID, _ flow: Flow, as outcome: Exchange.Outcome) {
     guard flow.awaitsAnswer || !flow.isOpen else { return }
     traffic.flows.update(id) { $0.awaitsAnswer = false }
@@ -52,7 +51,7 @@ extension World {
       .exchanged(Exchange(origin: standing(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
   }
 
-  /// Remembers to whom a knock that has not got through was dealt.
+  /// Records which container the load balancer chose for a connection attempt that failed.
   mutating func noteMiss(of id: FlowID) {
     guard case .dealt(_, let container, let host)? = traffic.sightings.last else { return }
     traffic.flows.update(id) { $0.missed = (host, container) }

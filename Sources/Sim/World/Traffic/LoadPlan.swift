@@ -1,46 +1,45 @@
 import SimBase
 
-/// What a load is to be: how many requests, to whom, for how long.
+/// The parsed arguments of `load`: the target, the request rate and the duration.
 public struct LoadPlan: Sendable, Equatable {
-  /// The host, the port and the path that are asked.
+  /// The target's host name or IP address.
   public var host = ""
-  /// The port.
   public var port: UInt16 = 80
   /// The path with its query.
   public var path = "/"
   /// Requests per second.
   public var rate: Int64 = 10
-  /// For how long they begin.
+  /// How long new requests are sent.
   public var span = Duration.seconds(10)
-  /// How long each may take.
+  /// The timeout of each request.
   public var patience = Duration.seconds(5)
   /// Whether the report is JSON.
   public var isJSON = false
-  /// The `Host` header, where it is not the URL's.
+  /// The `Host` header; nil to derive it from the URL.
   public var hostHeader: String?
-  /// Whether a connection counts as an answer, and nothing is sent: `tcp://`.
+  /// Whether a successful connection counts as a response and no request is sent, as for `tcp://` URLs.
   public var onlyConnects: Bool = false
-  /// Whether it writes a line for each lost request, its number and the reason, instead of a report.
+  /// Whether to print the number and failure reason of each lost request instead of a report.
   public var listsLosses: Bool = false
-  /// Whether that list also has answers from 300 to 499, which a proxy gives without asking the application.
+  /// Whether the list of losses includes 3xx and 4xx responses, which a proxy can send without the application.
   public var needsSuccess: Bool = false
   public var thresholds: Thresholds = Thresholds()
 
-  /// Why words are no load.
+  /// Invalid `load` arguments.
   public struct Trouble: Error, Sendable, Equatable {
-    /// What is wrong and what would be right.
+    /// The error message, with a hint at the correct usage.
     public var reason: String
 
     public init(reason: String) { self.reason = reason }
   }
 
-  /// How it is used.
+  /// The usage line of `load`.
   public static let usage: String =
     "load http://NODE:PORT/ [--rate N] [--for SPAN] [--timeout SPAN] [--host NAME] [--max-outage SPAN] [--max-lost N] [--json]"
-  /// So many requests keep their times; more would say nothing new.
+  /// The maximum number of requests in one run, because the latency of each is stored.
   public static let mostRequests: Int64 = 1_000_000
 
-  /// The words after `load`.
+  /// Parses the arguments of `load`.
   public init(_ words: [String]) throws(Trouble) {
     var urls: [String] = []
     var rest = words[...]
@@ -81,7 +80,7 @@ public struct LoadPlan: Sendable, Equatable {
   /// The time from one request to the next.
   public var interval: Duration { .nanoseconds(1_000_000_000 / rate) }
 
-  /// How many requests there will be.
+  /// The total number of requests to send.
   var requests: Int64 { max(1, span.milliseconds.saturatingMultiply(rate) / 1_000) }
 
   private static func span(_ text: String, _ flag: String) throws(Trouble) -> Duration {

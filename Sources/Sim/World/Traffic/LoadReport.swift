@@ -1,6 +1,6 @@
 import SimBase
 
-/// What came of a load: how many requests were answered, how, by whom, and how fast.
+/// The results of a load run: request counts and latencies, grouped by outcome and responding container.
 struct LoadReport: Sendable {
   private struct Kind: Hashable, Comparable, Sendable {
     var outcome: String
@@ -18,7 +18,7 @@ struct LoadReport: Sendable {
 
   static let connected: String = "connected"
 
-  /// Whether a request got no answer, or one by which the server admits a fault of its own.
+  /// Returns whether an outcome counts as a lost request: no response, or a 5xx status.
   static func isLoss(_ outcome: String) -> Bool {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
@@ -33,7 +33,7 @@ struct LoadReport: Sendable {
   private var lost: Int { losses.count }
   private var outage: Duration { Outage.episodes(of: losses, interval: plan.interval).length }
 
-  /// The thresholds that were broken, in words.
+  /// One message for each threshold that was exceeded.
   var breaches: [String] { plan.thresholds.breaches(outage: outage, lost: lost, of: total) }
 
   var text: String { plan.isJSON ? json : table }

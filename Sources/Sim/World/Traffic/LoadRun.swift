@@ -1,10 +1,10 @@
 import SimBase
 import SimSockets
 
-/// Asks for a page again and again at an even pace, each time on a connection of its own, and counts what comes back, by
-/// whom: what an update costs its users.
+/// The `load` program. It sends requests at a fixed rate, each on a new connection, and counts the responses by status
+/// and responding container.
 struct LoadRun: NetProgram {
-  /// A request under way.
+  /// A request in flight.
   private struct Shot: Sendable {
     let began: Instant
     var reader = WebMessageReader(isAnswer: true)
@@ -16,7 +16,7 @@ struct LoadRun: NetProgram {
   private var address: IPv4Address?
   private var began: Instant?
   private var sent: Int64 = 0
-  /// By number, which is their order.
+  /// The requests in flight, keyed by sequence number.
   private var shots = Table<Int, Shot>()
   private var report: LoadReport
   private var isOver = false
@@ -37,7 +37,7 @@ struct LoadRun: NetProgram {
     sent < plan.requests ? began.map { $0 + plan.interval * sent } : nil
   }
 
-  /// The world knows who has taken a connection.
+  /// Records which container accepted the connection on this socket. Only the world knows that.
   mutating func note(_ answerer: String, on socket: SocketNumber) {
     if case .own(let number) = socket { shots.update(number) { $0.answerer = answerer } }
   }
@@ -95,7 +95,7 @@ struct LoadRun: NetProgram {
     _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     guard case .own(let number) = socket, shots.contains(number) else { return }
-    // A probe wants only the status, and an answer comes in one piece.
+    // A probe needs only the status, and a response arrives in one piece.
     if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return end(socket, "200", at: now, &out) }
     let answers = shots.update(number) { shot -> [WebMessage]? in try? shot.reader.take(bytes) } ?? nil
     guard let answers else { return end(socket, "no HTTP", at: now, &out) }
@@ -105,12 +105,12 @@ struct LoadRun: NetProgram {
   private mutating func end(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetOrder>) {
     guard case .own(let number) = socket, let shot = shots.removeValue(number) else { return }
     out.post(.close(socket))
-    // `HTTP/1.1 200 OK` says what matters after its version.
-    let words = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
+    // Drop the version from a status line such as `HTTP/1.1 200 OK`.
+    let status = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
-      report.count(words, of: number, by: shot.answerer, after: now - shot.began)
-    } else if LoadReport.isLoss(words) || plan.needsSuccess && (words.hasPrefix("3") || words.hasPrefix("4")) {
-      out.post(.write(.output, Array("\(number - 1) \(words)\n".utf8)))
+      report.count(status, of: number, by: shot.answerer, after: now - shot.began)
+    } else if LoadReport.isLoss(status) || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4")) {
+      out.post(.write(.output, Array("\(number - 1) \(status)\n".utf8)))
     }
     if sent == plan.requests && shots.isEmpty { finish(0, &out) }
   }

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A stretch of time in which requests were lost.
+/// A period in which requests were lost.
 public struct Outage: Sendable, Equatable, Archivable {
   public var start: Duration = .zero
   public var end: Duration = .zero
@@ -8,8 +8,8 @@ public struct Outage: Sendable, Equatable, Archivable {
   public init() {}
   public init(start: Duration, end: Duration) { (self.start, self.end) = (start, end) }
 
-  /// Groups the times at which lost requests were sent. An outage ends once none was lost for a second, so it also covers a
-  /// time in which only some replicas fail.
+  /// Groups the send times of lost requests into outages. An outage ends after one second without a loss, so it also
+  /// covers a period in which only some replicas fail.
   public static func episodes(of losses: [Duration], interval: Duration) -> [Outage] {
     var episodes: [Outage] = []
     for time in losses.sorted() {
@@ -32,7 +32,7 @@ extension [Outage] {
   public var length: Duration { reduce(.zero) { $0 + ($1.end - $1.start) } }
 }
 
-/// How much harm is acceptable.
+/// The limits on outage time and lost requests that a run must stay within.
 public struct Thresholds: Sendable, Equatable {
   public private(set) var maxOutage: Duration?
   private var maxLost: Int?
@@ -56,7 +56,7 @@ public struct Thresholds: Sendable, Equatable {
     }
   }
 
-  /// The thresholds that a result breaks, in words. An outage that had not ended breaks any limit.
+  /// Returns a message for each threshold that a result exceeds. An unfinished outage exceeds any `maxOutage`.
   public func breaches(outage: Duration, hasEnded: Bool = true, lost: Int, of requests: Int) -> [String] {
     var found: [String] = []
     if let maxOutage, outage > maxOutage || !hasEnded {
@@ -71,7 +71,7 @@ public struct Thresholds: Sendable, Equatable {
 }
 
 extension Duration {
-  /// In seconds, rounded to one decimal: `12.5`.
+  /// The duration in seconds, rounded to one decimal, such as `12.5`.
   public var tenths: String {
     let count = (milliseconds + 50) / 100
     return "\(count / 10).\(count % 10)"

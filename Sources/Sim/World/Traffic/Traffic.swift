@@ -7,44 +7,43 @@ import SimSockets
 import SwarmModel
 import SwarmNode
 
-/// What containers, machines and people send each other, beside the swarm's own messages.
+/// The state of application traffic between containers, machines and users, as opposed to Swarm's control messages.
 ///
-/// A connection is one decision with a latency: whom the caller's node picks (`World+Routes`), over which cables, and who
-/// listens there. Then bytes go both ways, in order, as TCP would bring them: what cannot pass is sent again, ever more
-/// slowly. Names, virtual addresses and published ports come from each node's own picture of the swarm's networks, which
-/// gossip makes (`Dataplane`).
+/// A connection is routed in one step (`World+Routes`), which picks the target, the links and the listener. Bytes then
+/// flow both ways in order, as with TCP, and blocked data is retransmitted with exponential backoff. Names, virtual IPs
+/// and published ports resolve through each node's own view of the swarm's networks, built by gossip (`Dataplane`).
 ///
-/// **Differs from Docker:** no packets, no windows and no bandwidth; a datagram gets through if the way is open.
+/// **Differs from Docker:** there are no packets, windows or bandwidth; a datagram arrives if its path is open.
 struct Traffic: Sendable {
-  /// Where every node's containers are, and what nodes know of that.
+  /// The network endpoints of all nodes' containers.
   var endpoints = EndpointTable()
   var gossip: Gossip
-  /// Which swarm each node is in, or was when it died.
+  /// The swarm that each node is in, or was in when it went down.
   var clusters = Table<HostID, ClusterID>()
   var balancer = Balancer()
-  /// The ports that are open for services somewhere.
+  /// The ports that services currently publish on the routing mesh.
   var meshPorts: [MeshPort] = []
-  /// While the way of a repeated knock is decided: the container that the last one was dealt to.
+  /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
   var dealtBefore: ContainerID?
-  /// Connections, by number.
+  /// The open and opening connections.
   var flows = Table<FlowID, Flow>()
   var lastFlow: UInt64 = 0
-  /// Which connection a program means by a socket, and which one somebody outside has opened.
+  /// Maps each connection end (a program's socket or an external client) to its connection.
   var sockets = Table<FlowEnd, FlowID>()
-  /// Programs that people run on the machines themselves.
+  /// Programs that users run directly on machines.
   var hostCommands = Table<RequestID, HostCommand>()
-  /// What programs ask of their machines' Dockers, by the numbers that they have there.
+  /// Engine API requests that programs inside the lab have made to their own machine.
   var guestRequests = Table<RequestID, GuestRequest>()
   var lastGuestRequest: UInt64 = 0
-  /// What is on its way.
+  /// Events in transit to programs and clients.
   var deliveries = Slab<Delivery>()
-  /// What is to be scheduled.
+  /// Traffic events that the world has yet to move into its event queue.
   var schedule: [(event: TrafficEvent, at: Instant)] = []
-  /// Its own dice: the swarm's messages are as late as they were without it.
+  /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
   var dice: Dice
-  /// What the present event has shown.
+  /// The observations made while handling the current event.
   var sightings: [TrafficSighting] = []
-  /// Pictures that are still true.
+  /// Cached network views, by node and network.
   var pictures = Table<PictureKey, Picture>()
 
   init(dice: Dice) {
@@ -52,41 +51,41 @@ struct Traffic: Sendable {
     self.dice = dice.forked("traffic")
   }
 
-  /// Hands something to a program or a caller later.
+  /// Schedules a delivery to a program or an external client.
   mutating func deliver(_ delivery: Delivery, at instant: Instant) {
     schedule.append((.deliver(deliveries.insert(delivery)), instant))
   }
 }
 
-/// A connection's number; never used again.
+/// Identifies a connection. IDs are never reused.
 struct FlowID: Hashable, Comparable, BitwiseCopyable, Sendable {
   var number: UInt64
   static func < (a: FlowID, b: FlowID) -> Bool { a.number < b.number }
 }
 
-/// What traffic has in the world's queue.
+/// An application traffic event in the world's event queue.
 enum TrafficEvent: BitwiseCopyable, Sendable {
-  /// A caller knocks, for the first time or again.
+  /// The caller sends or retransmits its SYN.
   case knock(FlowID)
-  /// Its knock has reached somebody.
+  /// The caller's SYN reaches the listener.
   case arrive(FlowID)
-  /// Something arrives.
+  /// The delivery at this index of `Traffic.deliveries` arrives.
   case deliver(UInt32)
-  /// What could not pass is tried again.
+  /// Data that was blocked is retransmitted.
   case resend(FlowID, fromCaller: Bool)
-  /// Somebody's program on a machine itself goes on.
+  /// A timer of a program running directly on a machine fires.
   case hostCommandDue(RequestID)
-  /// What a program asks of its machine's Docker, or says there, has arrived.
+  /// A program's Engine API request, or more data for it, reaches its machine's engine.
   case asked(RequestID)
 }
 
-/// Who talks at one end of a connection.
+/// One end of a connection.
 enum FlowEnd: Hashable, Comparable, Sendable {
   /// A program in a container.
   case program(HostID, ProgramID, SocketNumber)
-  /// A program on a machine itself.
+  /// A program running directly on a machine.
   case hostCommand(RequestID, SocketNumber)
-  /// Somebody outside the world, whose bytes are inputs and outputs.
+  /// A client outside the simulation, whose bytes are the world's inputs and outputs.
   case caller(RequestID)
 
   private var order: (Int, UInt64, Int, SocketNumber) {
@@ -99,9 +98,9 @@ enum FlowEnd: Hashable, Comparable, Sendable {
   static func < (a: FlowEnd, b: FlowEnd) -> Bool { a.order < b.order }
 }
 
-/// Something on its way to a program or a caller.
+/// A network event in transit to a program or an external client.
 struct Delivery: Sendable {
-  /// Who is told.
+  /// The program or external client that receives a network event.
   enum Recipient: Sendable, Equatable {
     case program(HostID, ProgramID)
     case hostCommand(RequestID)
@@ -110,35 +109,35 @@ struct Delivery: Sendable {
 
   var to: Recipient
   var event: NetEvent
-  /// The connection that it belongs to, and whether it is for its caller; nil for what belongs to none.
+  /// The event's connection, and whether the event goes to the caller's end; nil if it belongs to no connection.
   var flow: (id: FlowID, toCaller: Bool)?
 }
 
-/// A connection.
+/// A TCP connection or UDP flow.
 struct Flow: Sendable {
-  /// Where its caller stands.
+  /// Where the caller connects from.
   let origin: Origin
   let target: SocketAddress
   let transport: Transport
-  /// Who called.
+  /// The end that opened the connection.
   let caller: FlowEnd
-  /// Who has answered, and on which socket; nil while nobody has, and where a machine's own port takes all and says nothing.
+  /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
   var answerer: FlowEnd?
-  /// Where the last knock leads, and the cables to there.
+  /// The listener that the last connection attempt was routed to; `way` is the path to it.
   var listener: Listener?
   var way = Way()
   var isOpen = false
-  /// Whether a real container has yet to say if somebody listens.
+  /// Whether the connection was offered to a real container, which has not yet accepted or refused it.
   var isOffered = false
-  /// Whether the other side has died without a word.
+  /// Whether the peer died without sending a reset.
   var isDead = false
-  /// How often the caller has knocked.
+  /// How many SYNs the caller has sent.
   var knocks = 0
-  /// The container that its last knock was dealt to in vain.
+  /// The container that the load balancer chose for the last failed connection attempt.
   var missed: (host: HostID, container: ContainerID)?
-  /// Whether the caller spoke last; for those who watch.
+  /// Whether the caller has sent data and awaits a response. Used only to record exchanges.
   var awaitsAnswer = false
-  /// What the caller sends, and what comes back.
+  /// The stream from the caller; `inbound` is the stream to the caller.
   var there = Stream()
   var back = Stream()
 
@@ -150,39 +149,39 @@ struct Flow: Sendable {
 
 /// One direction of a connection.
 struct Stream: Sendable {
-  /// What waits for a cable, or for the connection to be made.
+  /// Segments that wait for a blocked link or for the connection to be established.
   var waiting: [Cargo] = []
-  /// When the last piece arrives: the next one may not overtake it.
+  /// When the last segment arrives. The next segment must not overtake it.
   var lastArrival = Instant.zero
-  /// How often the first of what waits was sent again.
+  /// How many times the first waiting segment has been retransmitted.
   var resends = 0
   var isResending = false
-  /// Whether its sender has said that nothing more comes.
+  /// Whether the sender has closed this direction.
   var isFinished = false
 }
 
-/// What travels on a connection.
+/// A unit sent on a connection: data, FIN or RST.
 enum Cargo: Sendable {
   case bytes([UInt8])
   case finish
   case reset
 }
 
-/// The cables that a connection goes over, each with the port that it uses there.
+/// The links that a connection crosses, each with the port that the connection uses on it.
 struct Way: Sendable, Equatable {
   struct Leg: Sendable, Equatable {
     var from: HostID
     var to: HostID
     var port: UInt16
     var transport: Transport
-    /// The overlay network whose tunnel it is.
+    /// The overlay network that this link tunnels; nil for a direct link.
     var overlay: EngineNetworkID?
   }
 
   var legs: [Leg] = []
-  /// The cable of the node at which somebody outside comes in: `from` and `to` are that node.
+  /// The link through which an external client enters; its `from` and `to` are both the entry node.
   var entrance: Leg?
-  /// Whether a node's load balancer is on it, which forgets idle connections.
+  /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
 
   var balanced: Way { Way(legs: legs, entrance: entrance, isBalanced: true) }
@@ -202,24 +201,24 @@ struct Way: Sendable, Equatable {
   }
 }
 
-/// Where somebody stands who opens a connection or asks for a name.
+/// The place from which a connection is opened or a DNS query is sent.
 public enum Origin: Sendable, Hashable {
   /// In a container.
   case container(HostID, ContainerID)
-  /// On a node itself.
+  /// Directly on a node.
   case node(HostID)
-  /// On a machine beside the nodes.
+  /// On a machine that is not one of the nodes.
   case outside
 }
 
-/// A node and a network, of which there is a picture.
+/// The cache key of one node's view of one network.
 struct PictureKey: Hashable, Comparable, Sendable {
   var node: HostID
   var network: EngineNetworkID
   static func < (a: PictureKey, b: PictureKey) -> Bool { (a.node, a.network) < (b.node, b.network) }
 }
 
-/// A picture, and the state of the tables that it was made from.
+/// A cached network view, with the revisions of the endpoint table and gossip state that it was built from.
 struct Picture: Sendable {
   var view: NetworkView
   var endpoints: UInt64

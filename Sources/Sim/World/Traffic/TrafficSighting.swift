@@ -4,21 +4,21 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// In whose hands a connection or a name has come, for those who watch.
+/// A load balancing decision, DNS answer or request outcome, recorded for invariant checks and other observers.
 public enum TrafficSighting: Sendable {
-  /// A node dealt a connection to a container of a node.
+  /// A node's load balancer routed a connection to a container.
   case dealt(by: HostID, to: ContainerID, on: HostID)
-  /// A node said what a name stands for.
+  /// A node resolved a name to these addresses.
   case named(String, [IPv4Address], by: HostID)
-  /// Something has come of a request.
+  /// A request has ended.
   case exchanged(Exchange)
 }
 
 extension World {
-  /// What the last event or input has shown.
+  /// The traffic observations made while handling the last event or input.
   public var sightings: [TrafficSighting] { traffic.sightings }
 
-  /// Whether a container had left its service's rotation so long ago that a node must have heard of it.
+  /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
   public func shouldKnow(_ node: HostID, thatGone container: ContainerID, on owner: HostID) -> Bool {
     guard traffic.gossip.isUndisturbed(node, owner), let gone = traffic.endpoints.departure(of: container) else {
       return false
@@ -26,8 +26,8 @@ extension World {
     return now - gone > Gossip.longestDelay
   }
 
-  /// Whether an address has ever gone by a name, as far as anybody remembers. Who is on a network of the node's own is that
-  /// node's affair.
+  /// Returns whether the address is recorded as ever having had this name. Addresses on the node's local networks are
+  /// not tracked, and always count as known.
   public func isKnown(_ address: IPv4Address, as name: String, by node: HostID) -> Bool {
     traffic.endpoints.isKnown(address, as: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }

@@ -4,9 +4,9 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// What the cables of a way do to traffic.
+/// Applies link faults and latency to traffic on a network path.
 extension World {
-  /// Whether all cables of a way let something pass.
+  /// Returns whether every link of the path is open. Counts the blocked message if one is not.
   mutating func passes(_ way: Way) -> Bool {
     if faults.active.isEmpty { return true }
     if let entrance = way.entrance {
@@ -18,7 +18,7 @@ extension World {
     }
     for leg in way.legs {
       let isOpen = network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp)
-      // To a firewall, each direction of a tunnel is an exchange of its own.
+      // A firewall treats each direction of a tunnel as a separate flow.
       if isOpen, leg.overlay == nil || tunnels(from: leg.from, to: leg.to) && tunnels(from: leg.to, to: leg.from) {
         continue
       }
@@ -33,13 +33,13 @@ extension World {
       && network.admits(Self.overlayPort, from: a, to: b, datagrams: true)
   }
 
-  /// Whether a firewall on a way tells the caller at once that it does not pass.
+  /// Returns whether a firewall on the path rejects the connection instead of dropping it silently.
   func isRejected(_ way: Way) -> Bool {
     if let entrance = way.entrance, network.rejects(entrance.port, from: nil, at: entrance.to) { return true }
     return way.legs.contains { $0.overlay == nil && network.rejects($0.port, from: $0.from, at: $0.to) }
   }
 
-  /// Whether the packets that so many bytes are cut into pass every narrow link of a way.
+  /// Returns whether the packets for `size` bytes fit the MTU of every link on the path.
   mutating func fits(_ size: Int, through way: Way) -> Bool {
     for active in faults.active {
       guard case .narrowMTU(let host, let limit) = active.fault else { continue }
@@ -53,7 +53,7 @@ extension World {
     return true
   }
 
-  /// How long something takes on a way: a little within a machine, and what its cables take.
+  /// Returns the one-way latency of a path: a small delay within the machine plus the latency of each link.
   mutating func travelTime(_ way: Way) -> Duration {
     var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
     for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }

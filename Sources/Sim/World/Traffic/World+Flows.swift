@@ -8,9 +8,9 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// How connections are made, and what passes on them.
+/// Opens connections and transfers data on them.
 extension World {
-  /// Does what a node's programs want of the network.
+  /// Performs the pending network calls of a node's programs.
   mutating func carryNetworkCalls(from host: HostID) {
     for call in sites[host].node.drainNetworkCalls() {
       switch call {
@@ -21,7 +21,7 @@ extension World {
     }
   }
 
-  /// Does what a program wants of the network.
+  /// Performs one network action of a program.
   mutating func obey(_ order: NetOrder, of speaker: Delivery.Recipient, from origin: Origin) {
     if take(order, of: speaker) { return }
     switch order {
@@ -38,14 +38,14 @@ extension World {
     case .reset(let socket): close(speaker.end(socket), with: .reset)
     case .echo(let number, let address, let hops, let size):
       echo(number, to: address, hops: hops, size: size, for: speaker, from: origin)
-    // These are between the program and its machine.
+    // The program's own machine handles these actions.
     case .write, .readInput, .save, .exit: break
     }
   }
 
   // MARK: Making a connection
 
-  /// Opens a connection; its caller hears what comes of it.
+  /// Opens a connection. The caller later receives a `connected` or `failed` event.
   mutating func open(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: Transport) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
@@ -54,8 +54,8 @@ extension World {
     knock(id)
   }
 
-  /// The caller's first packet leaves, or leaves again. It goes to the same task each time, as long as the balancer knows
-  /// of that task; then to another.
+  /// Sends or retransmits the caller's SYN. A retry goes to the same task for as long as the load balancer lists that
+  /// task, and to another one after that.
   mutating func knock(_ id: FlowID) {
     guard let flow = traffic.flows[id], !flow.isOpen else { return }
     traffic.flows.update(id) { $0.knocks += 1 }
@@ -83,7 +83,7 @@ extension World {
     if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { knockLater(id) }
   }
 
-  /// The kernel knocks again after 1, 3, 7, … seconds, and gives up after 127.
+  /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
   private mutating func knockLater(_ id: FlowID) {
     noteMiss(of: id)
     let knocks = traffic.flows[id]?.knocks ?? 0
@@ -97,7 +97,7 @@ extension World {
       Delivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
   }
 
-  /// A caller's first packet has arrived.
+  /// Handles the arrival of the caller's SYN at the listener.
   mutating func arrive(_ id: FlowID) {
     guard let flow = traffic.flows[id], let listener = flow.listener else { return }
     if !isOn(listener.host) { return knockLater(id) }
@@ -125,7 +125,7 @@ extension World {
     establish(id, flow)
   }
 
-  /// A real container has taken a connection, or refused it.
+  /// Establishes or fails a connection that a real container has just accepted or refused.
   private mutating func settleOffer(_ id: FlowID, _ flow: Flow, by cargo: Cargo, from end: FlowEnd) {
     traffic.flows.update(id) { $0.isOffered = false }
     if case .bytes = cargo { return establish(id, flow) }
@@ -143,9 +143,9 @@ extension World {
     pump(id, fromCaller: true)
   }
 
-  // MARK: What passes
+  // MARK: Data transfer
 
-  /// Sends something from one end.
+  /// Sends data, a FIN or a RST from one end of a connection.
   mutating func send(_ cargo: Cargo, from end: FlowEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
@@ -162,29 +162,29 @@ extension World {
     pump(id, fromCaller: fromCaller)
   }
 
-  /// Closes one end: nothing more is heard there, and the other side is told.
+  /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
   mutating func close(_ end: FlowEnd, with cargo: Cargo) {
     send(cargo, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
     if flow.caller == end, flow.transport == .tcp { settle(id, flow, as: .unanswered) }
-    // Nobody is left to tell.
+    // Discard the connection once both ends are closed.
     if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
       traffic.flows[id] = nil
     }
   }
 
-  /// Sends what waits in one direction, if it can pass.
+  /// Sends the segments waiting in one direction, or schedules a retransmission if the path is blocked.
   private mutating func pump(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
     if hasExpired(flow) { return expire(id, flow, fromCaller: fromCaller) }
     guard passes(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
-      // A machine's own port takes all.
+      // A machine's own port discards all data.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
     }
     var waiting = flow[fromCaller].waiting[...]
-    // 52 bytes are the headers of IP and TCP.
+    // The IP and TCP headers take 52 bytes.
     while let cargo = waiting.first, fits(cargo.size + 52, through: flow.way) {
       waiting.removeFirst()
       let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
@@ -199,7 +199,7 @@ extension World {
     if !waiting.isEmpty { resendLater(id, fromCaller: fromCaller) }
   }
 
-  /// Whether a load balancer has forgotten a connection, as nothing passed for too long.
+  /// Returns whether the load balancer has dropped the connection because it was idle for too long.
   private func hasExpired(_ flow: Flow) -> Bool {
     guard flow.way.isBalanced, flow.transport == .tcp,
       now - max(flow.there.lastArrival, flow.back.lastArrival) > World.idleLimit
@@ -211,7 +211,7 @@ extension World {
     return true
   }
 
-  /// What the caller sends then is reset by the balancer's node, and what the other side sends is lost.
+  /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
   private mutating func expire(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
     guard fromCaller else { return resendLater(id, fromCaller: false) }
     traffic.flows.update(id) { $0.there.waiting = [] }
@@ -220,7 +220,7 @@ extension World {
       at: now + .microseconds(50))
   }
 
-  /// TCP sends again after a fifth of a second, and then ever later.
+  /// Schedules a retransmission, after 200 ms at first and then with exponential backoff.
   private mutating func resendLater(_ id: FlowID, fromCaller: Bool) {
     traffic.flows.update(id) { flow in
       flow[fromCaller].isResending = true
@@ -234,7 +234,7 @@ extension World {
   mutating func resend(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
-    // Once its node has forgotten the other one, the next packet of a connection goes to somebody who knows nothing of it.
+    // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
     let isForgotten = flow.way.legs.contains { !traffic.gossip.knows($0.from, $0.to, at: now) }
     if isForgotten || flow[fromCaller].resends > World.mostResends {
       let end = fromCaller ? flow.caller : flow.answerer
@@ -246,7 +246,7 @@ extension World {
     pump(id, fromCaller: fromCaller)
   }
 
-  /// Something of a connection arrives: whoever has closed his end hears nothing, and lets the other know that.
+  /// Hands an arrived event to its recipient. Data that arrives at a closed end resets the other end.
   mutating func arrived(_ delivery: Delivery, cause: UInt64) {
     guard let (id, toCaller) = delivery.flow else { return tell(delivery.to, delivery.event, cause: cause) }
     guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
@@ -267,9 +267,9 @@ extension World {
     tell(delivery.to, delivery.event, cause: cause)
   }
 
-  // MARK: Ends
+  // MARK: Closing
 
-  /// A program is gone: the kernel closes what it had open, and resets what others had asked of it.
+  /// Cleans up after a program exits: closes the connections that it opened, and resets those that it accepted.
   mutating func closeSockets(of speaker: Delivery.Recipient) {
     endGuestRequests(of: speaker)
     for (end, _) in traffic.sockets.from(speaker.end(.own(.min))) {
@@ -278,7 +278,7 @@ extension World {
     }
   }
 
-  /// A node has died. Whoever talked to it hears a reset, unless nothing was left to send one.
+  /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
   mutating func loseFlows(of host: HostID, silently: Bool) {
     func isLost(_ end: FlowEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
     for (id, flow) in traffic.flows where isLost(flow.caller) || isLost(flow.answerer) {
@@ -299,18 +299,18 @@ extension World {
     }
   }
 
-  /// For how long an address is asked for that nobody has. Source: Linux `net.ipv4.neigh.default`, three tries.
+  /// How long ARP tries to resolve an unused address. Source: Linux `net.ipv4.neigh.default`, three tries.
   private static let addressPatience = Duration.milliseconds(3_060)
-  /// A way to the internet and back.
+  /// The round-trip time to the internet.
   static let outsideTime = Duration.milliseconds(9)
   /// Source: Linux `ip_vs_proto_tcp.c`, the timeout of an established connection.
   private static let idleLimit: Duration = .seconds(900)
-  /// How often the kernel sends again. Source: Linux `tcp_retries2`.
+  /// The maximum number of retransmissions. Source: Linux `tcp_retries2`.
   private static let mostResends = 15
 }
 
 extension Delivery.Recipient {
-  /// The end of a connection that this speaker means by a socket.
+  /// Returns the connection end for one of this recipient's sockets.
   func end(_ socket: SocketNumber) -> FlowEnd {
     switch self {
     case .program(let host, let program): .program(host, program, socket)
@@ -321,7 +321,7 @@ extension Delivery.Recipient {
 }
 
 extension FlowEnd {
-  /// Who talks there.
+  /// The program or external client at this end.
   var recipient: Delivery.Recipient {
     switch self {
     case .program(let host, let program, _): .program(host, program)
@@ -329,7 +329,7 @@ extension FlowEnd {
     case .caller(let request): .caller(request)
     }
   }
-  /// What he calls it.
+  /// This end's socket number.
   var socket: SocketNumber {
     switch self {
     case .program(_, _, let socket): socket

@@ -6,30 +6,31 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// What a program in the lab asks of its machine's own Docker: `docker ps` on a node, a container with the engine's socket.
+/// An Engine API request from a program inside the lab to its own machine, such as `docker ps` on a node or in a
+/// container that mounts the Docker socket.
 struct GuestRequest: Sendable {
   let speaker: Delivery.Recipient
   let socket: SocketNumber
   let streams: Bool
-  /// What is on its way to the engine, oldest first.
+  /// The inputs in transit to the engine, oldest first.
   var underWay: [Input]
-  /// What has come of an answer that is wanted as a whole.
+  /// The response head received so far. `body` buffers the body of a response that is not streamed.
   var head: EngineResponse?
   var body: [UInt8] = []
 }
 
 extension RequestID {
-  /// Numbers of requests that programs in the lab make; those that come from outside are far smaller.
+  /// The first ID for requests from programs inside the lab. External requests have far smaller IDs.
   fileprivate static let firstWithin: UInt64 = 1 << 62
-  /// Whether a program in the lab has made it.
+  /// Whether a program inside the lab made this request.
   var isWithin: Bool { number >= RequestID.firstWithin }
 }
 
 extension World {
-  /// The way through a machine's own socket.
+  /// The latency of a machine's Docker socket.
   private static let socketTime = Duration.microseconds(20)
 
-  /// A program asks something.
+  /// Sends a program's Engine API request to its machine's engine.
   mutating func ask(
     _ request: EngineRequest, streams: Bool, for speaker: Delivery.Recipient, on socket: SocketNumber,
     from origin: Origin
@@ -44,7 +45,7 @@ extension World {
     traffic.schedule.append((.asked(id), now + World.socketTime))
   }
 
-  /// Whose Docker answers there: a machine's own, in a container the one whose socket it was given.
+  /// Returns the node whose engine the origin can reach; nil outside the nodes, or in a container without the socket.
   private func engineHost(of origin: Origin) -> HostID? {
     switch standing(origin) {
     case .node(let host): return host
@@ -55,7 +56,7 @@ extension World {
     }
   }
 
-  /// Takes what a program says on a connection to its Docker; false where it means another connection.
+  /// Forwards a program's action on its connection to the engine. Returns false if it concerns another connection.
   mutating func take(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
     func find(_ socket: SocketNumber) -> RequestID? {
@@ -76,14 +77,14 @@ extension World {
     return true
   }
 
-  /// A program has ended, and with it what it had asked.
+  /// Disconnects the open Engine API requests of a program that has exited.
   mutating func endGuestRequests(of speaker: Delivery.Recipient) {
     for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == speaker {
       _ = say(id) { .hangUp($0) }
     }
   }
 
-  /// Something that was under way to an engine has arrived.
+  /// Hands the oldest in-transit input of a guest request to the engine.
   mutating func asked(_ id: RequestID) {
     guard let input = traffic.guestRequests[id]?.underWay.first else { return }
     traffic.guestRequests.update(id) { $0.underWay.removeFirst() }
@@ -91,7 +92,7 @@ extension World {
     if case .hangUp = input { traffic.guestRequests[id] = nil }
   }
 
-  /// Tells a program what its Docker says.
+  /// Forwards the engine's output to the program that made the request.
   mutating func answerWithin(_ output: EngineOutput) {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }

@@ -8,20 +8,20 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// A program that somebody runs on a machine itself: `curl` in a node's own shell, or beside the nodes.
+/// A program, such as `curl`, that a user runs directly on a node or outside the nodes rather than in a container.
 struct HostCommand: Sendable {
   let origin: Origin
   var machine: any NetProgram
-  /// Whether it is a load whose report names who answered.
+  /// Whether this is a `load` run whose report names the responding containers.
   var wantsAnswerers: Bool = false
-  /// When the next wake in the queue comes.
+  /// The time of the program's next scheduled wake-up.
   var armed: Instant?
 }
 
-/// What people do with the network from outside the containers: programs that the world runs for them, and connections whose
-/// bytes they send themselves.
+/// Handles traffic that users originate outside containers: network commands that the world runs for them, and raw
+/// connections of external clients.
 extension World {
-  /// Runs a network command on a machine; what it writes and its exit code are outputs.
+  /// Runs a network command on a machine. Its output and exit code become outputs of the world.
   mutating func run(_ words: [String], for id: RequestID, at origin: Origin) {
     let machine: any NetProgram
     var wantsAnswerers = false
@@ -46,7 +46,7 @@ extension World {
     post(.exited(id, code))
   }
 
-  /// Tells a load who has taken its connection.
+  /// Reports to a `load` run which container accepted its connection.
   private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
     guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
       var load = traffic.hostCommands[id]?.machine as? LoadRun,
@@ -54,17 +54,17 @@ extension World {
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name
     else { return }
-    // A task's name ends in its ID, which says nothing to people.
+    // Drop the task ID from the container's name, to keep the report readable.
     let parts = name.split(separator: ".")
     let short = parts.count == 3 ? parts.prefix(2).joined(separator: ".") : name
     load.note("\(short) on \(self[listener.host].hostname)", on: socket)
     traffic.hostCommands.update(id) { $0.machine = load }
   }
 
-  /// Tells such a program what has happened, and does what it wants.
+  /// Passes an event to a host command and performs the actions that it returns.
   mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
     if case .connected(let socket) = event { noteAnswerer(of: id, on: socket) }
-    // Not the errand itself: a copy of its program would have to be made anew with all that it holds, at every event.
+    // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var orders = Outbox<NetOrder>()
     let (now, place) = (now, place(of: origin))
@@ -85,14 +85,14 @@ extension World {
     traffic.schedule.append((.hostCommandDue(id), max(due, now)))
   }
 
-  /// A program's deadline has come, unless it has another by now.
+  /// Wakes a host command whose deadline has come, unless the deadline has moved since.
   mutating func wakeHostCommand(_ id: RequestID) {
     guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
     stepHostCommand(id, .due)
   }
 
-  /// Whoever ran it has gone, or it has ended.
+  /// Removes a host command and closes its sockets, after it exits or its client disconnects.
   mutating func endHostCommand(_ id: RequestID) {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
@@ -107,7 +107,7 @@ extension World {
 
   // MARK: Connections from outside
 
-  /// Somebody outside sends bytes on a connection, or to a program that he runs; false if the request is neither.
+  /// Routes a client's input to its raw connection or host command. Returns false if the request is neither.
   mutating func take(_ input: Input) -> Bool {
     switch input {
     case .bytes(let id, let bytes): return hand(id, .bytes(bytes), or: .input(bytes))
@@ -133,7 +133,7 @@ extension World {
     return true
   }
 
-  /// Tells somebody outside what has come of his connection.
+  /// Converts an event on an external client's connection into an output of the world.
   private mutating func answer(_ id: RequestID, _ event: NetEvent) {
     switch event {
     case .received(_, let bytes): post(.bytes(id, DatedBytes(bytes)))
@@ -145,7 +145,7 @@ extension World {
     }
   }
 
-  /// Tells a program, or somebody outside, what has happened.
+  /// Delivers a network event to a program or an external client. A frozen node queues the event.
   mutating func tell(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
     switch recipient {
     case .caller(let id): answer(id, event)

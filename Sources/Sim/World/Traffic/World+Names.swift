@@ -5,9 +5,9 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// What names stand for, for whoever asks, and who answers a ping.
+/// Simulates DNS resolution and ping.
 extension World {
-  /// The answer to a question for a name, and how long it takes.
+  /// Resolves a DNS query, and returns the answer and its latency.
   mutating func resolve(_ question: NameQuestion, from origin: Origin) -> (NameAnswer, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.dice.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
@@ -33,8 +33,8 @@ extension World {
     return askOutside(question, from: origin, quick, isRefused: !networks.isEmpty)
   }
 
-  /// What a machine means by a name that is no container's of its own: another machine, or a container beside it on the
-  /// laptop's Docker.
+  /// Resolves a name from a machine's point of view: to another machine, or to a container that shares a network with
+  /// it on the laptop's Docker engine.
   func machineAddress(named name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
@@ -47,8 +47,8 @@ extension World {
     return nil
   }
 
-  /// The networks on which a container's names are looked for, the swarm's first. On the routing mesh and the default bridge
-  /// there are none.
+  /// Returns the networks on which a container's DNS queries are resolved, overlay networks first. The ingress network
+  /// and the default bridge have no DNS names.
   private mutating func namedNetworks(of container: Container, on host: HostID) -> [NamedNetwork] {
     var (overlays, others) = ([NamedNetwork](), [NamedNetwork]())
     for endpoint in container.endpoints where endpoint.isUp {
@@ -65,10 +65,10 @@ extension World {
     return overlays + others
   }
 
-  /// Names that the lab does not have are asked of servers out on the internet.
+  /// Resolves a name that is unknown in the lab through simulated internet DNS servers.
   ///
-  /// **Differs from Docker:** there every name with a dot has an address, drawn from the name. `isRefused` is for machines
-  /// whose own server knows nothing and says so.
+  /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
+  /// name that does not resolve gives a server failure instead of "unknown name".
   private mutating func askOutside(
     _ question: NameQuestion, from origin: Origin, _ quick: Duration, isRefused: Bool
   ) -> (NameAnswer, after: Duration) {
@@ -84,7 +84,7 @@ extension World {
     }
   }
 
-  /// The address of a host out on the internet; nil for a name that can only be the lab's own.
+  /// Returns the simulated address of an internet host; nil for a name that can only be local.
   private static func outsideAddress(of name: String) -> IPv4Address? {
     let parts = name.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count > 1, parts.allSatisfy({ !$0.isEmpty }), parts.first != "tasks", IPv4Address(name) == nil,
@@ -95,14 +95,14 @@ extension World {
 
   // MARK: Pings
 
-  /// A program pings an address. Whoever is not there says nothing.
+  /// Sends a program's ping to an address. An unreachable target sends no reply.
   mutating func echo(
     _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
     guard let (way, extra) = pingWay(origin, to: address), passes(way), fits(size + 28, through: way) else { return }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, dice: &traffic.dice) { return }
     let time = travelTime(way) + travelTime(way) + extra
-    // Each cable on the way is a hop, and the machine that routes it.
+    // Each link on the path counts as one hop, and the internet as three more.
     let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
     let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
     traffic.deliver(
@@ -126,7 +126,7 @@ extension World {
         guard record.hasSwarmAddresses else {
           return self[host].engine.container(at: address, on: record.id).map { _ in (Way(), .zero) }
         }
-        // A virtual address is the node's own load balancer's: it answers without any task's help.
+        // The node's own load balancer answers pings to a virtual IP, without any task.
         let picture = picture(of: record.id, at: host)
         if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
           return (Way(), .zero)
@@ -149,7 +149,7 @@ extension World {
 }
 
 extension World {
-  /// Whether an address is a container's beside a machine on the laptop's Docker, or that network's gateway.
+  /// Returns whether the address is a container or gateway on a network that the machine shares on the laptop.
   private func isBesideMachine(_ host: HostID, _ address: IPv4Address) -> Bool {
     sharedNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
@@ -158,7 +158,7 @@ extension World {
 }
 
 extension Origin {
-  /// The node that it is on; nil beside the nodes.
+  /// The origin's node; nil outside the nodes.
   var host: HostID? {
     switch self {
     case .container(let host, _), .node(let host): host
@@ -168,7 +168,7 @@ extension Origin {
 }
 
 extension IPv4Address {
-  /// Whether nobody out on the internet has it.
+  /// Whether the address is not publicly routable: private, loopback, link-local or multicast.
   ///
   /// Source: RFC 1918, RFC 3927, RFC 5771.
   public var isPrivate: Bool {

@@ -7,9 +7,9 @@ import SwarmModel
 import SwarmNode
 import Workloads
 
-/// What nodes know of the swarm's networks.
+/// Maintains each node's view of the swarm's networks.
 extension World {
-  /// A node's picture of a network. It is made when somebody asks, and kept while nothing changes.
+  /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
   mutating func picture(of network: EngineNetworkID, at node: HostID) -> NetworkView {
     let key = PictureKey(node: node, network: network)
     let (endpoints, gossip) = (traffic.endpoints.revision, traffic.gossip.revision)
@@ -21,13 +21,13 @@ extension World {
     return view
   }
 
-  /// Takes in what is new of a node's containers.
+  /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func takeEndpointNews(of host: HostID) {
     for news in sites[host].node.drainEndpointNews() { traffic.endpoints.take(news, of: host, at: now) }
     occupyMeshPorts()
   }
 
-  /// The first task of a service opens its ports on every node, and the last one closes them.
+  /// Updates the routing mesh ports on every node. A service's first task opens its ports, and its last closes them.
   private mutating func occupyMeshPorts() {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
@@ -35,12 +35,12 @@ extension World {
     for host in hosts where self[host].isUp && self[host].clusterID != nil { sites[host].node.occupy(ports) }
   }
 
-  /// Notes who is in which swarm: a node that has died cannot say so any more.
+  /// Records each running node's swarm, because a node cannot be asked once it is down.
   mutating func noteClusters() {
     for host in hosts where self[host].isUp { traffic.clusters[host] = self[host].clusterID }
   }
 
-  /// Cables, ports or nodes have changed, and with them who hears of whom.
+  /// Recomputes which nodes can gossip with each other, after links, ports or nodes have changed.
   mutating func gossipChanged() {
     for host in hosts {
       traffic.gossip.set(host, lossPercent: network.lossPercent(at: host))
@@ -53,17 +53,20 @@ extension World {
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
     for members in clusters.values {
       let network = network
-      let standing = members.filter { self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < Gossip.fatalLoss }
+      let responsive = members.filter {
+        self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < Gossip.fatalLoss
+      }
       func passes(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
         network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
           && network.admits(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
       }
       traffic.gossip.changed(members, at: now) { a, b in
-        // A ping that takes longer than a probe's second finds nobody.
-        guard standing.contains(a), standing.contains(b), network.slowness(between: a, b) < .milliseconds(500) else {
+        // A round trip longer than the probe's one-second timeout counts as unreachable.
+        guard responsive.contains(a), responsive.contains(b), network.slowness(between: a, b) < .milliseconds(500)
+        else {
           return .none
         }
-        // Either may begin: the other's answers carry its news.
+        // One open direction is enough, because the replies carry the other node's updates.
         func isOpen(datagrams: Bool) -> Bool {
           passes(from: a, to: b, datagrams: datagrams) || passes(from: b, to: a, datagrams: datagrams)
         }
@@ -72,7 +75,7 @@ extension World {
     }
   }
 
-  /// Whether all tasks behind a port of the routing mesh listen, as a node knows them.
+  /// Returns whether all tasks behind a routing mesh port, in this node's view, are listening.
   public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = picture(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }

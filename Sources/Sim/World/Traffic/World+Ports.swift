@@ -8,26 +8,24 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// A port of a node that somebody listens on for everybody.
+/// A port on which a node accepts traffic for a container or service.
 public struct NodePort: Hashable, Comparable, Sendable {
-  /// Its number.
   public var number: UInt16
-  /// Its protocol.
   public var transport: Transport
-  /// The address of the node that it is open on; `0.0.0.0` for all.
+  /// The node address that the port is bound to; `0.0.0.0` for all addresses.
   public var address: IPv4Address
 
-  /// By number, then by protocol.
+  /// Orders ports by number, then protocol, then address.
   public static func < (a: NodePort, b: NodePort) -> Bool {
     (a.number, a.transport, a.address) < (b.number, b.transport, b.address)
   }
 }
 
-/// What a door needs to know that opens the lab's ports outside it. Looking changes nothing: it leaves no trace in the history.
+/// Queries for the proxy that exposes the lab's ports on the real host. They do not affect the trace.
 extension World {
-  /// A number that is another one as soon as a node may have opened or closed a port for a container.
+  /// A revision number that changes whenever a node may have opened or closed a port for a container.
   ///
-  /// While news of a port is under way to the nodes, or some do not hear of others, it changes ten times a second by itself.
+  /// It also changes ten times a second while gossip about a port is spreading, or some nodes cannot gossip.
   public var portsMark: UInt64 {
     var mark = traffic.endpoints.revision &* 31 &+ traffic.gossip.revision
     for host in hosts {
@@ -40,7 +38,7 @@ extension World {
     return mark
   }
 
-  /// The name of the service or the container that a port of a node leads to; nil where it leads to nobody now.
+  /// Returns the name of the service or container behind a node's port; nil if there currently is none.
   public mutating func destination(of port: SocketAddress, over transport: Transport, at host: HostID) -> String? {
     for record in self[host].engine.networks where record.isIngress {
       let picture = picture(of: record.id, at: host)
@@ -54,8 +52,8 @@ extension World {
     return container.flatMap { self[host].engine.container($0)?.publisher }
   }
 
-  /// Whether something that a caller has sent has yet to arrive: it is on its way, or its way is closed, or a node stands
-  /// still.
+  /// Returns whether a client's data may still be undelivered: it is in transit, its path is blocked, or the target
+  /// node is frozen.
   public func isOnItsWay(from caller: RequestID) -> Bool {
     guard let id = traffic.sockets[.caller(caller)], let flow = traffic.flows[id] else { return false }
     if let host = flow.listener?.host, sites[host].isFrozen { return true }
@@ -64,24 +62,24 @@ extension World {
 }
 
 extension Container {
-  /// Who has published its ports: its service, or itself.
+  /// The name that the container's ports are published under: its service's name, or else its own.
   fileprivate var publisher: String { task?.value.serviceName ?? name }
 }
 
-/// The ports of many nodes, looked at one after the other: where all nodes hear of each other, one picture of the routing mesh
-/// does for all of them.
+/// Lists the open ports of many nodes. If all nodes can gossip with each other, one view of the routing mesh is reused
+/// for all of them.
 public struct PortSurvey: Sendable {
   private let isShared: Bool
   private var meshes = Table<EngineNetworkID, [MeshPort]>()
 
-  /// A survey that begins now.
+  /// Starts a survey of the world's current state.
   public init(of world: World) {
-    // No table at all is an old one: the answer is whether everybody hears everybody.
+    // An empty table has no recent updates, so this only checks that all nodes can gossip with each other.
     isShared = world.traffic.gossip.hasTold(EndpointTable(), by: world.now)
   }
 
-  /// The ports of a node that lead to containers: published on the routing mesh or on the node, or listened on in the node's
-  /// own network. In order, each once.
+  /// Returns a node's ports that lead to containers, sorted and without duplicates: those published on the routing mesh
+  /// or the node, and those listened on in the host network.
   public mutating func ports(of host: HostID, in world: inout World) -> [NodePort] {
     if !world[host].isUp { return [] }
     var ports = Table<NodePort, Bool>()

@@ -7,38 +7,38 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// Where a connection leads.
+/// The result of routing a connection.
 enum Verdict: Sendable {
-  /// Somebody listens there.
+  /// The connection reaches a listener.
   case reached(Listener, Way)
-  /// The address is there, but nobody listens on the port.
+  /// The address exists, but nothing listens on the port.
   case refused(Way)
-  /// Nobody says anything.
+  /// The packets are dropped without a reply.
   case silence
-  /// Nobody has the address.
+  /// No host has the address.
   case noRoute
-  /// It leads out of the lab.
+  /// The address is outside the lab.
   case outside
 }
 
-/// Who answers on a port, and whom he sees.
+/// The container or machine that accepts a connection, and the source address that it sees.
 struct Listener: Sendable {
   var host: HostID
-  /// Nil for a port of the machine's own, which takes a connection and says nothing.
+  /// Nil for a machine's own port, which accepts connections and never replies.
   var container: ContainerID?
   var port: ContainerPort
-  /// The address that he sees the caller at.
+  /// The caller's address as the listener sees it.
   var source: IPv4Address
 }
 
-/// How a connection finds its way: one decision, as the tables of the nodes on it are at this instant.
+/// Routes connections in a single step, using the current routing tables of the nodes on the path.
 ///
-/// Source: moby/moby `daemon/libnetwork/service_linux.go`, `daemon/libnetwork/drivers/bridge`; measured on a real 28.5.2
-/// swarm.
+/// Source: moby/moby `daemon/libnetwork/service_linux.go`, `daemon/libnetwork/drivers/bridge`; measured on a real
+/// 28.5.2 swarm.
 extension World {
-  /// The machine beside the nodes, from which a lab's own commands come.
+  /// The address of the external machine from which the lab's own commands connect.
   static let outsideAddress = IPv4Address(10, 99, 0, 1)
-  /// Where nodes carry the swarm's networks to each other.
+  /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
   mutating func route(_ origin: Origin, to target: SocketAddress, over transport: Transport) -> Verdict {
@@ -50,13 +50,13 @@ extension World {
         let way = Way(entrance: Way.Leg(from: host, to: host, port: target.port, transport: transport))
         return enter(host, at: target, over: transport, from: World.outsideAddress, way)
       }
-      // Whoever is beside the nodes is on the laptop.
+      // An external caller is on the laptop, if the lab has one.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
       return target.ip.isLoopback ? .refused(Way()) : .outside
     }
   }
 
-  /// Where somebody really is: in a container that is a machine, on that machine.
+  /// Returns the origin, with a laptop container that represents a node replaced by that node.
   func standing(_ origin: Origin) -> Origin {
     if case .container(let host, let container) = origin, let machine = machine(container, on: host) {
       return .node(machine)
@@ -82,7 +82,7 @@ extension World {
     )
   }
 
-  /// From a machine to a container that is no machine, on a network of the laptop's Docker on which both are.
+  /// Routes from a machine to an ordinary container that shares a network with it on the laptop's Docker engine.
   private mutating func routeOnLaptop(
     from host: HostID, to target: SocketAddress, over transport: Transport
   ) -> Verdict? {
@@ -95,7 +95,7 @@ extension World {
     return nil
   }
 
-  /// The networks of the laptop's Docker on which a machine is.
+  /// Returns the networks of the laptop's Docker engine that the machine is attached to.
   func sharedNetworks(of host: HostID) -> [NetworkRecord] {
     guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
       return []
@@ -123,7 +123,7 @@ extension World {
         return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
       }
       if target.ip == record.gateway { return enter(host, at: target, over: transport, from: address, Way()) }
-      // Containers do not reach each other by the bridge that is only their way out.
+      // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
       return reach(target, of: record, on: host, over: transport, from: address)
     }
@@ -132,14 +132,14 @@ extension World {
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
       return enter(host, at: target, over: transport, from: own.first ?? target.ip, Way())
     }
-    // Bridges of one machine are kept apart.
+    // A machine's bridge networks are isolated from each other.
     if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
       return .silence
     }
     return routeFromNode(host, to: target, over: transport)
   }
 
-  /// To a virtual address, or straight to a container, over one of the swarm's networks.
+  /// Routes to a virtual IP, or directly to a container, over an overlay network.
   private mutating func routeOnOverlay(
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
     over transport: Transport
@@ -155,7 +155,7 @@ extension World {
     return carry(to: place, target.port, over: transport, from: address, on: host, Way())
   }
 
-  /// Whose turn it is at a node's load balancer; nil if nobody takes anything new.
+  /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
   private mutating func deal(
     _ rotation: Rotation, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.Place? {
@@ -167,7 +167,7 @@ extension World {
     return place
   }
 
-  /// To a container on one of the swarm's networks, wherever it is.
+  /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func carry(
     to place: NetworkView.Place, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
     _ way: Way
@@ -179,7 +179,7 @@ extension World {
     return listener(on: container.id, port, over: transport, at: place.owner, from: source, way)
   }
 
-  /// To a container on one of a machine's own networks.
+  /// Routes to a container on one of a machine's local networks.
   private mutating func reach(
     _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: Transport,
     from source: IPv4Address
@@ -202,7 +202,7 @@ extension World {
 
   // MARK: At a node's own ports
 
-  /// To a port of a machine: the routing mesh's, a container's that was published there, or the machine's own.
+  /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
   private mutating func enter(
     _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
   ) -> Verdict {
@@ -216,13 +216,13 @@ extension World {
     }
     let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
     if let published {
-      // Whoever comes from the machine itself or from its bridges is seen as the bridge.
+      // Traffic from the machine itself or from its bridges appears to come from the bridge's gateway.
       let isForwarded =
         source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
       let seen = isForwarded ? self[host].engine.gateway(of: published.container) ?? source : source
       return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
     }
-    // Docker's own rules let published ports past a firewall.
+    // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
     if way != Way() {
       switch network.firewallAction(on: target.port, at: host, datagrams: transport == .udp, from: source) {
       case .allow: break
@@ -243,14 +243,13 @@ extension World {
 
   // MARK: Addresses
 
-  /// The node that has this address of the lab's network.
+  /// Returns the node that has this IP address in the lab's network.
   public func host(at ip: IPv4Address) -> HostID? {
     addresses.firstIndex(of: ip).map { HostID($0) }.flatMap { fleet.gone.contains($0) ? lastHost(at: ip) : $0 }
   }
 
-  /// The same where a machine that is gone had the address before.
+  /// Returns the newest node with this address, for an address that a removed machine had before.
   private func lastHost(at ip: IPv4Address) -> HostID? { hosts.last { addresses[$0.index] == ip } }
 
-  /// A node's address.
   func address(of host: HostID) -> IPv4Address { addresses[host.index] }
 }
