@@ -6,10 +6,10 @@ import Simulation
 import SwarmNode
 import World
 
-/// The history by which two builds, two processes or two machines are compared: a swarm forms, runs a service, loses its
+/// A fixed run for comparing the determinism of builds, processes or machines: a swarm forms, runs a service, loses its
 /// leader, gets it back, and scales.
 public enum StandardHistory {
-  /// Three managers and two workers; the lab at the end, after two virtual minutes and a half.
+  /// Runs three managers and two workers for 150 virtual seconds, and returns the final simulation.
   public static func run(
     seed: UInt64, checker: InvariantChecker? = nil, recorder: Recorder? = nil
   ) throws(FormingFailure) -> Simulation {
@@ -39,7 +39,7 @@ public enum StandardHistory {
     attempt("POST", "/services/web/update?version=\(version)", service(replicas: replicas), of: &lab)
   }
 
-  /// A request whose failure is part of the history, too.
+  /// Sends an API request to the leader and ignores errors, because a failure is part of the run too.
   @discardableResult
   private static func attempt(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation) -> JSON {
     (try? lab.call(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null

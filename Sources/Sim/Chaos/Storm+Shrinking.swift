@@ -1,10 +1,10 @@
 import Invariants
 import Simulation
 
-/// Making a failing storm smaller.
+/// Shrinks a failing storm.
 extension Storm {
-  /// The plan with the fewest steps that still breaks the same law, or still leaves the swarm unrecovered; nil if the plan
-  /// itself does not fail. Steps are left out in halves, quarters and so on, down to one by one.
+  /// Returns a plan with as few steps as possible that still violates the same invariant, or still fails to recover;
+  /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
   public static func smallest(_ plan: StormPlan) throws(FormingFailure) -> StormPlan? {
@@ -29,7 +29,8 @@ extension Storm {
     return best
   }
 
-  /// How a storm ends: the law that is broken first, or an empty text for a swarm that does not recover; nil if it is clean.
+  /// Runs a storm and returns the first violated invariant, an empty string if the swarm does not recover, or nil if
+  /// clean.
   private static func outcome(_ plan: StormPlan) throws(FormingFailure) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()

@@ -5,9 +5,10 @@ import Simulation
 import SwarmNode
 import World
 
-/// Those who use a storm's services: they ask for pages and names while it rages, and must get them when it is over.
+/// Simulates the clients of a storm's services. They send requests during the storm, and must get responses after it.
 extension Storm {
-  /// Somebody asks a node for a page, or a container for a name. What comes of it is the watch's business.
+  /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
+  /// judges the result.
   mutating func visit(_ dice: inout Dice) {
     for visit in visits where lab.hasEnded(visit) { lab.close(visit) }
     visits.removeAll(where: lab.hasEnded)
@@ -22,7 +23,7 @@ extension Storm {
     visits.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
-  /// Once all is well, every node answers for every service that has a port and somebody who listens behind it.
+  /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.
   mutating func lostRequests() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isServed(8080, at: host) {

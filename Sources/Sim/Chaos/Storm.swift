@@ -9,41 +9,41 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// A swarm in bad weather: nodes die and come back, cables are pulled, users create, update, drain and remove, all drawn
-/// from one seed, with the laws watched at every event. Then everything is mended, and the swarm has to become what its
-/// users wish.
+/// A randomized fault test of a swarm. Nodes crash and restart, links are cut, and users create, update, drain and
+/// remove objects, all drawn from one seed, while invariants are checked after every event. Then all faults are healed,
+/// and the swarm must converge to its desired state.
 ///
-/// The storm is itself a value: a copy of it goes the same way as the original. Each step has dice of its own, so a storm
-/// without some of its steps is still much the same storm: that is how a failing one is made smaller (`smallest`).
+/// A storm is a value, so a copy runs exactly like the original. Each step has its own RNG, so omitting steps barely
+/// changes the others; `shrink` relies on that to minimize a failing storm.
 ///
 /// Source: tigerbeetle/tigerbeetle `src/vopr.zig` (safety first, then a healed core and liveness).
 public struct Storm: Sendable {
-  /// Something that is broken and can be mended.
+  /// A fault that the storm has injected and must heal later.
   private enum Break: Sendable, Equatable {
     case down(HostID)
     case cut(HostID)
-    /// Nothing passes from a host of the one side to a host of the other.
+    /// The two groups of nodes are partitioned from each other.
     case apart([HostID], [HostID])
-    /// One of the world's lasting faults that need no more than to be mended.
+    /// Any other active fault, which is healed by its ID.
     case lasting(Fault)
   }
 
-  /// What was drawn.
+  /// The storm's parameters.
   public let plan: StormPlan
-  /// The swarm.
+  /// The simulated cluster.
   public internal(set) var lab: Simulation
-  /// What was done to it.
+  /// The log of the steps taken so far.
   public private(set) var diary: [String] = []
-  /// What it has shown.
+  /// The results so far.
   public private(set) var report: StormReport
 
   private var users = StormUsers()
   private var broken: [Break] = []
   private var stepsDone = 0
-  /// Requests of those who use the services.
+  /// The open requests of the services' clients.
   var visits: [RequestID] = []
 
-  /// A storm over a swarm that has just been formed.
+  /// Forms a swarm and creates its initial services.
   public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(FormingFailure) {
     self.plan = plan
     lab = try Simulation.formed(managers: plan.managers, workers: plan.workers, seed: plan.seed, checker: checker)
@@ -53,8 +53,8 @@ public struct Storm: Sendable {
     users.prepare(&lab)
   }
 
-  /// Raises the storm, mends everything, and waits for the swarm to recover. `between` is called after each step: a test may
-  /// look, or do harm.
+  /// Runs all steps, heals all faults and waits for the swarm to recover. `between` is called after each step, so that
+  /// a test can inspect or damage the cluster.
   public mutating func run(between: (inout Storm) -> Void = { _ in }) -> StormReport {
     while step() { between(&self) }
     heal()
@@ -62,7 +62,7 @@ public struct Storm: Sendable {
     return report
   }
 
-  /// One pause and one blow; false once the plan is done, or a law broken.
+  /// Pauses and then takes one random step. Returns false once the plan is done or an invariant is violated.
   public mutating func step() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
@@ -93,7 +93,7 @@ public struct Storm: Sendable {
     write("skipped: \(reasonIfSkipped)")
   }
 
-  /// Mends all that is broken.
+  /// Heals all faults.
   public mutating func heal() {
     while let last = broken.popLast() { mend(last) }
     for brief in lab.world.faults.active { lab.apply(.mend(brief.id)) }
@@ -101,7 +101,7 @@ public struct Storm: Sendable {
     write("all is mended")
   }
 
-  /// Waits until the swarm is as its users wish, and notes what was found.
+  /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
   public mutating func settle(between: (inout Storm) -> Void = { _ in }) {
     let end = lab.now + StormTimeouts.recovery(nodeCount: lab.world.hosts.count)
     let start = lab.now
@@ -117,7 +117,7 @@ public struct Storm: Sendable {
       if unmet.isEmpty { unmet = Convergence.unmet(in: lab.world) }
       if unmet.isEmpty { unmet = lostRequests() }
     }
-    // Why users could not repair something is often found in the swarm.
+    // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
       for fact in Convergence.unmet(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
@@ -131,7 +131,7 @@ public struct Storm: Sendable {
     users.rescues = []
   }
 
-  // MARK: Blows
+  // MARK: Faults
 
   private mutating func strike(_ dice: inout Dice) {
     let hosts = lab.world.hosts
@@ -161,7 +161,7 @@ public struct Storm: Sendable {
       let border = dice.int(in: 1..<sides.count)
       part(Array(sides[..<border]), Array(sides[border...]))
     case 6:
-      // A quick restart: the swarm hardly notices that the node was away.
+      // A restart so quick that the swarm hardly notices it.
       guard let host = dice.pick(up) else { return }
       lab.apply(.kill(host))
       lab.advance(by: dice.duration(in: .milliseconds(1)..<Duration.seconds(2)))
@@ -172,7 +172,7 @@ public struct Storm: Sendable {
     }
   }
 
-  /// What happens in wide storms alone.
+  /// Injects one of the faults that occur only in wide storms.
   private mutating func strikeOtherwise(_ hosts: [HostID], _ dice: inout Dice) {
     guard let host = dice.pick(hosts) else { return }
     switch dice.below(8) {
@@ -181,7 +181,7 @@ public struct Storm: Sendable {
     case 3: last(.slow(host, dice.duration(in: .milliseconds(5)..<Duration.seconds(2))))
     case 4: last(.lossy(host, percent: dice.int(in: 5..<60)))
     case 5:
-      // It ends by itself.
+      // This cut heals automatically.
       let span = dice.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
       lab.apply(.cut(host), for: span)
@@ -195,7 +195,7 @@ public struct Storm: Sendable {
     }
   }
 
-  /// Whether the swarm can do without what is on a machine's disk: a cluster whose data is gone would not come back.
+  /// Returns whether the swarm can recover if this node's disk is wiped, which requires that it keeps its quorum.
   private func maySpare(_ host: HostID) -> Bool {
     guard lab.world[host].isUp else { return false }
     guard let id = lab.world[host].raftID else { return lab.world[host].certificateRole != .manager }
@@ -223,7 +223,7 @@ public struct Storm: Sendable {
   }
 
   private mutating func part(_ some: [HostID], _ others: [HostID]) {
-    // The world keeps one block per pair, so that two partitions that overlap would mend each other.
+    // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
     let isNew = !broken.contains { if case .apart(let a, let b) = $0 { overlaps(a, b, some, others) } else { false } }
     if !isNew { return }
     for a in some { for b in others { lab.apply(.block(a, b)) } }
@@ -240,8 +240,8 @@ public struct Storm: Sendable {
 
   private mutating func mend(_ dice: inout Dice) {
     if broken.isEmpty { return }
-    let place = dice.int(in: 0..<broken.count)
-    mend(broken.remove(at: place))
+    let index = dice.int(in: 0..<broken.count)
+    mend(broken.remove(at: index))
   }
 
   private mutating func mend(_ what: Break) {

@@ -13,7 +13,7 @@ struct StormCapacity {
   private let nodeCount: Int64
   private let hasWorker: Bool
   private let nanoCPUs: Int64
-  /// What the tasks of each service reserve in all, by the service's name.
+  /// The total CPU reservation of each service's tasks, by service name.
   private var reservedNanoCPUs: Table<String, Int64> = Table()
 
   init(of world: World, _ store: Store?) {
@@ -32,7 +32,7 @@ struct StormCapacity {
     }
   }
 
-  /// The service, reduced to what the cluster can run and update.
+  /// Returns the service, reduced to what the cluster can run and update.
   func fitting(_ wanted: StormService) -> StormService {
     var service = wanted
     if service.constraint == Self.workerConstraint, !hasWorker { service.constraint = "" }
@@ -47,7 +47,8 @@ struct StormCapacity {
     return service
   }
 
-  /// Why a service no longer fits: a promotion, a rollback or two concurrent requests may have changed the conditions.
+  /// Returns why a service no longer fits, or nil if it fits. A promotion, a rollback or concurrent requests can cause
+  /// that.
   func obstacle(to spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"

@@ -1,32 +1,29 @@
 import SimBase
 
-/// What a storm is made of, drawn from its seed before it begins.
+/// The parameters of a storm, drawn from its seed before it begins.
 public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   /// The seed of the world and of the storm.
   public var seed: UInt64
-  /// How many managers.
   public var managers = 3
-  /// How many workers.
   public var workers = 3
-  /// How many things befall the swarm.
+  /// The number of steps, each a user request, a fault or a remedy.
   public var steps: Int
-  /// The longest pause between two of them.
+  /// The longest pause between two steps.
   public var longestPause: Duration
-  /// Of a hundred steps, how many are requests of users; the others are faults and their mending.
+  /// The percentage of steps that are user requests. The others inject or heal faults.
   public var requestShare: UInt64
-  /// Of a hundred faults, how many are mended faults.
+  /// The percentage of the non-request steps that heal a fault instead of injecting one.
   public var mendShare: UInt64
   /// Whether updates mostly start new tasks before they stop old ones.
   public var startsFirst: Bool
-  /// Whether the weather is of all kinds. Without it nodes die and cables break, and users ask for services and nodes; with
-  /// it nodes also freeze, lose their disks, are slow, lose packets, or leave, and the cluster itself is changed: its keys,
-  /// its certificates, its locks.
+  /// Whether all fault types are used. A narrow storm only crashes nodes, cuts links, and changes services and nodes.
+  /// In a wide storm nodes also freeze, lose their disks, slow down, lose packets or leave, and the cluster's keys,
+  /// certificates and autolock setting change.
   public var isWide: Bool
-  /// The steps that are taken, from 1; the others are only waited for. Nil for all: what is left of a storm that was made
-  /// smaller.
+  /// The numbers of the steps to take, starting at 1; the other steps only pause. Nil for all steps. Set by shrinking.
   public var only: [Int]?
 
-  /// The plan of a seed.
+  /// Draws a plan from the seed.
   public init(seed: UInt64) {
     self.seed = seed
     var dice = Dice(seed: seed, label: "storm/plan")
@@ -43,13 +40,13 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     return dice.chance(1, in: 2)
   }
 
-  /// The last step.
+  /// The number of the last step to take.
   var lastStep: Int { only.map { $0.last ?? 0 } ?? steps }
 
-  /// Whether a step is taken.
+  /// Returns whether the step with this number is taken.
   func takes(_ step: Int) -> Bool { only?.contains(step) ?? true }
 
-  /// How to see this storm again.
+  /// The command that reproduces this storm.
   public var command: String {
     var words = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
     if managers != 3 { words += ["--managers", "\(managers)"] }
@@ -59,7 +56,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     return words.joined(separator: " ")
   }
 
-  /// One line, to be printed before the storm.
+  /// A one-line summary of the plan, printed before the storm runs.
   public var description: String {
     "seed \(seed): \(managers) managers, \(workers) workers, \(only.map { "\($0.count) of " } ?? "")\(steps) steps up to "
       + "\(longestPause) apart, \(requestShare) % requests, \(mendShare) % of the rest mends, "

@@ -3,59 +3,59 @@ import SimBase
 import Simulation
 import World
 
-/// What a storm did and what it found.
+/// The steps, statistics and failures of a storm.
 public struct StormReport: Sendable, CustomStringConvertible {
-  /// What was drawn.
+  /// The storm's parameters.
   public let plan: StormPlan
-  /// Laws that did not hold.
+  /// The invariant violations that were found.
   public private(set) var violations: [Violation] = []
-  /// What the swarm had not reached when its time was up.
+  /// The convergence conditions that were still unmet when the recovery timeout expired.
   public private(set) var unmet: [String] = []
-  /// What was done, line by line.
+  /// The log of the steps, one line each.
   public private(set) var diary: [String] = []
   /// How many nodes were killed.
   public var kills = 0
   /// How many nodes were started again.
   public var restarts = 0
-  /// How many cables and ways were cut.
+  /// How many cuts, partitions and other faults that kill no node were injected.
   public var cuts = 0
-  /// How many steps could not be taken. The diary has the reasons.
+  /// How many steps could not be taken. The log has the reasons.
   public internal(set) var skippedSteps: Int = 0
-  /// What had to be done by hand for the swarm to recover.
+  /// The manual interventions that the swarm needed to recover.
   public var rescues: [String] = []
-  /// How many requests of users were done.
+  /// How many user requests succeeded.
   public private(set) var acknowledged = 0
-  /// What the watch has done.
+  /// The invariant checker's statistics.
   public private(set) var watched = CheckCounts()
   /// How long the swarm took to recover.
   public private(set) var recovery = Duration.zero
-  /// How many events there were.
+  /// How many simulation events were handled.
   public private(set) var events: UInt64 = 0
-  /// When it ended.
+  /// The virtual time at which the storm ended.
   public private(set) var end = Instant.zero
-  /// The history's hash.
+  /// The trace hash, in hexadecimal.
   public private(set) var traceHex = ""
 
   init(_ plan: StormPlan) { self.plan = plan }
 
-  /// Whether nothing was found.
+  /// Whether no invariant was violated and the swarm recovered.
   public var isClean: Bool { violations.isEmpty && unmet.isEmpty }
-  /// Whether the storm can tell anything: one that broke nothing, or in which nothing was written, has shown nothing.
+  /// Whether the storm tested anything: it injected faults, wrote Raft entries and completed user requests.
   public var hadEffect: Bool { kills + cuts > 0 && watched.entries > 0 && acknowledged > 0 }
 
-  /// The whole of it, diary included.
+  /// The full report, including the log.
   public var description: String {
     (["\(plan)"] + diary + findings + [summary]).joined(separator: "\n")
   }
 
-  /// What was found, a line each; then, if anything was, how to see it again.
+  /// One line per failure, followed by the command that reproduces them; empty for a clean storm.
   public var findings: [String] {
     let lines = violations.map { "BROKEN  \($0)" } + unmet.map { "UNMET   \($0)" }
     return lines.isEmpty ? [] : lines + ["again: \(plan.command)"]
   }
 
-  /// A lab file that repeats the storm, and fails for as long as that does. The steps themselves are only its prose: typed as
-  /// commands they would take other times, and so make another history.
+  /// A lab file that reruns the storm and fails as long as the storm does. The steps appear only as prose, because as
+  /// commands they would run with different timing and produce a different run.
   public var labFile: String {
     let lines =
       [
@@ -70,7 +70,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// One line: how it ended, and how much there was of what.
+  /// A one-line summary of the result and the statistics.
   public var summary: String {
     "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
       + "requests done, \(watched.elections) elections, \(watched.entries) entries, \(watched.placements) placements, "
@@ -81,7 +81,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   mutating func finish(_ lab: Simulation, unmet: [String], acknowledged: Int, recovery: Duration, diary: [String]) {
     violations = lab.checker?.violations ?? []
     watched = lab.checker?.counts ?? CheckCounts()
-    // A law that broke ended the storm early: what was not reached is no news then.
+    // A violation ends the storm early, so unmet conditions are meaningless then.
     self.unmet = violations.isEmpty ? unmet : []
     (self.acknowledged, self.recovery, self.diary) = (acknowledged, recovery, diary)
     (events, end, traceHex) = (lab.world.handledEvents, lab.now, lab.world.traceHex)

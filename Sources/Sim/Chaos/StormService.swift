@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// A service as a storm's users want it: a spec in a few words, and its JSON.
+/// A simplified service spec that a storm's users submit, with its Engine API JSON.
 struct StormService: Sendable {
   enum Mode: Sendable, Equatable {
     case replicated(Int64)
@@ -10,17 +10,17 @@ struct StormService: Sendable {
     case globalJob
   }
 
-  /// What a container of it does.
+  /// How the service's containers behave.
   enum Behaviour: Sendable, Equatable {
     case runs
-    /// It ends with an error a second after its start.
+    /// The container exits with an error one second after it starts.
     case crashes
-    /// Its image cannot be had.
+    /// The image cannot be pulled.
     case isMissing
   }
 
   var name: String
-  /// Counts forced updates: a job runs once more for each, another service's tasks are replaced.
+  /// The `ForceUpdate` counter. Each increment reruns a job, or replaces the tasks of any other service.
   var forced: Int64 = 0
   var mode: Mode
   var behaviour = Behaviour.runs
@@ -37,7 +37,7 @@ struct StormService: Sendable {
   var meshPort: Int64 = 0
   var hostPort: Int64 = 0
   var network = ""
-  /// ID and name.
+  /// The ID and name of the secret that the service uses.
   var secret: (id: String, name: String)?
   var config: (id: String, name: String)?
 
@@ -46,7 +46,7 @@ struct StormService: Sendable {
     self.mode = mode
   }
 
-  /// Whether its tasks are to end.
+  /// Whether the service is a replicated or global job.
   var isJob: Bool {
     switch mode {
     case .job, .globalJob: true

@@ -8,7 +8,7 @@ enum StormTimeouts {
   /// Twice what a batch needs: up to two seconds of delay, and the stop and start of a task.
   private static let secondsPerBatch: Int64 = 8
 
-  /// How long an update may run before users take it for stuck, and replace it.
+  /// Returns how long an update may run before users consider it stuck and replace it.
   static func update(of spec: ServiceSpec, nodeCount: Int) -> Duration {
     guard case .global = spec.mode, let parallelism = spec.update?.parallelism, parallelism > 0 else {
       return update(batches: 1)
@@ -16,7 +16,7 @@ enum StormTimeouts {
     return update(batches: (nodeCount + Int(parallelism) - 1) / Int(parallelism))
   }
 
-  /// How long the swarm has to recover: enough for one stuck update of every node, and for its replacement.
+  /// Returns how long the swarm has to recover: enough for a stuck update across all nodes, and for its replacement.
   static func recovery(nodeCount: Int) -> Duration { .seconds(600 + 2 * extraSeconds(batches: nodeCount)) }
 
   private static func update(batches: Int) -> Duration { .seconds(120 + extraSeconds(batches: batches)) }

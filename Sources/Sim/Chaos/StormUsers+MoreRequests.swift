@@ -7,7 +7,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What users ask for in wide storms alone: changes of what a service uses, of the cluster itself, and of who is in it.
+/// User requests that occur only in wide storms: changes to a service's dependencies, cluster settings and membership.
 extension StormUsers {
   mutating func requestMore(_ store: Store, at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     switch dice.below(16) {
@@ -28,7 +28,7 @@ extension StormUsers {
     return update(service, at: host, &lab).map { "force an update of \($0.name)" }
   }
 
-  /// Exchanges a secret, a config, a network or a constraint of a service for another, or for none.
+  /// Replaces or removes a secret, config, network or constraint of a random service.
   private mutating func exchange(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     guard var service = dice.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
@@ -43,7 +43,7 @@ extension StormUsers {
       service.network = dice.chance(1, in: 4) ? "" : dice.pick(networks)?.id ?? ""
       what = "network \(networks.first { $0.id == service.network }?.name ?? "none")"
     default:
-      // What the nodes cannot hold would never run.
+      // Skip services with capacity limits, which a constraint could make unschedulable.
       if service.hostPort > 0 || service.maxReplicas > 0 || service.nanoCPUs > 0 { return nil }
       service.constraint =
         dice.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
@@ -92,7 +92,7 @@ extension StormUsers {
 
   // MARK: Membership
 
-  /// A worker leaves.
+  /// Makes a random worker leave the swarm.
   private mutating func leave(_ lab: inout Simulation, dice: inout Dice) -> String? {
     let workers = lab.world.hosts.filter {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager
@@ -102,7 +102,7 @@ extension StormUsers {
     return "\(lab.world[worker].hostname) leaves; the request"
   }
 
-  /// What is in no swarm any more joins again, and what is locked is unlocked.
+  /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
   private mutating func comeBack(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
     let isLocked = unlock(&lab)
     returnStrays(store, host, &lab)

@@ -8,9 +8,9 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What users do when the storm is over: they take back what the swarm cannot fulfil, and wait for the rest.
+/// Repairs after a storm: users revert the requests that the swarm cannot fulfil, and wait for the rest.
 extension StormUsers {
-  /// Asks for what is missing, one round of requests after another. A request that nobody answers is not waited for.
+  /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
   mutating func repair(_ lab: inout Simulation) {
     guard isIdle, let leader = lab.leader, let store = store(lab) else { return }
     makeAgain(store, at: leader, &lab)
@@ -24,7 +24,7 @@ extension StormUsers {
     for box in store.services.values { repair(box.value, store, at: leader, &lab) }
   }
 
-  /// Promises that the swarm has not kept, and repairs that are not done.
+  /// Returns a message for each acknowledged service that is missing and each repair that is unfinished.
   func unmet(_ lab: Simulation) -> [String] {
     guard let store = store(lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]
@@ -39,8 +39,8 @@ extension StormUsers {
       missing.append("service \(name) was acknowledged and is gone")
     }
     for box in store.services.values {
-      guard let fault = fault(of: box.value, in: lab) else { continue }
-      missing.append("service \(box.value.name) is not repaired: \(fault)")
+      guard let problem = fault(of: box.value, in: lab) else { continue }
+      missing.append("service \(box.value.name) is not repaired: \(problem)")
     }
     if !missing.isEmpty && !lastRefusal.isEmpty { missing.append("the users' last refusal: \(lastRefusal)") }
     return missing
@@ -48,7 +48,7 @@ extension StormUsers {
 
   // MARK: Nodes
 
-  /// All nodes shall take tasks again; those of machines that have left are removed.
+  /// Sets a node's availability back to active, or removes the node if its machine has left the swarm.
   private mutating func repair(_ node: Node, at leader: HostID, _ lab: inout Simulation) {
     let isThere = lab.world.hosts.contains { lab.world[$0].nodeID == node.id }
     if node.spec.availability != .active {
@@ -56,7 +56,7 @@ extension StormUsers {
     } else if !isThere && node.spec.desiredRole == .manager
       && lab.world[leader].raftMembers.contains(where: { $0.node == node.id })
     {
-      // One that never became a member cannot be demoted, but removed.
+      // Demote only Raft members. A manager that never joined Raft cannot be demoted, but can be removed.
       update(node, at: leader, &lab) { $0.desiredRole = .worker }
     } else if !isThere {
       ask("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
@@ -68,7 +68,7 @@ extension StormUsers {
     return !store.nodes.contains(node)
   }
 
-  /// Machines whose node was removed leave, and join again.
+  /// Makes machines that are not in the swarm's node list leave and join again.
   mutating func returnStrays(_ store: Store, _ leader: HostID, _ lab: inout Simulation) {
     guard let token = store.cluster?.value.joinTokens.worker else { return }
     for host in lab.world.hosts where lab.world[host].isUp && isStray(host, store, lab) {
@@ -86,10 +86,9 @@ extension StormUsers {
 
   // MARK: Services
 
-  /// Why a service cannot become what its users want; nil if it can: it runs, is not stuck in an update, and replaces what
-  /// ends.
+  /// Returns why a service cannot converge; nil if it can run, is not stuck in an update, and restarts tasks that exit.
   ///
-  /// As in Docker, an update waits without end for a task that was deleted with its node, until the spec changes again.
+  /// As in Docker, an update waits forever for a task that was deleted with its node, until the spec changes again.
   private func fault(of service: Service, in lab: Simulation) -> String? {
     let spec = service.spec.value
     if spec.mode.isJob { return nil }
@@ -129,7 +128,7 @@ extension StormUsers {
     update(wanted, at: leader, &lab)
   }
 
-  /// The service as it can run, with what is still there of the objects that it uses.
+  /// Returns a version of the service that can run, without references to deleted secrets, configs or networks.
   private mutating func repaired(_ service: StormService, _ store: Store) -> StormService {
     lastNumber += 1
     var wanted = service

@@ -8,9 +8,9 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What users ask for while the storm goes on.
+/// The requests that users send during a storm.
 extension StormUsers {
-  /// Asks for something; what, in words, if there was anybody to ask.
+  /// Sends a random request to a manager and returns its description; nil if no manager is up or it has no target.
   mutating func request(_ lab: inout Simulation, dice: inout Dice) -> String? {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     guard let host = dice.pick(managers), let store = store(lab) else { return nil }
@@ -35,7 +35,7 @@ extension StormUsers {
     return deed.map { "\($0) at \(lab.world[host].hostname)" }
   }
 
-  /// Kills, stops or removes a container on a node that runs one.
+  /// Kills, stops or removes a random running container.
   mutating func troubleContainer(_ lab: inout Simulation, dice: inout Dice) -> String? {
     let busy = lab.world.hosts.filter { host in
       lab.world[host].isUp && lab.world[host].engine.containers.contains { $0.state.isRunning }
@@ -178,7 +178,7 @@ extension StormUsers {
     return "create \(name)"
   }
 
-  /// What is in use is refused; users ask all the same.
+  /// Requests the removal of a random network, secret or config, even if it is in use and will be refused.
   private mutating func removeObject(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     switch dice.below(3) {
     case 0:

@@ -9,29 +9,30 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// What an operator does by hand after the storm, in the cases, and only in those, in which Docker does not recover by itself.
+/// Manual interventions after a storm, made only in the cases in which Docker does not recover by itself.
 ///
 /// | A swarm where | is stuck because | and the operator |
 /// |---|---|---|
-/// | most members of Raft are gone for good | no election can be won | makes the other managers leave, and the one with the longest log the only manager of a new cluster |
-/// | a node knows only managers that are none any more | it asks nobody else, for ever | makes it leave and join again |
-/// | a worker is a member of Raft | its member answers nobody, and counts | makes it leave and join again |
-/// | a slot that is not wanted counts as filled | updates take living slots for it | removes the service and makes it again |
+/// | most Raft members are gone for good | no election can be won | makes the other managers leave, and forces a new cluster on the one with the longest log |
+/// | a node knows only former managers | it never tries other nodes | makes it leave and join again |
+/// | a worker is still a Raft member | the member never responds, but counts towards the quorum | makes it leave and join again |
+/// | an unwanted slot counts as filled | updates remove running slots in its place | removes and recreates the service |
 /// | two tasks of a slot run | an update and a restart each made one, and only slots are counted | updates the service |
 ///
-/// The first and the third come of a manager that was removed from Raft and could reach no authority for half a minute, or
-/// starts again before it has a worker's certificate: it joins under a new number, is given the certificate, and stops. Two
-/// members then need each other, and one is no more. A real swarm does that, too.
+/// The first and third cases arise when a manager was removed from Raft and could not reach a CA for half a minute, or
+/// restarts before it has a worker certificate: it joins under a new Raft ID, gets the certificate, and stops. The
+/// quorum then needs a member that no longer exists. A real swarm does the same.
 ///
-/// Each deed is in the diary. Nothing is done where a swarm should recover: if a majority of the members is there, they have
-/// to elect a leader; a node that knows one manager has to find it.
+/// Every intervention is logged. None is made where a swarm should recover: a majority of live members must elect a
+/// leader, and a node that knows one manager must find it.
 ///
-/// Source: moby/swarmkit `node/node.go` (`superviseManager`), `manager/state/raft/raft.go` (`Join`), `remotes/remotes.go`.
+/// Source: moby/swarmkit `node/node.go` (`superviseManager`), `manager/state/raft/raft.go` (`Join`),
+/// `remotes/remotes.go`.
 extension StormUsers {
-  /// How long operators look on before they do something.
+  /// How long a problem must last before the operator intervenes.
   private static let rescuePatience = Duration.seconds(45)
 
-  /// Does what is to be done by hand now.
+  /// Performs the manual interventions that are due.
   mutating func rescue(_ lab: inout Simulation) {
     guard isIdle else { return }
     if unlock(&lab) { return }
@@ -44,7 +45,7 @@ extension StormUsers {
 
   // MARK: Managers
 
-  /// Tries the keys that there were on managers that are locked; whether there are any.
+  /// Tries all known unlock keys on the locked managers. Returns whether any manager was locked.
   mutating func unlock(_ lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
@@ -53,13 +54,13 @@ extension StormUsers {
     return !locked.isEmpty
   }
 
-  /// Most members are gone for good: one that has kept the data goes on alone.
+  /// Forces a new cluster on the manager with the longest log, once the quorum has been lost for `rescueDelay`.
   private mutating func makeNewCluster(_ lab: inout Simulation) {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     let best = managers.max { a, b in extent(of: a, in: lab.world) < extent(of: b, in: lab.world) }
     guard let best else { return }
     guard has(lasted("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now)) else { return }
-    // Others that take themselves for managers would join anew, and might be none a moment later.
+    // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager
     }
@@ -67,7 +68,7 @@ extension StormUsers {
     if !others.isEmpty { return }
     let name = lab.world[best].hostname
     rescues.append("force a new cluster at \(name), where a majority of the members is gone")
-    // What the old cluster committed last may be lost with it.
+    // The old cluster's last commits may be lost.
     releasePromises()
     let body: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[best].ip), "ForceNewCluster": true,
@@ -75,13 +76,14 @@ extension StormUsers {
     ask("POST", "/swarm/init", body, at: best, &lab)
   }
 
-  /// How far a manager's log goes: the one that goes farthest has all that was ever committed, if any has.
+  /// Returns the position of a manager's last log entry. If any log has all committed entries, the most advanced one
+  /// does.
   private func extent(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
     guard let status = world[host].raftStatus else { return (0, 0) }
     return (world[host].logEntry(at: status.lastIndex)?.term ?? status.term, status.lastIndex)
   }
 
-  /// Whether so few of the members that a manager knows are there that they can elect nobody.
+  /// Returns whether too few of the Raft members that this manager knows are up to elect a leader.
   private func isQuorumLost(at host: HostID, in world: World) -> Bool {
     let members = world[host].raftMembers
     let alive = members.count { member in
@@ -92,7 +94,7 @@ extension StormUsers {
 
   // MARK: Nodes
 
-  /// Nodes that will never find a manager, and workers whose member of Raft is left over, leave; strays join again.
+  /// Makes nodes that know no current manager, and workers that are still Raft members, leave so that they can rejoin.
   private mutating func returnLost(_ leader: HostID, _ lab: inout Simulation) {
     let members = lab.world[leader].raftMembers
     let nodes = lab.world[leader].store?.nodes ?? [:]
@@ -115,10 +117,11 @@ extension StormUsers {
 
   // MARK: Services
 
-  /// Whether a slot counts that nobody wants: no task of it is to run, and its last one would not be started again.
+  /// Returns whether a slot counts as filled although none of its tasks is to run and the last would not be restarted.
   ///
-  /// Slots that were scaled away while the service's policy was to restart nothing are kept so by their history, also under
-  /// a policy that came later. Then a service with as many slots as it should have runs fewer, and each update makes them fewer.
+  /// A slot that was scaled away under the restart policy `none` stays in this state through its task history, even
+  /// after the policy changes. The service then has enough slots but too few running tasks, and each update leaves
+  /// fewer.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
   func hasHauntedSlot(_ service: Service, in store: Store) -> Bool {
@@ -135,10 +138,10 @@ extension StormUsers {
     }
   }
 
-  /// Whether two tasks of a slot run and are to go on running.
+  /// Returns whether a slot has two tasks that are running and desired to run.
   ///
-  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`), which removes the tasks that it saw when it
-  /// began.
+  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`), which removes the tasks that it saw
+  /// when it began.
   func hasDoubledSlot(_ service: Service, in store: Store) -> Bool {
     guard case .replicated = service.spec.value.mode else { return false }
     let running = store.tasks(of: service.id).map(\.value).filter {
@@ -147,23 +150,23 @@ extension StormUsers {
     return Set(running.map(\.slot)).count < running.count
   }
 
-  /// Removes a service and notes that it is to be made again.
+  /// Removes a service and queues it for recreation.
   mutating func remake(_ service: StormService, at leader: HostID, _ lab: inout Simulation) {
     rescues.append("remove and make again \(service.name), a slot of which counts without running")
     remove(service: service.name, at: leader, &lab)
     toMake.append(service)
   }
 
-  /// Makes again what is gone by now.
+  /// Recreates the queued services whose removal has completed.
   mutating func makeAgain(_ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let gone = toMake.filter { store.service(named: $0.name) == nil }
     toMake.removeAll { service in gone.contains { $0.name == service.name } }
     for service in gone { create(service, at: leader, &lab) }
   }
 
-  // MARK: Patience
+  // MARK: Timing
 
-  /// Since when something has been so, as of now; nil if it is not.
+  /// Tracks the condition named `what`, and returns how long it has held; nil if it does not hold now.
   mutating func lasted(_ what: String, isSo: Bool, _ now: Instant) -> Duration? {
     if !isSo {
       since[what] = nil

@@ -8,21 +8,21 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The users of a swarm in a storm: they ask for things at any manager that is up, do not wait for the answer, and remember
-/// what they were promised.
+/// Simulates a swarm's users during a storm. They send requests to any running manager without waiting for responses,
+/// and remember which requests were acknowledged.
 ///
-/// `+Requests` is what they ask for while the storm goes on, `+Repair` what they do when it is over, `+Rescue` what only an
-/// operator's hand can mend. That an answer tells the truth is the lab's own business.
+/// `+Requests` has their requests during the storm, `+Repair` their repairs after it, and `+Rescue` the operator's
+/// manual interventions. Checking that responses are correct is left to the simulation.
 struct StormUsers: Sendable {
-  /// A request under way.
+  /// A request in flight.
   private struct Asked: Sendable {
     var request: RequestID
-    /// Method and path.
+    /// The HTTP method and path.
     var what: String
-    var wish: Wish
+    var intent: Wish
   }
 
-  /// What an answer may bring that users remember.
+  /// What a request is meant to do, so that users can record the result when it succeeds.
   enum Wish: Sendable {
     case createService(StormService)
     case removeService(String)
@@ -34,37 +34,37 @@ struct StormUsers: Sendable {
 
   /// Whether updates mostly start new tasks first.
   var startsFirst = false
-  /// Whether they ask for all that they can think of (`StormPlan.isWide`).
+  /// Whether users also send the additional requests of a wide storm (`StormPlan.isWide`).
   var isWide = false
-  /// The keys that locked managers may want, as the cluster had them one after the other.
+  /// Every unlock key that the cluster has had, oldest first. A locked manager may need any of them.
   private(set) var unlockKeys: [String] = []
-  /// How many requests were done.
+  /// How many requests succeeded.
   private(set) var acknowledged = 0
-  /// The services that were made, or may have been, as they were last asked for.
+  /// The last requested spec of each service that was, or may have been, created.
   var services = Table<String, StormService>()
-  /// Those whose making was acknowledged and whose removal nobody has asked for.
+  /// The services whose creation was acknowledged and whose removal has not been requested.
   private(set) var promised = Table<String, Bool>()
   var networks: [(id: String, name: String)] = []
   var secrets: [(id: String, name: String)] = []
   var configs: [(id: String, name: String)] = []
-  /// What was asked for last without being done, and why not.
+  /// The last failed request and its error message.
   private(set) var lastRefusal = ""
-  /// Numbers the names and the edits.
+  /// A counter for unique object names and spec edits.
   var lastNumber: Int64 = 0
 
-  /// What was done by hand because Docker does not recover by itself, in words.
+  /// Descriptions of the manual interventions made because Docker does not recover by itself.
   var rescues: [String] = []
-  /// Services that were removed to be made again.
+  /// Services that were removed and are waiting to be recreated.
   var toMake: [StormService] = []
-  /// Since when what operators watch has been so.
+  /// The time at which each tracked condition began to hold.
   var since = Table<String, Instant>()
 
   private var asked: [Asked] = []
 
-  /// Whether all requests have been answered, or their connections have gone.
+  /// Whether every request has been answered or has lost its connection.
   var isIdle: Bool { asked.isEmpty }
 
-  /// Before the storm: a network, a secret, and services of different kinds.
+  /// Creates the initial objects: a network, a secret, a config and three services.
   mutating func prepare(_ lab: inout Simulation) {
     let first = HostID(0)
     ask("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
@@ -83,7 +83,7 @@ struct StormUsers: Sendable {
     collect(&lab)
   }
 
-  /// Reads the answers that have come.
+  /// Processes the responses that have arrived.
   mutating func collect(_ lab: inout Simulation) {
     var waiting: [Asked] = []
     for one in asked {
@@ -96,7 +96,7 @@ struct StormUsers: Sendable {
       lab.close(one.request)
       let json = (try? JSON.parse(body)) ?? .null
       if let status = head?.status, status < 300 {
-        settle(one.wish, json)
+        recordSuccess(one.intent, json)
       } else {
         lastRefusal = "\(one.what): \(json["message"].string ?? "no answer")"
       }
@@ -107,7 +107,7 @@ struct StormUsers: Sendable {
     }
   }
 
-  /// The state that the swarm has committed; nil before there is one.
+  /// Returns the swarm's committed state; nil before the first commit.
   func store(_ lab: Simulation) -> Store? {
     guard let cluster = lab.world.hosts.lazy.compactMap({ lab.world[$0].clusterID }).first else { return nil }
     return lab.checker?.committedStore(of: cluster)
@@ -115,17 +115,17 @@ struct StormUsers: Sendable {
 
   func capacity(_ lab: Simulation) -> StormCapacity { StormCapacity(of: lab.world, store(lab)) }
 
-  // MARK: Asking
+  // MARK: Sending requests
 
-  /// Sends a request and remembers what its answer would mean.
+  /// Sends an API request and tracks it until its response arrives.
   mutating func ask(
-    _ method: String, _ path: String, _ body: JSON?, _ wish: Wish = .other, at host: HostID, _ lab: inout Simulation
+    _ method: String, _ path: String, _ body: JSON?, _ intent: Wish = .other, at host: HostID, _ lab: inout Simulation
   ) {
     let request = lab.open(Simulation.request(method, path, body), at: host)
-    asked.append(Asked(request: request, what: "\(method) \(path)", wish: wish))
+    asked.append(Asked(request: request, what: "\(method) \(path)", intent: intent))
   }
 
-  /// Asks for as much of a service as the cluster can run, and returns that.
+  /// Requests the creation of a service, reduced to what the cluster can run, and returns the reduced service.
   @discardableResult
   mutating func create(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
     let service = capacity(lab).fitting(wanted)
@@ -133,7 +133,7 @@ struct StormUsers: Sendable {
     return service
   }
 
-  /// Asks for an update to as much of `wanted` as the cluster can run, and returns that; nil if the service is gone.
+  /// Requests an update to `wanted`, reduced to what the cluster can run, and returns it; nil if the service is gone.
   @discardableResult
   mutating func update(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService? {
     guard let known = store(lab)?.service(named: wanted.name)?.value else { return nil }
@@ -143,16 +143,16 @@ struct StormUsers: Sendable {
     return service
   }
 
-  /// Asks for a service to be gone.
+  /// Requests the removal of a service.
   mutating func remove(service name: String, at host: HostID, _ lab: inout Simulation) {
     promised[name] = nil
     ask("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
   }
 
-  /// Nobody is held to anything that was promised so far.
+  /// Stops requiring that the services acknowledged so far still exist.
   mutating func releasePromises() { promised.removeAll() }
 
-  /// Asks for a node's spec to be changed.
+  /// Requests a change to a node's spec.
   mutating func update(_ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void) {
     var spec = node.spec
     change(&spec)
@@ -164,10 +164,10 @@ struct StormUsers: Sendable {
     ask("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
   }
 
-  private mutating func settle(_ wish: Wish, _ json: JSON) {
+  private mutating func recordSuccess(_ intent: Wish, _ json: JSON) {
     acknowledged += 1
     let id = json["ID"].string ?? json["Id"].string ?? ""
-    switch wish {
+    switch intent {
     case .createService(let service):
       services[service.name] = service
       promised[service.name] = true
