@@ -1,6 +1,6 @@
 import OSSupport
 
-/// The lessons, tutorials and example files in the binary. A file of the user's with the same name comes first.
+/// The lessons, tutorials and example files embedded in the binary. A user's file of the same name takes precedence.
 package enum BuiltInLabs {
   package static let names: [String] = EmbeddedFiles.labs.keys.sorted()
 
@@ -16,7 +16,7 @@ package enum BuiltInLabs {
       .map { String(decoding: $0.dropFirst(2), as: UTF8.self) } ?? name
   }
 
-  /// The file name that a word stands for: `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
+  /// Resolves a lesson's file name from `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
   package static func name(of word: String) -> String? {
     names.first { name in
       guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(word) }
