@@ -1,9 +1,9 @@
 import NIOCore
 
 extension Channel {
-  /// Closes once all that was written is out. Closing at once would drop what is still queued, and closing both ways while
-  /// the client still writes resets the connection under what it has yet to read: so our side first, then a while of
-  /// listening to nobody.
+  /// Closes the channel after flushing. Closing at once would drop queued output, and a full close while the client is
+  /// still writing would reset the connection before it has read the response. So this closes the output first, and the
+  /// rest two seconds later.
   package func closeAfterFlush(isHalfClosed: Bool, from origin: ChannelHandlerContext? = nil) {
     (origin?.writeAndFlush(NIOAny(ByteBuffer())) ?? writeAndFlush(ByteBuffer())).whenComplete { _ in
       if isHalfClosed {

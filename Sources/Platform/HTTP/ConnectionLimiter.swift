@@ -8,13 +8,13 @@ import OSSupport
   import Glibc
 #endif
 
-/// The clients that are in, and how many there is room for.
+/// Limits client connections so that the process does not run out of file descriptors.
 ///
-/// Each takes one of the files that this process may have open, and the lab needs some itself, to be written down. Where too
-/// many come, the nodes' listeners let nobody in for a while: the system holds the others until somebody leaves, and refuses none.
-/// The control socket stays open, so that the lab can still be looked at and ended.
+/// The lab needs some descriptors to persist its state. At the limit, the nodes' listeners stop accepting, and new
+/// clients wait in the kernel's backlog until a connection closes. The control socket keeps accepting, so that the lab
+/// can still be inspected and stopped.
 package final class ConnectionLimiter {
-  /// How many there are.
+  /// The number of open client connections.
   package private(set) var count = 0
   /// How many files this process may have open.
   package var fileLimit: Int
@@ -23,12 +23,12 @@ package final class ConnectionLimiter {
   private var isFull = false
   private var toldAt: NIODeadline?
 
-  /// Nobody yet; the log is told when they are too many.
+  /// Creates a limiter that logs a warning when the limit is reached.
   package init(fileLimit: Int = ProcessFacts.descriptorLimit, log: @escaping (String) -> Void) {
     (self.fileLimit, self.log) = (fileLimit, log)
   }
 
-  /// How many clients there may be.
+  /// The maximum number of client connections.
   private var room: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
 
   fileprivate func opened(_ endpoint: any Channel) {
@@ -48,7 +48,7 @@ package final class ConnectionLimiter {
     if isFull && count < room { open() }
   }
 
-  /// The system lets nobody in at a listener, whatever our own count says. To try again at once would keep the loop busy.
+  /// Handles a failed `accept` by pausing the listener briefly, because an immediate retry would spin the event loop.
   fileprivate func refused(_ code: Int32, at endpoint: any Channel) {
     fill(systemText(code))
     listen(at: endpoint, false)
@@ -77,13 +77,13 @@ package final class ConnectionLimiter {
   private func listen(at endpoint: any Channel, _ listens: Bool) { _ = endpoint.setOption(.autoRead, value: listens) }
 }
 
-/// Stands at a listening socket, and counts.
+/// A handler on a listening socket that reports accepted connections to the `ConnectionLimiter`.
 package final class AcceptCounter: ChannelInboundHandler {
   package typealias InboundIn = any Channel
   private let limiter: ConnectionLimiter
   private let staysOpen: Bool
 
-  /// A keeper who counts clients into this crowd, and may close the listener for a while.
+  /// Creates the handler. With `staysOpen`, reaching the connection limit does not pause this listener.
   package init(_ limiter: ConnectionLimiter, staysOpen: Bool) { (self.limiter, self.staysOpen) = (limiter, staysOpen) }
 
   package func channelActive(context: ChannelHandlerContext) {

@@ -2,9 +2,9 @@ import EngineTypes
 import NIOCore
 import NIOHTTP1
 
-/// The client's side of HTTP/1.1, with Docker's hijacks.
+/// An HTTP/1.1 client handler that supports Docker's connection hijacking.
 ///
-/// The handlers behind it read a response's body, and what they write goes out as it is, as on a hijacked connection.
+/// Later handlers receive the response body. Their writes are sent unchanged, as on a hijacked connection.
 package final class HTTPClientHandler: ChannelDuplexHandler {
   package typealias InboundIn = HTTPClientResponsePart
   package typealias InboundOut = ByteBuffer
@@ -12,7 +12,7 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   package typealias OutboundOut = HTTPClientRequestPart
 
   package var onHead: (EngineResponse) -> Void = { _ in }
-  /// The response is whole; whether the connection can carry another.
+  /// Called when the response is complete, with whether the connection can be reused.
   package var onEnd: (_ isReusable: Bool) -> Void = { _ in }
   package private(set) var isHijacked: Bool = false
 
@@ -22,7 +22,7 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   private var awaitsHead: Bool = false
   private var isKeepAlive: Bool = false
 
-  /// Adds it, with NIO's encoder and decoder, to a pipeline.
+  /// Adds this handler, with NIO's encoder and decoder, to the channel's pipeline.
   package init(on channel: any Channel, before reader: (any ChannelHandler)? = nil) throws {
     let pipeline = channel.pipeline.syncOperations
     var configuration = HTTPRequestEncoder.Configuration()
@@ -75,7 +75,7 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   }
 
   package func channelReadComplete(context: ChannelHandlerContext) {
-    // The channel may read only on demand, and nobody asks for the head.
+    // `autoRead` may be off, and no later handler requests a read before the response head.
     if awaitsHead { context.read() }
     context.fireChannelReadComplete()
   }

@@ -4,7 +4,7 @@ import NIOHTTP1
 import NIOWebSocket
 
 extension HTTPConnection {
-  /// Answers a WebSocket handshake, and gives the frames to a handler. Any other request is refused with this message.
+  /// Completes a WebSocket handshake and passes frames to `handler`. Rejects any other request with `message`.
   package func upgrade(toWebSocket handler: some ChannelInboundHandler, orRefuse message: String) {
     guard let channel = context?.channel else { return }
     let upgrader = NIOWebSocketServerUpgrader(

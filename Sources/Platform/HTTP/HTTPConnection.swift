@@ -4,12 +4,11 @@ import NIOHTTP1
 import OSSupport
 import SimBase
 
-/// One connection to a listener: HTTP/1.1 in, one request at a time, and the answer out as the service gives it.
+/// A server-side HTTP/1.1 connection that passes requests to an `HTTPService` one at a time and writes its responses.
 ///
-/// A connection is idle, receives a request, waits for its answer, streams it, or is hijacked: a two-way pipe of bytes for
-/// ever. We write answers ourselves instead of through NIO's encoder, because a hijack then has one handler less to take
-/// out of the pipeline, and the head goes out in the order in which the engine gave it. Requests that come before the
-/// last answer is out wait in line.
+/// A connection is idle, receiving a request, waiting for the response, streaming it, or hijacked: permanently a
+/// two-way byte pipe. Responses are written without NIO's encoder, so a hijack has one handler less to remove and
+/// headers keep the engine's order. Pipelined requests are queued.
 ///
 /// Source: RFC 9112; moby/moby `api/server/router/container/exec.go`, `container_routes.go` (hijack).
 package final class HTTPConnection: ChannelInboundHandler {
@@ -25,11 +24,11 @@ package final class HTTPConnection: ChannelInboundHandler {
     case closing
   }
 
-  /// Which listener the connection came in by.
+  /// The policy of the listener that accepted this connection.
   package let endpoint: ListenerPolicy
-  /// The request that is being answered, as the service numbered it.
+  /// The service's ID for the request in progress.
   package var request: RequestID?
-  /// Who gets the bytes of a hijacked connection that the world does not answer: BuildKit, or a real engine.
+  /// Receives a hijacked connection's bytes when BuildKit or a real engine handles it instead of the simulation.
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?
 
   private let service: any HTTPService
@@ -42,9 +41,9 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var body: [UInt8] = []
   private var queued: [HTTPServerRequestPart] = []
   private var peerClosed = false
-  /// Whether the connection has been hijacked, and so speaks HTTP no more.
+  /// Whether the connection has been hijacked and no longer carries HTTP.
   private var isPipe = false
-  /// What comes after a hijacked connection's head, until that has surely been read; nil when it goes out at once.
+  /// Output delayed until the client has had time to read the hijack response's head; nil when not delaying.
   private var held: [UInt8]?
   private var isBehind = false
   private var isListening = true
@@ -72,7 +71,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     try pipeline.addHandlers([gate, connection.decoder, connection, RawBytes(of: connection)])
   }
 
-  // MARK: In
+  // MARK: Reading
 
   /// The client's IP address; empty on a unix socket.
   package var peerAddress: String { context?.remoteAddress?.ipAddress ?? "" }
@@ -94,8 +93,8 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    // Once the decoder is on its way out, what comes is bytes: they are the next handler's. A client may well go on
-    // writing after the end of what it was attached to.
+    // After a hijack, input is raw bytes for the next handler. A client may keep writing after the process that it
+    // attached to has ended.
     if isPipe {
       context.fireChannelRead(data)
       return
@@ -163,7 +162,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     service.received(request, from: self)
   }
 
-  /// Whether the client asked for another protocol: the decoder has then stopped for good, answer or no answer.
+  /// Whether the client requested a protocol upgrade, which stops the decoder permanently whatever the response.
   private var isUpgrade: Bool {
     head.headers.contains(name: "Upgrade")
       && head.headers[canonicalForm: "Connection"].contains { $0.lowercased() == "upgrade" }
@@ -177,12 +176,12 @@ package final class HTTPConnection: ChannelInboundHandler {
     peerClosed = true
     switch state {
     case .idle, .receiving, .closing:
-      // It may have yet to read what it has been answered.
+      // The client may not have read the response yet.
       state = .closing
       if held == nil { closeAfterFlush() }
-    case .waiting: break  // Whoever half-closed may still read: the answer comes, then the end.
+    case .waiting: break  // A half-closed client can still read: send the response, then close.
     case .streaming:
-      // As Go's server: a stream's reader that closes its side wants no more of it.
+      // Like Go's server, treat a half-close during a stream as the client disconnecting.
       service.hungUp(self)
       context.close(promise: nil)
     case .hijacked: service.closedWriting(self)
@@ -216,27 +215,27 @@ package final class HTTPConnection: ChannelInboundHandler {
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     if context.channel.isWritable && output.isBehind {
       carry { () throws(LabError) in try output.goOn() }
-      // What was over before the client had read it all.
+      // Close now if the response ended while output was still queued.
       if case .closing = state, !output.isBehind, held == nil { closeAfterFlush() }
     }
     context.fireChannelWritabilityChanged()
   }
 
-  /// Reads from the client, unless it has said more than can be answered yet or has much to read itself.
+  /// Pauses reading while too many requests or too much input or output is queued, and resumes it otherwise.
   private func listen() {
     let listens = queued.count < HTTPConnection.queueLimit && !output.isFull && !gate.isFull
     if listens == isListening { return }
     isListening = listens
-    // A read that autoRead held back is asked for by the option's change itself.
+    // Turning autoRead back on triggers a read by itself.
     _ = context?.channel.setOption(.autoRead, value: listens)
   }
 
-  // MARK: Out
+  // MARK: Writing
 
-  /// Whether its client waits for an answer.
+  /// Whether the client is waiting for a response.
   package var isWaiting: Bool { if case .waiting = state { true } else { false } }
 
-  /// Writes a whole answer, and turns to the next request.
+  /// Writes a complete response and moves on to the next request.
   package func answer(_ response: EngineResponse, _ body: [UInt8]) {
     guard case .waiting = state else { return }
     request = nil
@@ -252,7 +251,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     finish(isLast: isLast)
   }
 
-  /// Writes the head of an answer whose body streams; 101 hijacks the connection.
+  /// Writes the head of a streaming response. Status 101 hijacks the connection.
   package func begin(_ response: EngineResponse) {
     guard case .waiting = state else { return }
     streamsJSON = response.header("Content-Type") == "application/json"
@@ -267,7 +266,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     write(headBytes(response.status, headers, isLast: isLastAnswer || !isChunked))
   }
 
-  /// Writes a piece of a stream.
+  /// Writes a chunk of a streaming response.
   package func send(_ bytes: [UInt8]) {
     if bytes.isEmpty { return }
     switch state {
@@ -295,14 +294,14 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
   }
 
-  /// Ends a stream, with an error as its last line if it is one of JSON progress messages.
+  /// Ends a stream. A stream of JSON progress messages gets the error as its last line.
   package func fail(_ message: String) {
     let line: JSON = ["errorDetail": ["message": .string(message)], "error": .string(message)]
     if streamsJSON { send(Array((line.text + "\r\n").utf8)) }
     end()
   }
 
-  /// Answers with an error of the server's own, in the engine's form, and hangs up.
+  /// Sends an error response in the Engine API's format and closes the connection.
   package func refuse(_ status: Int, _ message: String) {
     var writer = JSONWriter()
     writer.object { $0.field("message", message) }
@@ -312,7 +311,7 @@ package final class HTTPConnection: ChannelInboundHandler {
       EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), writer.bytes + [0x0A])
   }
 
-  /// Drops the connection at once: the node behind it is dead.
+  /// Closes the connection immediately, because its node is down.
   package func drop() {
     request = nil
     state = .closing
@@ -322,7 +321,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var isLastAnswer: Bool { !head.isKeepAlive || isUpgrade || peerClosed }
 
   private func finish(isLast: Bool) {
-    // The client may have been hung up on in the middle of it.
+    // The connection may have been closed while the response was being written.
     if case .closing = state { return }
     startIdleTimer()
     if isLast {
@@ -348,10 +347,10 @@ package final class HTTPConnection: ChannelInboundHandler {
     return Array(text.utf8)
   }
 
-  /// From here on the connection is a pipe: the decoder goes, and what it had already read comes on as bytes.
+  /// Turns the connection into a byte pipe: removes the decoder and forwards its buffered input as raw bytes.
   private func hijack(_ response: EngineResponse) {
     guard let context else { return }
-    // To ask for it, the header is enough; Go's own clients leave `Connection` out.
+    // The `Upgrade` header alone requests an upgrade; Go's own clients omit `Connection`.
     let asked = head.headers.contains(name: "Upgrade")
     let kind = response.header("Upgrade") ?? "tcp"
     var text = "HTTP/1.1 200 OK\r\n"
@@ -371,8 +370,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     context.pipeline.syncOperations.removeHandler(decoder).whenComplete { _ in gate.value.release() }
   }
 
-  /// A real engine takes at least as long between a hijacked connection's head and its first bytes. Clients rely on it: those
-  /// of Python read the head through a buffer, and then the socket below it.
+  /// The delay between a hijack response's head and its first bytes. A real engine takes at least as long, and Python
+  /// clients rely on it: they read the head through a buffer and then read the raw socket.
   private static let pauseAfterHijack = TimeAmount.milliseconds(60)
 
   private func releaseHeld() {
@@ -390,7 +389,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     if context != nil { carry { () throws(LabError) in try output.write(bytes) } }
   }
 
-  /// Sends something. Where that cannot be done this client is hung up on, and the log says why.
+  /// Runs a write. If it fails, logs the reason and closes the connection.
   private func carry(_ sending: () throws(LabError) -> Void) {
     do throws(LabError) {
       try sending()
@@ -408,7 +407,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     service.fellBehind(self, isBehind)
   }
 
-  /// Closes once all that was written is out.
+  /// Closes the connection after all queued output has been sent.
   private func closeAfterFlush() {
     guard let context, !output.isBehind else { return }
     context.channel.closeAfterFlush(isHalfClosed: peerClosed, from: context)

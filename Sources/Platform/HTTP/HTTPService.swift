@@ -1,22 +1,22 @@
 import EngineTypes
 import SimBase
 
-/// Who answers the requests that come in over connections. All calls are made on the event loop.
+/// Handles the requests that arrive on HTTP connections. All calls are made on the event loop.
 package protocol HTTPService: AnyObject {
-  /// A whole request has come in; the answer may come at any later time.
+  /// Handles a complete request. The response may be sent at any later time.
   func received(_ request: EngineRequest, from connection: HTTPConnection)
-  /// Bytes on a connection that was hijacked.
+  /// Handles bytes received on a hijacked connection.
   func received(_ bytes: [UInt8], from connection: HTTPConnection)
-  /// The client of a hijacked connection will write no more.
+  /// Called when the client of a hijacked connection closes its write side.
   func closedWriting(_ connection: HTTPConnection)
-  /// The client is gone, or no longer wants its answer.
+  /// Called when the client disconnects before the response is complete.
   func hungUp(_ connection: HTTPConnection)
-  /// The client has stopped reading, or reads so slowly that what it is sent waits on the disk; or no longer does.
+  /// Called when output for a slow client starts or stops being buffered on disk.
   func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool)
-  /// How many bytes may wait for one client.
+  /// The maximum number of unread bytes buffered for one client.
   var unreadLimit: Int { get }
   /// Writes a line into the server's log.
   var log: (String) -> Void { get }
-  /// What the `Date` header says.
+  /// The value of the `Date` response header.
   var date: Timestamp { get }
 }

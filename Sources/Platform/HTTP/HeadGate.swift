@@ -1,15 +1,15 @@
 import NIOCore
 
-/// Stands before an HTTP decoder where raw bytes may follow a message's head: a hijack, or a tunnel.
+/// A handler in front of an HTTP decoder, for hijacks and tunnels, where raw bytes may follow a message's head.
 ///
-/// It feeds the decoder line by line, so that nothing behind the head is in the decoder when `bypass` is set. The decoder
+/// It feeds the decoder line by line, so that nothing after the head is in the decoder when `bypass` is set. The decoder
 /// would drop such bytes if the peer closed right after them.
 package final class HeadGate: ChannelInboundHandler {
   package typealias InboundIn = ByteBuffer
   package typealias InboundOut = ByteBuffer
 
   package var feedsLines: Bool = true
-  /// Gets all bytes from here on, in place of the decoder.
+  /// When set, receives all further bytes instead of the decoder.
   package var bypass: ((ByteBuffer) -> Void)?
 
   package init() {}

@@ -1,7 +1,7 @@
 import NIOCore
 
-/// Stands before the decoder and keeps what comes after a request that asks for a hijack until the pipe is there: the
-/// decoder would drop bytes that are followed by the client's half-close.
+/// Buffers the bytes that follow a hijack request until the hijack is complete. The HTTP decoder would drop them if the
+/// client then half-closed.
 final class EarlyBytesGate: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
@@ -14,9 +14,9 @@ final class EarlyBytesGate: ChannelInboundHandler {
   func handlerAdded(context: ChannelHandlerContext) { self.context = context }
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-  /// Whether it keeps so much that no more should be read.
+  /// Whether the buffer is full, so that reading should pause.
   var isFull: Bool { heldCount > EarlyBytesGate.limit }
-  /// Called when that may have changed.
+  /// Called when `isFull` may have changed.
   var changed: () -> Void = {}
   private static let limit = 1 << 20
 
@@ -50,7 +50,7 @@ final class EarlyBytesGate: ChannelInboundHandler {
   }
 }
 
-/// The last handler: what reaches it came in over a hijacked connection.
+/// The last handler in the pipeline, which receives the raw bytes of a hijacked connection.
 final class RawBytes: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   private weak var connection: HTTPConnection?

@@ -1,18 +1,18 @@
 import NIOCore
 
-/// A listener that connections come in by.
+/// The access rules and limits of one listener.
 package struct ListenerPolicy: Sendable {
-  /// The number of the node behind it; nil for the control socket.
+  /// The number of the node that the listener serves; nil for the control socket.
   package let node: Int?
-  /// Who keeps web pages out; nil for a node's unix socket, which no browser can reach and where clients name any host.
+  /// Blocks requests from web pages. Nil for a node's Unix socket: browsers cannot reach it, and clients send any `Host`.
   package let pages: OriginGuard?
-  /// Where what a client has yet to read may wait.
+  /// The directory in which output for slow clients is buffered.
   package let folder: String
   /// Whether connections of other users of this machine are refused.
   package var isOwnerOnly: Bool = false
-  /// For a listener that strangers reach: the largest body, and how long a client may take to make a request.
+  /// The maximum request body size, for a listener that untrusted clients can reach.
   package var bodyLimit: Int?
-  package var idleLimit: TimeAmount?
+  package var idleLimit: TimeAmount?  // How long a client may take to send a request.
 
   package init(node: Int?, pages: OriginGuard?, folder: String, isOwnerOnly: Bool = false) {
     self.node = node
@@ -29,9 +29,9 @@ package struct ListenerPolicy: Sendable {
 
 /// What all listeners of a lab have in common.
 package struct ListenerPolicies: Sendable {
-  /// Who keeps web pages out.
+  /// Blocks requests from web pages.
   package let pages: OriginGuard
-  /// Where what clients have yet to read may wait.
+  /// The directory in which output for slow clients is buffered.
   package let folder: String
   /// `--allow-other-users`.
   package var allowsOtherUsers: Bool = false
@@ -42,11 +42,11 @@ package struct ListenerPolicies: Sendable {
     self.allowsOtherUsers = allowsOtherUsers
   }
 
-  /// The socket for the lab's own verbs.
+  /// The policy of the control socket, which `swarmlab` commands use.
   package var control: ListenerPolicy { ListenerPolicy(node: nil, pages: pages, folder: folder) }
-  /// A node's unix socket.
+  /// Returns the policy of a node's Unix socket.
   package func socket(of node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
-  /// A node's port.
+  /// Returns the policy of a node's TCP port.
   package func port(of node: Int) -> ListenerPolicy {
     ListenerPolicy(node: node, pages: pages, folder: folder, isOwnerOnly: !allowsOtherUsers)
   }

@@ -6,17 +6,17 @@ import NIOCore
   import Glibc
 #endif
 
-/// A socket of a loopback address that is bound at once, so that a port is open when somebody is told of it.
+/// A loopback socket that is bound synchronously, so that its port is open before it is announced.
 package struct ListeningSocket {
-  /// The system's number of it. It is open until somebody closes it.
+  /// The file descriptor. The caller must close it.
   package let file: Int32
-  /// Its port.
+  /// The bound port number.
   package let number: UInt16
 
-  /// As many as may stand in line; many systems allow fewer.
+  /// The `listen` backlog. Many systems cap it at a lower value.
   package static let backlog: Int32 = 4_096
 
-  /// Binds an address; 0 stands for any port that is free. Throws the system's refusal.
+  /// Binds to an address and port; port 0 picks a free one. Throws the system's error.
   package init(on address: String, _ number: UInt16, isUDP: Bool) throws(IOError) {
     #if canImport(Darwin)
       let type = isUDP ? SOCK_DGRAM : SOCK_STREAM

@@ -14,7 +14,7 @@ import OSSupport
 package enum Loopback {
   package static let localhost: String = "127.0.0.1"
 
-  /// Detected at run time. `SWARMLAB_LOOPBACK=single` selects it on any system.
+  /// Whether only 127.0.0.1 is usable. Detected at run time; `SWARMLAB_LOOPBACK=single` forces it.
   package static let isSingleAddress: Bool =
     ProcessFacts.environment("SWARMLAB_LOOPBACK") == "single"
     || bindError("127.99.0.1", port: 0) == EADDRNOTAVAIL

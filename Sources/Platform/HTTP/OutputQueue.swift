@@ -1,14 +1,14 @@
 import NIOCore
 import OSSupport
 
-/// What goes out over a connection: in order, whole, and as fast as its client reads.
+/// Sends a connection's output in order and without loss, as fast as the client reads it.
 ///
-/// A client that stops reading (`docker logs -f x | less`, ^Z) holds up nobody, and misses nothing when it goes on. Its socket
-/// takes some of what it is sent, the channel a megabyte more, and the rest waits on the disk. Whoever leaves more there than
-/// `LabServer.unreadLimit` is hung up on.
+/// A client that stops reading (`docker logs -f x | less`, ^Z) blocks no other client and misses nothing. Output that
+/// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
+/// `LabServer.unreadLimit` there is disconnected.
 package final class OutputQueue {
-  /// From so many waiting bytes on, the client is not listened to either: a program that answers all that it is told, such as
-  /// `cat`, would only add to them.
+  /// Above this many buffered bytes, reading from the client pauses, because an echoing program such as `cat` would only
+  /// add more.
   private static let patience = 16 << 20
   private static let piece = 256 << 10
 
@@ -19,17 +19,17 @@ package final class OutputQueue {
   private let limit: Int
   private var waiting: SpillFile?
 
-  /// The way out over a channel. What has to wait does so in the folder, up to the limit.
+  /// Creates a queue that buffers up to `limit` bytes in a file in `folder`.
   package init(_ channel: any Channel, folder: String, limit: Int) {
     (self.channel, self.folder, self.limit) = (channel, folder, limit)
   }
 
-  /// Whether something waits on the disk.
+  /// Whether any output is buffered on disk.
   package var isBehind: Bool { waiting != nil }
-  /// Whether so much does that the client should read before it says more.
+  /// Whether so much output is buffered that reading from the client should pause.
   package var isFull: Bool { (waiting?.count ?? 0) > OutputQueue.patience }
 
-  /// Sends bytes, or keeps them until the client has read what is before them.
+  /// Sends bytes, or buffers them until the client has read the earlier output.
   package func write(_ bytes: [UInt8]) throws(LabError) {
     var rest = bytes[...]
     while !rest.isEmpty && waiting == nil && channel.isWritable {
@@ -51,7 +51,7 @@ package final class OutputQueue {
     }
   }
 
-  /// Sends what has waited, now that the channel takes more.
+  /// Sends buffered output while the channel is writable.
   package func goOn() throws(LabError) {
     while let waiting, channel.isWritable {
       send(try waiting.next(OutputQueue.piece))

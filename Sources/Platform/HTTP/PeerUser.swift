@@ -7,11 +7,11 @@ import OSSupport
   import Glibc
 #endif
 
-/// Finds out which user is at the other end of a loopback TCP connection. Only Linux tells.
+/// Finds the user at the other end of a loopback TCP connection. Works only on Linux.
 ///
 /// Source: sock_diag(7), `linux/inet_diag.h`.
 enum PeerUser {
-  /// Whether this system can tell. The probe asks for the user of a socket of this process.
+  /// Whether this system can identify peers, tested on one of this process's own sockets.
   static let isKnowable: Bool = {
     guard let probe = try? ListeningSocket(on: Loopback.localhost, 0, isUDP: false) else { return false }
     defer { close(probe.file) }
@@ -45,7 +45,7 @@ enum PeerUser {
       else { return nil }
       let reply = ByteBuffer(bytes: bytes)
       let (typeOffset, destinationPortOffset, userOffset, inodeOffset) = (4, 22, 80, 84)
-      // The kernel answers with a listener where the connection is gone, and calls root the user of a closed socket.
+      // If the connection is gone, the kernel returns the listener. It reports root as the owner of a closed socket.
       guard reply.getInteger(at: typeOffset, endianness: .host) == byFamily,
         reply.getInteger(at: destinationPortOffset) == UInt16(destination.port ?? 0),
         reply.getInteger(at: inodeOffset) != UInt32(0)

@@ -7,22 +7,22 @@ import OSSupport
   import Glibc
 #endif
 
-/// Bytes that wait on the laptop's disk, first in, first out.
+/// A first-in, first-out byte queue in a temporary file.
 ///
-/// Their file has no name, so it is gone with its owner, however that ends. It is a ring: bytes that have been read make room
-/// for new ones, and it never grows beyond its limit.
+/// The file is unlinked, so it disappears however the process ends. It is a ring buffer and never grows beyond its
+/// limit.
 final class SpillFile {
-  /// How many bytes wait.
+  /// The number of queued bytes.
   private(set) var count = 0
-  /// How many may.
+  /// The maximum number of queued bytes.
   let limit: Int
 
   private let file: Int32
   private let folder: String
-  /// Where in the file the first of them is.
+  /// The file offset of the first queued byte.
   private var start = 0
 
-  /// A file in this folder, with nothing in it.
+  /// Creates an empty queue in a temporary file in `folder`.
   init(in folder: String, limit: Int) throws(LabError) {
     self.limit = limit
     self.folder = folder
@@ -35,7 +35,7 @@ final class SpillFile {
 
   deinit { close(file) }
 
-  /// Adds bytes, if there is room for them all; whether there was.
+  /// Appends the bytes. Returns false and appends nothing if they would exceed the limit.
   func append(_ bytes: ArraySlice<UInt8>) throws(LabError) -> Bool {
     if count + bytes.count > limit { return false }
     var rest = bytes
@@ -52,7 +52,7 @@ final class SpillFile {
     return true
   }
 
-  /// Takes the first bytes out: some, and at most so many.
+  /// Removes and returns up to `most` bytes from the front.
   func next(_ most: Int) throws(LabError) -> ByteBuffer {
     let wanted = min(most, count, limit - start)
     var buffer = ByteBuffer()

@@ -1,13 +1,12 @@
 import NIOCore
 import TLS
 
-/// TLS before the handlers of a connection: to them it is as if the peer spoke in the open.
+/// Terminates TLS at the front of a pipeline, so that later handlers see plaintext.
 ///
-/// A client may say that it writes no more and go on reading, which hijacked connections need: it is passed on as the
-/// half-closure of a socket would be. What is written is encrypted at once, so the channel's own limits hold back whoever
-/// writes more than the client reads. A client that hangs up, at whatever point, is no error.
+/// A peer's `close_notify` is forwarded as a half-close, which hijacked connections need. Writes are encrypted
+/// immediately, so the channel's own backpressure applies. A client disconnecting is never an error.
 ///
-/// Whoever speaks plain HTTP is told so, as Go's server does it. Source: Go `net/http/server.go`
+/// A client that sends plain HTTP gets an error response, as from Go's server. Source: Go `net/http/server.go`
 /// (`tlsRecordHeaderLooksLikeHTTP`).
 package final class TLSHandler: ChannelDuplexHandler {
   package typealias InboundIn = ByteBuffer
@@ -16,19 +15,19 @@ package final class TLSHandler: ChannelDuplexHandler {
   package typealias OutboundOut = ByteBuffer
 
   private let session: Result<TLSSession, TLSError>
-  /// What has come of the first five bytes, by which the two protocols are told apart; nil afterwards.
+  /// Buffers the first five bytes, which distinguish TLS from plain HTTP; nil afterwards.
   private var beginning: ByteBuffer? = ByteBuffer()
-  /// Whether what comes is of no interest any more.
+  /// Whether further input is discarded.
   private var isDeaf = false
-  /// Whether the other handlers know that the client has finished.
+  /// Whether later handlers have been notified that the peer's input ended.
   private var hasPassedEnd = false
   private var isClient: Bool = false
   private var handshake: EventLoopPromise<Void>?
 
-  /// A handler of one connection; one that has no session tells its client why, in plain text.
+  /// Creates a server-side handler. If `session` is a failure, the client gets the reason in plain text.
   package init(_ session: Result<TLSSession, TLSError>) { self.session = session }
 
-  /// The client's side. Nothing may be written before the handshake's promise has succeeded.
+  /// Creates a client-side handler. Nothing may be written before `handshake` succeeds.
   package init(client session: TLSSession, handshake: EventLoopPromise<Void>) {
     (self.session, self.handshake, beginning, isClient) = (.success(session), handshake, nil, true)
   }
@@ -39,7 +38,7 @@ package final class TLSHandler: ChannelDuplexHandler {
 
   package func handlerRemoved(context: ChannelHandlerContext) { handshake.take()?.fail(TLSError(reason: "EOF")) }
 
-  // MARK: In
+  // MARK: Reading
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if isDeaf { return }
@@ -62,7 +61,7 @@ package final class TLSHandler: ChannelDuplexHandler {
 
   private static let httpBeginnings: Set<String> = ["GET /", "HEAD ", "POST ", "PUT /", "OPTIO"]
 
-  /// Passes on what the client has said, and sends what the session has to say for itself.
+  /// Forwards decrypted input to the next handler and sends the session's pending TLS records.
   private func passOn(_ session: TLSSession, _ context: ChannelHandlerContext) {
     while !isDeaf {
       var plain = context.channel.allocator.buffer(capacity: TLSHandler.record)
@@ -80,13 +79,13 @@ package final class TLSHandler: ChannelDuplexHandler {
     if session.peerHasFinished { passEnd(context) }
   }
 
-  /// The most that one record of TLS carries.
+  /// The maximum payload of a TLS record, in bytes.
   private static let record = 16_384
 
   package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard case .inputClosed? = event as? ChannelEvent else { return context.fireUserInboundEventTriggered(event) }
     if isDeaf { return context.channel.closeAfterFlush(isHalfClosed: true) }
-    // Who goes before there was a connection to speak of has nothing to read either.
+    // A peer that closes before the handshake completes has nothing to read, so close fully.
     if case .success(let session) = session, session.isOpen { passEnd(context) } else { context.close(promise: nil) }
   }
 
@@ -96,12 +95,12 @@ package final class TLSHandler: ChannelDuplexHandler {
     context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
   }
 
-  // MARK: Out
+  // MARK: Writing
 
   package func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
     let plain = unwrapOutboundIn(data)
     guard case .success(let session) = session, session.isOpen, plain.readableBytes > 0 else {
-      // Nothing but the empty buffer whose promise tells that all before it is out.
+      // Write an empty buffer, so that the promise completes once earlier output is flushed.
       return context.write(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: promise)
     }
     plain.withUnsafeReadableBytes { session.write($0) }
@@ -129,7 +128,7 @@ package final class TLSHandler: ChannelDuplexHandler {
     endDeaf(context)
   }
 
-  /// Lets the client read the last that it is told, and hears nothing more of it.
+  /// Discards further input and closes the channel after flushing.
   private func endDeaf(_ context: ChannelHandlerContext) {
     isDeaf = true
     context.channel.closeAfterFlush(isHalfClosed: false)

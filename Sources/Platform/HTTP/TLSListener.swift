@@ -3,22 +3,22 @@ import NIOCore
 import NIOPosix
 import TLS
 
-/// A node's port 2376: its Engine API over TLS, for clients that show a certificate of the node's own authority.
+/// Serves a node's Engine API over TLS on port 2376, to clients with a certificate from the node's authority.
 ///
-/// It costs a lab nothing until somebody comes: only then are its certificates signed and OpenSSL is opened. Where there is none,
-/// the log says so and every client is told.
+/// Certificates are signed and OpenSSL is loaded only on the first connection. If OpenSSL is missing, the error is
+/// logged and sent to every client.
 package struct TLSListener: Sendable {
   private let credentials: @Sendable () -> DockerCredentials
-  /// What all its connections share, made for the first one.
+  /// The TLS context shared by all connections, created for the first one.
   private let context: NIOLoopBoundBox<Result<TLSContext, TLSError>?>
 
-  /// A listener that shows the certificate of these credentials, and lets in whom their authority has certified.
+  /// Creates a listener that presents the credentials' certificate and accepts clients signed by their authority.
   package init(on loop: any EventLoop, credentials: @escaping @Sendable () -> DockerCredentials) {
     self.credentials = credentials
     context = .makeEmptyBox(valueType: Result<TLSContext, TLSError>.self, eventLoop: loop)
   }
 
-  /// A bootstrap for sockets that are this listener, made of one that is set up as for a plain one.
+  /// Adds TLS to a server bootstrap that was configured for plain HTTP.
   package func bootstrap<Service: HTTPService>(
     _ plain: ServerBootstrap, endpoint: ListenerPolicy, service: NIOLoopBound<Service>
   ) -> ServerBootstrap {
@@ -30,7 +30,7 @@ package struct TLSListener: Sendable {
     }
   }
 
-  /// The handler that goes before all others of a new connection.
+  /// Creates the TLS handler for the front of a new connection's pipeline.
   private func handler(log: (String) -> Void) -> TLSHandler {
     let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(.server, credentials()) }
     if context.value == nil, case .failure(let trouble) = shared { log("port 2376 answers nobody: \(trouble.reason)") }
