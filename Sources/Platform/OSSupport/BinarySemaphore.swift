@@ -1,7 +1,7 @@
 import NIOConcurrencyHelpers
 import SimBase
 
-/// Lets one thread wake another. Signals that nobody has waited for yet count as one.
+/// Lets one thread wake another. Several signals before a wait count as one.
 package final class BinarySemaphore: Sendable {
   private let lock: ConditionLock<Bool> = ConditionLock(value: false)
 

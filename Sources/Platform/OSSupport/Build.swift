@@ -7,13 +7,13 @@
 
 /// Which build of swarmlab this is.
 public enum Build {
-  /// The version that people see.
+  /// The release version.
   public static let version = "0.1.0"
 
-  /// The format of the lab folders that it writes; `LabFormat` lists them.
+  /// The version of the lab folder format that this build writes; `LabFormat` lists the versions.
   public static let folderFormat: Int = 6
 
-  /// The version and the binary's size and date: what tells one build from another. A journal names the one that wrote it.
+  /// Identifies this build by its version and the binary's size and date. A journal records the build that wrote it.
   public static let identity: String = {
     var facts = stat()
     if stat(ProcessFacts.executable, &facts) != 0 { return version }
@@ -26,19 +26,18 @@ public enum Build {
   }()
 }
 
-/// Facts about this process.
+/// Information about the current process.
 public enum ProcessFacts {
-  /// Its number.
   public static var pid: Int32 { getpid() }
 
   package static var coreCount: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
 
-  /// A variable of its environment; nil if unset or empty.
+  /// Returns an environment variable; nil if it is unset or empty.
   package static func environment(_ name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
   }
 
-  /// The name of the program that started it.
+  /// The name of the parent process's executable.
   public static var parentName: String {
     #if canImport(Darwin)
       var (query, process) = ([CTL_KERN, KERN_PROC, KERN_PROC_PID, getppid()], kinfo_proc())
@@ -59,13 +58,13 @@ public enum ProcessFacts {
     return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
   }
 
-  /// Writes a line into its log, at once.
+  /// Writes a line to standard error, unbuffered.
   public static func log(_ line: String) {
     let text = "swarmlab: \(line)\n"
     write(2, text, text.utf8.count)
   }
 
-  /// The path of its program.
+  /// The path of this process's executable.
   public static let executable: String = {
     var buffer = [CChar](repeating: 0, count: 4_096)
     #if canImport(Darwin)

@@ -13,9 +13,9 @@ public enum ChildProcess {
     return (ends[0], ends[1])
   }
 
-  /// Starts a program that has nothing of this process but its environment and these files, numbered from 0: no other file,
-  /// no session and so no ^C, no signal that is blocked or ignored. Nil stands for `/dev/null`. `words` begin with the name
-  /// that it is called by.
+  /// Starts a program in a new session (so ^C does not reach it) with default signal handling. It inherits only the
+  /// environment and the given descriptors, renumbered from 0; nil means `/dev/null`. `words` is its `argv`, including
+  /// `argv[0]`.
   public static func start(_ program: String, _ words: [String], files given: [Int32?]) throws(LabError) -> pid_t {
     #if canImport(Darwin)
       var files: posix_spawn_file_actions_t?
@@ -24,7 +24,7 @@ public enum ChildProcess {
     #else
       var files = posix_spawn_file_actions_t()
       var attributes = posix_spawnattr_t()
-      let ownSession: Int32 = 0x80  // POSIX_SPAWN_SETSID, which the system's module does not show.
+      let ownSession: Int32 = 0x80  // POSIX_SPAWN_SETSID, which the system's module does not export.
     #endif
     posix_spawnattr_init(&attributes)
     defer { posix_spawnattr_destroy(&attributes) }
@@ -36,7 +36,7 @@ public enum ChildProcess {
     posix_spawnattr_setflags(&attributes, Int16(ownSession | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
     posix_spawn_file_actions_init(&files)
     defer { posix_spawn_file_actions_destroy(&files) }
-    // Out of the way first: one may have the number that another is to get.
+    // Duplicate to higher numbers first, because a source descriptor may have another's target number.
     let moved = given.map { $0.map { fcntl($0, F_DUPFD_CLOEXEC, Int32(given.count)) } }
     defer { for case let file? in moved { close(file) } }
     for (own, file) in moved.enumerated() {
@@ -57,8 +57,8 @@ public enum ChildProcess {
     return child
   }
 
-  /// Starts a program of the PATH whose standard input and output are the other end of the returned socket. What
-  /// it writes to its standard error can be read from `errors` without waiting.
+  /// Starts a program from the PATH with its standard input and output connected to the returned socket. `errors` is a
+  /// non-blocking pipe from its standard error.
   package static func start(connectedTo words: [String]) throws(LabError) -> (
     socket: Int32, errors: Int32, child: pid_t
   ) {
@@ -82,7 +82,7 @@ public enum ChildProcess {
     }
   }
 
-  /// Runs a line with `sh` in a folder, with this process's standard error. Returns whether it ended with 0 in time.
+  /// Runs a `sh` command in a folder, with this process's standard error. Returns whether it exited with 0 in time.
   package static func runShell(_ line: String, in folder: String, limit: Duration) -> Bool {
     let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, line]
     guard let child = try? start("/bin/sh", words, files: [nil, nil, STDERR_FILENO]) else { return false }
@@ -95,7 +95,7 @@ public enum ChildProcess {
     return status == 0
   }
 
-  /// Ends a child if it still runs, and lets the system forget it.
+  /// Kills a child process if it is still running, and reaps it.
   package static func end(_ child: pid_t) {
     kill(child, SIGKILL)
     while waitpid(child, nil, 0) < 0 && errno == EINTR {}

@@ -1,8 +1,8 @@
-/// What a lab's clock accepts, in a server and in process.
+/// The limits of a lab's clock commands, both in a server and in process.
 package enum ClockLimits {
-  /// Virtual seconds per second.
+  /// The allowed clock speeds, in virtual seconds per real second.
   package static let speeds: ClosedRange<Double> = 0.001...1_000_000
-  /// Events of one `clock step`.
+  /// The allowed number of events for one `clock step`.
   package static let steps: ClosedRange<Int64> = 1...1_000_000
 
   package static let tooFar: String = "a lab's clock has a limit of 100 years: advance it by less"

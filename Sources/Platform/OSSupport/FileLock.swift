@@ -4,10 +4,10 @@
   import Glibc
 #endif
 
-/// A lock on a file or a folder. It lasts until the last descriptor of it is closed, so that a process can hand it on to
-/// one that it starts; the kernel drops it with a killed process.
+/// An `flock` on a file or folder. It lasts until its last descriptor is closed, so a child process can inherit it, and
+/// the kernel releases it if the process is killed.
 public final class FileLock: Sendable {
-  /// What holds the lock: whoever inherits it has the lock, too.
+  /// The descriptor that holds the lock. A process that inherits it also holds the lock.
   package let descriptor: Int32
 
   /// Takes the lock on a folder, or on a file that is made if need be. Waits while another process has it.
@@ -15,15 +15,15 @@ public final class FileLock: Sendable {
     let flags = Files.isFolder(path) ? O_RDONLY : O_RDWR | O_CREAT
     descriptor = open(path, flags | O_CLOEXEC, 0o600)
     if descriptor < 0 { throw .system(doing: "lock", path, errno) }
-    // Leaving early runs `deinit`, which closes the file: to close it here would close it twice, and by then its number
-    // may be another thread's.
+    // Throwing runs `deinit`, which closes the descriptor. Closing it here too could close a descriptor that another
+    // thread has since opened.
     while flock(descriptor, LOCK_EX) != 0 {
       if errno != EINTR { throw .system(doing: "lock", path, errno) }
       if Interrupt.isRaised { throw .interrupted("interrupted while another command had \(path)") }
     }
   }
 
-  /// A lock that this process was started with; nil where this descriptor is no open file.
+  /// Adopts a lock inherited from the parent process; nil if the descriptor is not open.
   package init?(inherited descriptor: Int32) {
     if fcntl(descriptor, F_SETFD, FD_CLOEXEC) != 0 { return nil }
     self.descriptor = descriptor
@@ -31,7 +31,7 @@ public final class FileLock: Sendable {
 
   deinit { close(descriptor) }
 
-  /// Whether a process holds the lock. A shared lock asks, so that two who ask at once do not see each other.
+  /// Returns whether a process holds the lock. It probes with a shared lock, so concurrent probes do not conflict.
   package static func isHeld(_ path: String) -> Bool {
     let file = open(path, O_RDONLY | O_CLOEXEC)
     if file < 0 { return false }
@@ -48,8 +48,8 @@ public final class FileLock: Sendable {
     return fstat(descriptor, &facts) == 0 && facts.st_nlink == 0
   }
 
-  /// Writes a line into the locked file, in the place of what it says; false where that fails. Whoever reads the first
-  /// line meanwhile reads the old one or the new one.
+  /// Replaces the locked file's contents with a line; returns false on failure. A concurrent reader of the first line
+  /// sees either the old line or the new one.
   package func note(_ line: String) -> Bool {
     let text = line + "\n"
     return pwrite(descriptor, text, text.utf8.count, 0) == text.utf8.count
@@ -57,19 +57,19 @@ public final class FileLock: Sendable {
   }
 }
 
-/// What makes a file or folder itself, wherever it is moved to; a copy is another.
+/// The device and inode of a file or folder. They survive a rename but differ for a copy.
 package struct FileIdentity: Equatable, CustomStringConvertible {
   private let device: UInt64
   private let number: UInt64
 
-  /// What is at this path, behind links; nil where nothing is.
+  /// Identifies the file at a path, following symbolic links; nil if it does not exist.
   package init?(at path: String) {
     var facts = stat()
     if stat(path, &facts) != 0 { return nil }
     self.init(facts)
   }
 
-  /// An open file.
+  /// Identifies an open file.
   package init?(of descriptor: Int32) {
     var facts = stat()
     if fstat(descriptor, &facts) != 0 { return nil }

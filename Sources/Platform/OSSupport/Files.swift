@@ -6,9 +6,9 @@ import SystemPackage
   import Glibc
 #endif
 
-/// The few calls on files that the server needs, with errors that name the file.
+/// File system operations whose errors name the file.
 public enum Files {
-  /// The whole file.
+  /// Reads a whole file.
   public static func read(_ path: String) throws(LabError) -> [UInt8] {
     try naming("read", path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
@@ -28,7 +28,7 @@ public enum Files {
     }
   }
 
-  /// Replaces the file as one step: a reader, or a crash, or a full disk, leaves the old bytes or the new ones.
+  /// Replaces a file atomically: despite a concurrent reader, a crash or a full disk, it has the old or the new contents.
   public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600)
     throws(LabError)
   {
@@ -46,18 +46,18 @@ public enum Files {
       if rename(draft, path) != 0 { throw Errno(rawValue: errno) }
       isRenamed = true
     }
-    // The name is the folder's: without this a power cut may bring the old file back. Not every file system can do it.
+    // Sync the directory, or a power loss may undo the rename. Not every file system supports this.
     if synced { try? sync(folder(of: path)) }
   }
 
-  /// Gives the system's error the name of the file.
+  /// Runs `body` and converts a system error into a `LabError` that names the file.
   private static func naming<Result>(_ action: String, _ path: String, _ body: () throws -> Result) throws(LabError)
     -> Result
   {
     do { return try body() } catch { throw .system(doing: action, path, (error as? Errno)?.rawValue ?? EIO) }
   }
 
-  /// The path from the root, without what does not count in it.
+  /// Returns an absolute path, dropping trailing slashes and a leading `./`.
   package static func absolute(_ path: String) -> String {
     var path = path
     while path.hasSuffix("/") && path.count > 1 { path.removeLast() }
@@ -91,7 +91,7 @@ public enum Files {
     return true
   }
 
-  /// Makes the folder and those above it, for this user alone. One that is there already stays as it is.
+  /// Creates a folder and its parents, private to this user by default. An existing folder is left unchanged.
   public static func makeFolder(_ path: String, mode: mode_t = 0o700) throws(LabError) {
     if mkdir(path, mode) == 0 { return }
     let failure = errno
@@ -100,17 +100,17 @@ public enum Files {
       try makeFolder(above, mode: mode)
       try makeFolder(path, mode: mode)
     } else {
-      // What is there and is no folder, a file or a link to nothing, is in the way.
+      // `EEXIST` here means that a file or a dangling link occupies the path.
       throw .system(doing: "make the folder", path, failure == EEXIST ? ENOTDIR : failure)
     }
   }
 
-  /// The names in a folder, sorted, without those that begin with a dot; none where there is no such folder.
+  /// Lists a folder's entries, sorted and without dot files; empty if the folder does not exist.
   public static func names(in folder: String) -> [String] {
     allNames(in: folder).filter { !$0.hasPrefix(".") }.sorted()
   }
 
-  /// Makes sure that a folder can be looked into, if it is there: one that cannot would seem empty.
+  /// Throws if a folder exists but is unreadable, which would otherwise make it look empty.
   package static func checkReadable(_ folder: String) throws(LabError) {
     guard let handle = opendir(folder) else {
       if errno == ENOENT { return }
@@ -126,7 +126,7 @@ public enum Files {
     return lstat(path, &facts) == 0
   }
 
-  /// A file's size; 0 where there is none.
+  /// Returns a file's size in bytes; 0 if it does not exist.
   package static func size(of path: String) -> Int {
     var facts = stat()
     return stat(path, &facts) == 0 ? Int(facts.st_size) : 0
@@ -138,7 +138,7 @@ public enum Files {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
   }
 
-  /// Whether there is a folder of this user's at this path, and no link to one.
+  /// Returns whether the path is a folder owned by this user and not a symbolic link.
   package static func isOwnFolder(_ path: String) -> Bool {
     var facts = stat()
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR && facts.st_uid == getuid()
@@ -155,7 +155,7 @@ public enum Files {
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK
   }
 
-  /// Removes a folder, or a link to one, if nothing is in it; gives what is.
+  /// Removes an empty folder, or a link to one. If it is not empty, returns its remaining entries.
   package static func removeEmpty(_ folder: String) throws(LabError) -> Remainder? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
@@ -172,7 +172,7 @@ public enum Files {
     if unlink(path) != 0 && errno != ENOENT { throw .system(doing: "remove", path, errno) }
   }
 
-  /// The bytes of a file, or of all files in a folder.
+  /// Returns the size in bytes of a file, or of all files in a folder.
   package static func totalSize(of path: String) -> Int {
     isFolder(path) ? allNames(in: path).reduce(0) { $0 + totalSize(of: path + "/" + $1) } : max(0, size(of: path))
   }
@@ -204,16 +204,15 @@ public enum Files {
   }
 }
 
-/// What is left of a folder that was to go, because not all of it was the lab's.
+/// A folder that was not removed because it holds files that do not belong to the lab.
 public struct Remainder: Sendable, Equatable, CustomStringConvertible {
-  /// The folder.
   public var folder: String
-  /// What is in it; none where nothing in it was the lab's.
+  /// The remaining entries; empty if the lab did not create the folder.
   public var names: [String]
 
   public init(folder: String, names: [String]) { (self.folder, self.names) = (folder, names) }
 
-  /// Why it stays.
+  /// Explains to the user why the folder was kept.
   public var description: String {
     if names.isEmpty { return "\(folder) stays: the lab's file `sockets` names it, but the lab has not made it." }
     let shown = names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")

@@ -6,22 +6,22 @@ import Synchronization
   import Glibc
 #endif
 
-/// The user's ^C, for commands that have something to say before they end.
+/// Catches ^C for commands that must report or clean up before they exit.
 ///
-/// The first one is taken note of, and breaks a read that waits for the network; the second ends the process as ever.
+/// The first signal sets a flag and interrupts a blocking read; the second terminates the process as usual.
 public enum Interrupt {
   private static let raised = Atomic<Bool>(false)
 
   /// Whether the user has pressed ^C since `watch`.
   public static var isRaised: Bool { raised.load(ordering: .relaxed) }
 
-  /// Watches for ^C, `kill` and a closed terminal, and goes on when nobody reads the output: for work that must be undone.
+  /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up.
   package static func watchAll() {
     for number in [SIGINT, SIGTERM, SIGHUP] { watch(number) }
     signal(SIGPIPE, SIG_IGN)
   }
 
-  /// From here on the next ^C, or the next of other signals, is taken note of.
+  /// Installs a one-shot handler that sets `isRaised` when the signal arrives.
   public static func watch(_ number: Int32 = SIGINT) {
     var action = sigaction()
     #if canImport(Darwin)
@@ -32,7 +32,7 @@ public enum Interrupt {
     // Without SA_RESTART, so that a waiting read returns.
     action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND))
     sigaction(number, &action, nil)
-    // Whoever started this process may have kept signals from it, as some languages' libraries do.
+    // The parent process may have blocked the signal, as some languages' runtimes do.
     var signals = sigset_t()
     sigemptyset(&signals)
     sigaddset(&signals, number)

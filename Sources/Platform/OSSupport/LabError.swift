@@ -6,47 +6,46 @@ import SimBase
   import Glibc
 #endif
 
-/// What can go wrong between a person's command and a world. `description` has the words: what, which, why, what to try.
+/// An error in managing a lab. `description` says what happened, to what, why, and what to try.
 public enum LabError: Error, Sendable, Equatable {
   /// No lab has this name.
   case unknownLab(String, known: [String])
   /// The lab has no node of this name.
   case unknownNode(String, lab: String, known: [String])
-  /// The lab is there but nothing serves it.
+  /// The lab exists but its server is not running.
   case notRunning(String)
   /// The lab's nodes do not answer yet.
   case stillStarting(String)
-  /// A second `up`.
+  /// `swarmlab up` was run for a lab that is already running.
   case alreadyRunning(String, pid: Int32?)
-  /// The lab was made with something else than what is asked for now.
+  /// The lab was created with options that differ from the requested ones.
   case madeDifferently(String, what: String)
-  /// A socket's path that clients cannot take.
+  /// A Unix socket path is too long for clients.
   case pathTooLong(String)
-  /// An address that another program has.
+  /// Another program is listening on the address.
   case addressInUse(String)
-  /// An address that cannot be had for another reason.
+  /// Binding the address failed for a reason other than it being in use.
   case cannotListen(String, reason: String)
-  /// The system refused: what was being done, to what, and `errno`.
+  /// A system call failed: the operation, its object, and `errno`.
   case system(doing: String, String, Int32)
-  /// A file of the lab's that does not read as one.
+  /// One of the lab's files is corrupt.
   case damaged(String, why: String)
-  /// A file in a form that only a later build knows.
+  /// A file was written in a newer format than this build supports.
   case laterFormat(String, Int)
-  /// The server ended before it was ready; its last words.
+  /// The server exited before it was ready; `words` is its last output.
   case serverEnded(lab: String, words: String)
-  /// Somebody ended the server before it was ready.
+  /// The server was stopped from outside before it was ready.
   case endedWhileStarting(String)
-  /// The user's ^C, and what it leaves behind.
+  /// The user pressed ^C; the message describes the resulting state.
   case interrupted(String)
-  /// The server's refusal, in its words.
+  /// The server rejected the request with this message.
   case refused(String)
-  /// A value that no lab can have; the command line was wrong.
+  /// A command-line value is invalid.
   case malformed(String)
-  /// Nothing went wrong, and nothing was done that could tell anything: no commands in a lab, a fault that was there already.
+  /// The run was inconclusive: for example, a lab file has no commands, or a fault was already active.
   case undecided(String)
 
-  /// What a verb that ends with it leaves with: 64 where the command line itself was wrong, 2 where nobody can tell, 130
-  /// after ^C.
+  /// The process exit code: 64 for a usage error, 2 for an inconclusive run, 130 after ^C, and otherwise 1.
   public var exitCode: Int32 {
     switch self {
     case .malformed: 64
@@ -60,10 +59,10 @@ public enum LabError: Error, Sendable, Equatable {
 }
 
 extension LabError: CustomStringConvertible {
-  /// The system's words for an error number: `no such file or directory`.
+  /// Returns the system's message for an `errno` value: `no such file or directory`.
   public static func words(of code: Int32) -> String { systemText(code) }
 
-  /// The error in words.
+  /// The message shown to the user.
   public var description: String {
     switch self {
     case .unknownLab(let name, let known):
@@ -113,10 +112,10 @@ extension LabError: CustomStringConvertible {
     }
   }
 
-  /// A server sees its lab's folder from within: for people the path begins at the root.
+  /// Makes a path absolute for display, because the server uses paths relative to its lab's folder.
   private func located(_ path: String) -> String { path.hasPrefix("./") ? Files.absolute(path) : path }
 
-  /// What to try where the system refuses to read or write.
+  /// Returns advice for a file system error.
   private func remedy(_ code: Int32) -> String {
     switch code {
     case ENOSPC, EDQUOT, EFBIG: " Make room there and try again: what was there before is unharmed."
@@ -135,7 +134,7 @@ extension LabError: CustomStringConvertible {
   }
 }
 
-/// The system's sentence for an error number, beginning small: it stands after a colon.
+/// Returns the `strerror` message with a lower-case first letter, for use after a colon.
 package func systemText(_ code: Int32) -> String {
   let text = String(cString: strerror(code))
   return text.prefix(1).lowercased() + text.dropFirst()

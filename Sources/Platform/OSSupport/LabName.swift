@@ -1,6 +1,6 @@
-/// What a lab may be called.
+/// The default lab name and the rules for valid names.
 public enum LabName {
-  /// The lab that is meant where none is named: inside `swarmlab shell`, that shell's.
+  /// The default lab name. Inside `swarmlab shell`, it is that shell's lab.
   public static let standard: String = ProcessFacts.environment("SWARMLAB_LAB") ?? "lab"
 
   /// Checks a lab's or a node's name: it becomes a folder, a socket's name and a host name.

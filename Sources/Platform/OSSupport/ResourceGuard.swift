@@ -6,29 +6,29 @@ import Synchronization
   import Glibc
 #endif
 
-/// Holds this process to a share of one core and an amount of memory, without privileges.
+/// Limits this process's CPU and memory use, without needing privileges.
 ///
 /// The system sends a signal for each slice of processor time that the process has used, so an idle one costs nothing. The
 /// handler sleeps if the process is ahead of its share, and aborts it if it has grown too large.
 package enum ResourceGuard {
   private static let slice: Int64 = 20_000_000
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
-  /// The process that this one ends with; 0 for none.
+  /// The PID of the parent whose exit also ends this process; 0 for none.
   private static let parent: Atomic<Int32> = Atomic(0)
-  /// The wall time in which a slice is earned, and how far the process may be ahead; in nanoseconds.
+  /// The wall time that earns one CPU slice and, below, how far ahead of its share the process may run; in nanoseconds.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
-  /// When all slices that were used will have been earned.
+  /// The monotonic time at which the CPU slices used so far will have been earned.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// `burstSeconds` of processor time may be used at full speed.
   package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int, endsWithParent: Bool) {
     parent.store(endsWithParent ? getppid() : 0, ordering: .relaxed)
-    // On Linux a process begins with its parent's peak.
+    // On Linux, a process inherits its parent's peak memory figure.
     memoryLimit.store(max(memoryBytes, peakMemory + 16 << 20), ordering: .relaxed)
     slicePeriod.store(slice * 100 / Int64(cpuPercent), ordering: .relaxed)
     allowedLead.store(Int64(burstSeconds) * 1_000_000_000 * 100 / Int64(cpuPercent), ordering: .relaxed)
-    // Once outside the handler, where the statics that it uses may still be initialised.
+    // Call once outside the handler, so that lazy statics are initialised before a signal arrives.
     checkUsage()
     var action = sigaction()
     #if canImport(Darwin)

@@ -1,8 +1,8 @@
 import SimBase
 
 extension String {
-  /// The text with nothing in it that a terminal would obey: but for tabs and line feeds, control characters and the
-  /// marks that turn the direction of writing become `�`.
+  /// The text made safe for a terminal: control characters other than tab and line feed, and bidirectional overrides,
+  /// become `�`.
   public var printable: String {
     String(
       UnicodeScalarView(
@@ -14,16 +14,16 @@ extension String {
         }))
   }
 
-  /// The text as one word of a shell's, whatever is in it.
+  /// The text single-quoted as one shell argument.
   package var shellQuoted: String { "'" + replacing("'", with: "'\\''") + "'" }
 
-  /// The same, without quotes where it needs none.
+  /// The text as one shell argument, quoted only if necessary.
   package var shellWord: String {
     !isEmpty && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_./=:,%".contains($0)) }
       ? self : shellQuoted
   }
 
-  /// As a cell that a spreadsheet takes for text, never for a formula.
+  /// The text as a quoted CSV cell that a spreadsheet never evaluates as a formula.
   package var csvCell: String {
     let isFormula = unicodeScalars.first.map("=+-@\t\n".unicodeScalars.contains) ?? false
     return "\"" + (isFormula ? "'" : "") + printable.unicodeScalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined()

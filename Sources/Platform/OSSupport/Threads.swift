@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// Starts a thread with a stack that is deep enough for a command line. Nobody waits for its end.
+/// Starts a detached thread with a stack large enough to run a CLI command.
 package func startThread(_ body: @escaping () -> Void) {
   #if canImport(Darwin)
     var thread: pthread_t?
@@ -39,7 +39,7 @@ package func startThread(_ body: @escaping () -> Void) {
   pthread_attr_destroy(&attributes)
 }
 
-/// What a thread begins with.
+/// Boxes a thread's closure so that it can be passed to `pthread_create`.
 private final class Start {
   let body: () -> Void
   init(body: @escaping () -> Void) { self.body = body }

@@ -6,14 +6,13 @@ import SimBase
   import Glibc
 #endif
 
-/// The two clocks of the laptop. A value, so that a test can hand in its own.
+/// The real monotonic and calendar clocks, as a value that tests can replace.
 public struct WallClock: Sendable {
-  /// Nanoseconds since some moment, standing still while the machine sleeps.
+  /// Returns monotonic nanoseconds, excluding time during which the machine sleeps.
   public var monotonic: @Sendable () -> Int64
-  /// The date.
+  /// Returns the current date.
   public var date: @Sendable () -> Timestamp
 
-  /// Clocks of one's own.
   public init(monotonic: @escaping @Sendable () -> Int64, date: @escaping @Sendable () -> Timestamp) {
     self.monotonic = monotonic
     self.date = date
