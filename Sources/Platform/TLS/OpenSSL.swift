@@ -4,15 +4,15 @@
   import Glibc
 #endif
 
-/// The system's OpenSSL, by the few of its functions that a connection over TLS needs.
+/// The functions of the system's OpenSSL that TLS connections need, loaded with `dlopen`.
 ///
-/// It is opened when the first such connection comes or goes, so a lab that nobody reaches over TLS neither loads nor needs it.
-/// Versions 1.1.1 and 3 have all of these functions in the same form. docs/adr/0023 says why it is not built with us.
+/// The library is loaded for the first TLS connection, so a lab that uses no TLS does not need it.
+/// Versions 1.1.1 and 3 have all of these functions in the same form. docs/adr/0023 explains why it is not linked.
 struct OpenSSL: Sendable {
-  /// Something that OpenSSL made: a context, a connection, a certificate.
+  /// An opaque OpenSSL object, such as a context, a connection or a certificate.
   typealias Thing = OpaquePointer
 
-  // Connections and what they have in common. `ctrl` is behind many macros of the headers: the numbers are theirs.
+  // Contexts and connections. Many header macros wrap `ctrl`; the command numbers come from those headers.
   let anyMethod: @Sendable @convention(c) () -> Thing?
   let newContext: @Sendable @convention(c) (Thing?) -> Thing?
   let freeContext: @Sendable @convention(c) (Thing?) -> Void
@@ -40,7 +40,7 @@ struct OpenSSL: Sendable {
   let verdict: @Sendable @convention(c) (Thing?) -> Int
   let peerCertificate: @Sendable @convention(c) (Thing?) -> Thing?
 
-  // Pipes in memory, and errors.
+  // Memory BIOs and errors.
   let memory: @Sendable @convention(c) () -> Thing?
   let newPipe: @Sendable @convention(c) (Thing?) -> Thing?
   let freePipe: @Sendable @convention(c) (Thing?) -> Int32
@@ -67,12 +67,12 @@ struct OpenSSL: Sendable {
     @Sendable @convention(c) (Thing?, UnsafePointer<CChar>?, Int, UInt32, UnsafeMutableRawPointer?) -> Int32
   let verdictText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
 
-  /// The library, opened at the first call; throws the sentence for a machine that has none.
+  /// Returns the library, loading it on first use. Throws if OpenSSL is not installed.
   static func opened() throws(TLSError) -> OpenSSL { try shared.get() }
 
   private static let shared = Result { () throws(TLSError) in try OpenSSL(anyOf: places) }
 
-  /// By their full names on a Mac: its own `libssl` ends every program that opens it.
+  /// The library paths to try. macOS needs full paths, because its own `libssl` aborts any program that loads it.
   private static let places: [String] = {
     #if canImport(Darwin)
       return ["3", "1.1"].flatMap { version in
@@ -83,10 +83,10 @@ struct OpenSSL: Sendable {
     #endif
   }()
 
-  /// Opens the first of these that is there.
+  /// Loads the first library in the list that exists.
   init(anyOf places: [String]) throws(TLSError) {
     guard let library = places.lazy.compactMap({ dlopen($0, RTLD_NOW) }).first else { throw .noLibrary }
-    // What it depends on is searched as well, so this finds libcrypto's functions, too.
+    // `dlsym` also searches the library's dependencies, so this finds libcrypto's functions too.
     func find<Function>(_ names: String...) throws(TLSError) -> Function {
       guard let found = names.lazy.compactMap({ dlsym(library, $0) }).first else { throw .noLibrary }
       return unsafeBitCast(found, to: Function.self)
@@ -135,7 +135,7 @@ struct OpenSSL: Sendable {
     checkName = try find("X509_check_host")
     verdictText = try find("X509_verify_cert_error_string")
     let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try find("OPENSSL_init_ssl")
-    // OPENSSL_INIT_NO_LOAD_CONFIG: a listener is the same on every machine, whatever its openssl.cnf forbids.
+    // OPENSSL_INIT_NO_LOAD_CONFIG: ignore openssl.cnf, so that listeners behave the same on every machine.
     _ = begin(0x80, nil)
   }
 }

@@ -1,14 +1,14 @@
 import EngineTypes
 
-/// What the connections of one side have in common: which certificate it shows, and whom it trusts.
+/// The TLS configuration shared by a client's or server's connections: its certificate and trusted authorities.
 package final class TLSContext {
-  /// Which side of its connections it is.
+  /// Whether the context is for a server or a client, and how it verifies peers.
   package enum Role: Equatable {
-    /// Demands a certificate of its own authority from everybody.
+    /// A server that requires a client certificate signed by its authority.
     case server
-    /// Asks its clients, which are browsers, for no certificate.
+    /// A server for browsers, which requests no client certificate.
     case webServer
-    /// Takes any server if it does not verify.
+    /// A client. It accepts any server certificate unless `verifies` is true.
     case client(verifies: Bool)
   }
 
@@ -16,7 +16,7 @@ package final class TLSContext {
   package let role: Role
   let handle: OpenSSL.Thing
 
-  /// Reads the credentials. Throws what docker says of certificates and keys that are none.
+  /// Loads the credentials. Throws Docker's error messages for invalid certificates and keys.
   package init(_ role: Role, _ credentials: DockerCredentials) throws(TLSError) {
     library = try OpenSSL.opened()
     self.role = role
@@ -56,7 +56,7 @@ package final class TLSContext {
       library.forgetErrors()
       throw TLSError(credentials: "tls: private key does not match public key")
     }
-    // SSL_CTRL_EXTRA_CHAIN_CERT: the context has it from then on.
+    // SSL_CTRL_EXTRA_CHAIN_CERT: the context takes ownership of the certificate.
     while let next = chain.popFirst() { _ = library.controlContext(handle, 14, 0, UnsafeMutableRawPointer(next)) }
   }
 
@@ -69,7 +69,7 @@ package final class TLSContext {
     if authorities.isEmpty { throw TLSError(credentials: "ca.pem seems invalid") }
     for one in authorities {
       _ = library.addToStore(library.store(handle), one)
-      // Named in the demand, so that a client with several certificates shows the right one.
+      // List the CA in the certificate request, so that a client with several certificates picks the right one.
       if role == .server { _ = library.addClientAuthority(handle, one) }
       library.freeCertificate(one)
     }
@@ -77,7 +77,7 @@ package final class TLSContext {
 
   private func certificates(_ text: String) -> [OpenSSL.Thing] { read(text, library.readCertificate) }
 
-  /// All things of a kind in a PEM text.
+  /// Reads all objects of one type from a PEM text.
   private func read(_ text: String, _ reader: OpenSSL.PEMReader) -> [OpenSSL.Thing] {
     let pipe = library.newPipe(library.memory())
     defer {

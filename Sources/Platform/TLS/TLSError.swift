@@ -1,21 +1,21 @@
 import Crypto
 import SimBase
 
-/// Why there is no talking over TLS, in the words that Go's `crypto/tls` has for it where it has some.
+/// A TLS failure, worded like Go's `crypto/tls` where Go has an equivalent.
 package struct TLSError: Error, Equatable {
   package let reason: String
 
   package init(reason: String) { self.reason = reason }
 
-  /// Certificates or keys that are of no use. Source: docker/cli `cli/context/docker/load.go`.
+  /// Creates an error for invalid certificates or keys. Source: docker/cli `cli/context/docker/load.go`.
   package init(credentials reason: String) { self.reason = "failed to retrieve context tls info: " + reason }
 
-  /// A machine without OpenSSL.
+  /// The error when OpenSSL is not installed.
   static let noLibrary = TLSError(
     reason: "TLS needs OpenSSL 1.1.1 or 3 (libssl), and this machine has none: install it, or use port 2375, which "
       + "speaks plain HTTP")
 
-  /// What the other side's alerts are called. Source: Go `crypto/tls/alert.go`.
+  /// The names of TLS alerts, by alert number. Source: Go `crypto/tls/alert.go`.
   static let alerts: [Int: String] = [
     10: "unexpected message", 20: "bad record MAC", 40: "handshake failure", 42: "bad certificate",
     43: "unsupported certificate", 44: "revoked certificate", 45: "expired certificate", 46: "unknown certificate",
@@ -24,7 +24,7 @@ package struct TLSError: Error, Equatable {
     80: "internal error", 112: "unrecognized name", 116: "certificate required",
   ]
 
-  /// A certificate that is of somebody else than who was asked for: the names or addresses that it has are listed.
+  /// Returns the error for a host name mismatch, listing the names or addresses that the certificate is valid for.
   ///
   /// Source: Go `crypto/x509/verify.go` (`HostnameError`).
   static func wrongName(_ peer: String, certificate: [UInt8]) -> TLSError {

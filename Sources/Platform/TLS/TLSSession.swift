@@ -1,9 +1,9 @@
 import SimBase
 
-/// One side of one TLS connection, without the connection: bytes from the wire go in, bytes for the wire come out.
+/// The TLS state of one end of a connection. It does no I/O: the caller passes encrypted bytes in and out.
 ///
-/// It greets, then is open, and ends by both sides' word or by a failure. Either side may say that it will write no more and
-/// still be written to, as hijacked connections need it.
+/// A session does its handshake, is open, and ends when both sides close or on a failure. Either side may close its
+/// write direction and keep reading, which hijacked connections need.
 ///
 /// Source: RFC 8446, 6.1 (closing one direction); OpenSSL `SSL_read(3)`, `SSL_get_error(3)`.
 package final class TLSSession {
@@ -12,19 +12,19 @@ package final class TLSSession {
   private let handle: OpenSSL.Thing
   private let incoming: OpenSSL.Thing
   private let outgoing: OpenSSL.Thing
-  /// Whom a client wants to reach: a name or an address.
+  /// For a client, the server's expected host name or IP address.
   private let peer: String
-  /// How the other side began; empty before that.
+  /// The first bytes received from the peer, used to recognize a peer that does not speak TLS.
   private var beginning: [UInt8] = []
 
   /// Whether the handshake is over.
   package private(set) var isOpen = false
-  /// Whether the other side has said that it will write no more.
+  /// Whether the peer has closed its write direction.
   package private(set) var peerHasFinished = false
-  /// Why it has failed; nil while it has not. What is still to go out tells the other side.
+  /// The session's error, if any. Pending output then holds the alert for the peer.
   package private(set) var failure: TLSError?
 
-  /// A connection that has not begun. A client names whom it wants to reach.
+  /// Creates a session. A client passes the server's host name or address as `peer`.
   package init(_ context: TLSContext, peer: String = "") throws(TLSError) {
     self.context = context
     self.peer = peer
@@ -46,36 +46,36 @@ package final class TLSSession {
     }
   }
 
-  // The pipes are the connection's and go with it.
+  // `SSL_free` also frees the two BIOs.
   deinit { library.freeConnection(handle) }
 
-  // MARK: The wire
+  // MARK: Encrypted data
 
-  /// Takes bytes that came over the wire. What they say is there to be read.
+  /// Accepts encrypted bytes from the network. `read(into:)` returns their plaintext.
   package func receive(_ bytes: UnsafeRawBufferPointer) {
     if beginning.isEmpty { beginning = Array(bytes.prefix(5)) }
     _ = library.writePipe(incoming, bytes.baseAddress, Int32(bytes.count))
     if !isOpen { greet() }
   }
 
-  /// How many bytes are to go over the wire.
+  /// The number of encrypted bytes waiting to be sent.
   package var outgoingCount: Int { library.waiting(outgoing) }
 
-  /// Takes what is to go over the wire, as much as there is room for; returns how many bytes it was.
+  /// Moves pending encrypted bytes into the buffer and returns their count.
   package func takeOutgoing(into room: UnsafeMutableRawBufferPointer) -> Int {
     max(0, Int(library.readPipe(outgoing, room.baseAddress, Int32(room.count))))
   }
 
-  /// Takes all that is to go over the wire.
+  /// Removes and returns all pending encrypted bytes.
   package func takeOutgoing() -> [UInt8] {
     [UInt8](unsafeUninitializedCapacity: outgoingCount) { room, count in
       count = takeOutgoing(into: UnsafeMutableRawBufferPointer(room))
     }
   }
 
-  // MARK: What is said
+  // MARK: Plaintext
 
-  /// Reads what the other side has said, as much as there is room for; 0 where there is no more for now.
+  /// Reads decrypted bytes into the buffer and returns their count; 0 if none are available.
   package func read(into room: UnsafeMutableRawBufferPointer) -> Int {
     guard isOpen, failure == nil, !peerHasFinished else { return 0 }
     library.forgetErrors()
@@ -85,7 +85,7 @@ package final class TLSSession {
     return 0
   }
 
-  /// Says something. Precondition: it is open; before that nobody would hear it.
+  /// Encrypts bytes for sending. Precondition: the handshake is complete.
   package func write(_ bytes: UnsafeRawBufferPointer) {
     precondition(isOpen, "\(bytes.count) bytes were written to a TLS connection before its handshake was over")
     if bytes.isEmpty || failure != nil { return }
@@ -94,7 +94,7 @@ package final class TLSSession {
     if count <= 0 { judge(count) }
   }
 
-  /// Says that it will write no more.
+  /// Closes the write direction by sending `close_notify`.
   package func finish() {
     if isOpen && failure == nil { _ = library.shutDown(handle) }
   }
@@ -108,7 +108,7 @@ package final class TLSSession {
     if context.role == .client(verifies: true) { failure = nameTrouble }
   }
 
-  /// What a call that did nothing means: that more has to come first, the end, or a failure.
+  /// Interprets an OpenSSL call that made no progress: more input is needed, the peer closed, or the session failed.
   private func judge(_ result: Int32) {
     switch library.outcome(handle, result) {
     case 2, 3: break  // SSL_ERROR_WANT_READ, SSL_ERROR_WANT_WRITE
@@ -119,7 +119,7 @@ package final class TLSSession {
 
   // MARK: Failures
 
-  /// The last error in Go's words, as far as it is one that users meet.
+  /// The last OpenSSL error, worded like Go's for the errors that users commonly meet.
   private var trouble: TLSError {
     let code = library.nextError()
     let reason = Int(code & 0xFFF)
@@ -127,7 +127,7 @@ package final class TLSSession {
     if reason >= 1_000, let words = TLSError.alerts[reason - 1_000] {
       return TLSError(reason: "remote error: tls: \(words)")
     }
-    // The first byte of a record says what kind it is. OpenSSL's versions have different words for one that is none.
+    // A record's first byte is its type. Check it here, because OpenSSL versions word this error differently.
     if !isOpen, let first = beginning.first, !(0x14...0x17).contains(first) {
       return TLSError(
         reason: beginning == Array("HTTP/".utf8)
@@ -137,14 +137,14 @@ package final class TLSSession {
     if verdict == 0 {
       return TLSError(reason: "tls: " + (library.errorText(code).map { String(cString: $0) } ?? "error \(code)"))
     }
-    // Four of OpenSSL's verdicts say that the chain does not end with whom we trust.
+    // Verify results 18 to 21 mean that the chain does not end at a trusted authority.
     let words =
       (18...21).contains(verdict)
       ? "certificate signed by unknown authority" : library.verdictText(verdict).map { String(cString: $0) }
     return TLSError(reason: "tls: failed to verify certificate: x509: \(words ?? "error \(verdict)")")
   }
 
-  /// What is wrong with the name on the server's certificate, if something is.
+  /// The error if the server's certificate does not match `peer`; otherwise nil.
   private var nameTrouble: TLSError? {
     let certificate = library.peerCertificate(handle)
     defer { library.freeCertificate(certificate) }
