@@ -3,7 +3,7 @@ import SimBase
 import Testing
 
 @Suite struct IPv4InterfaceTests {
-  @Test("an interface keeps the bits that its subnet forgets") func bits() throws {
+  @Test("an interface address keeps the host bits that its subnet masks out") func bits() throws {
     let interface = try #require(IPv4Interface("10.0.1.77/24"))
     #expect(interface.description == "10.0.1.77/24")
     #expect(interface.subnet.description == "10.0.1.0/24")
@@ -11,7 +11,7 @@ import Testing
   }
 
   @Test(
-    "an address without a prefix, or with a bad one, is no interface",
+    "an interface address with a missing or invalid prefix length is rejected",
     arguments: ["", "10.0.1.0", "10.0.1.0/33", "10.0.1.0/", "10.0.1.0/x", "10.0.1.0/-1", "10.0.1/24", "fd00::/64"])
   func refused(text: String) { #expect(IPv4Interface(text) == nil) }
 }
@@ -29,7 +29,7 @@ import Testing
     #expect(try space.requestPool(subnet: "").subnet.description == "10.0.3.0/24")
   }
 
-  @Test("an engine cuts 31 local networks, then has no more") func localPools() throws {
+  @Test("an engine allocates 31 local subnets, then its pools are exhausted") func localPools() throws {
     var space = AddressSpace(PredefinedPool.local)
     var subnets: [String] = []
     while let id = try? space.requestPool(subnet: "") { subnets.append(id.subnet.description) }
@@ -41,14 +41,14 @@ import Testing
     #expect("\(IPAMError.noMoreSubnets)" == "all predefined address pools have been fully subnetted")
   }
 
-  @Test("a choice avoids the host's own subnets, a request does not") func avoiding() throws {
+  @Test("automatic allocation avoids the host's own subnets, but an explicit request does not") func avoiding() throws {
     var space = AddressSpace(PredefinedPool.local)
     let taken = try ["172.17.5.0/24", "172.18.0.0/15"].map { try #require(IPv4Subnet($0)) }
     #expect(try space.requestPool(subnet: "", avoiding: taken).subnet.description == "172.20.0.0/16")
     #expect(try space.requestPool(subnet: "172.17.5.0/24", avoiding: taken).subnet.description == "172.17.5.0/24")
   }
 
-  @Test("overlapping a subnet in use is refused, except with a range") func overlaps() throws {
+  @Test("overlapping a subnet in use is rejected, except with a range") func overlaps() throws {
     var space = AddressSpace(PredefinedPool.swarm)
     _ = try space.requestPool(subnet: "10.0.0.0/16")
     #expect(throws: IPAMError.poolOverlaps) { try space.requestPool(subnet: "10.0.3.0/24") }
@@ -65,7 +65,7 @@ import Testing
     #expect(!space.subnets.contains(other.subnet))
   }
 
-  @Test("a request for a size alone is cut from the pools") func sizeOnly() throws {
+  @Test("a request that gives only a prefix length is allocated from the pools") func sizeOnly() throws {
     var space = AddressSpace(PredefinedPool.swarm)
     #expect(try space.requestPool(subnet: "0.0.0.0/20").subnet.description == "10.0.0.0/20")
     #expect(try space.requestPool(subnet: "").subnet.description == "10.0.16.0/24")
@@ -86,7 +86,7 @@ import Testing
     #expect(throws: IPAMError.noMoreSubnets) { try space.requestPool(subnet: "") }
   }
 
-  @Test("a serial choice hands out .1, .2 … and comes back to freed addresses only after the end") func serial() throws
+  @Test("serial allocation returns .1, .2 … and reuses freed addresses only after wrapping around") func serial() throws
   {
     var space = AddressSpace(PredefinedPool.swarm)
     let id = try space.requestPool(subnet: "10.0.9.0/29")
@@ -99,7 +99,7 @@ import Testing
     #expect(throws: IPAMError.noAvailableAddresses) { try next(&space) }
   }
 
-  @Test("a local choice takes the lowest free address") func lowestAddress() throws {
+  @Test("allocation on a local network takes the lowest free address") func lowestAddress() throws {
     var space = AddressSpace(PredefinedPool.local)
     let id = try space.requestPool(subnet: "")
     for host in 1...3 {
@@ -133,7 +133,7 @@ import Testing
     }
   }
 
-  @Test("the lowest free subnet is the one that trying all of them finds", arguments: 0..<24 as Range<UInt64>)
+  @Test("the lowest free subnet matches the result of a brute-force search", arguments: 0..<24 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var dice = Dice(seed: seed, label: "subnets")
     let blocks = try [("10.0.0.0/21", 24), ("10.1.0.0/24", 26)].map {

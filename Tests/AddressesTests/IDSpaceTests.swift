@@ -14,7 +14,7 @@ import Testing
     #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(isSerial: false) }
   }
 
-  @Test("a serial pick goes on behind the last one and wraps round") func serial() throws {
+  @Test("serial allocation continues after the last ID and wraps around") func serial() throws {
     var space = IDSpace(50...55)
     for expected in UInt32(50)...54 { #expect(try space.takeAny(isSerial: true) == expected) }
     space.release(50)
@@ -25,14 +25,14 @@ import Testing
     #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(isSerial: true) }
   }
 
-  @Test("a number asked for by name leaves the cursor where it is") func namedKeepsCursor() throws {
+  @Test("requesting a specific ID does not move the cursor") func namedKeepsCursor() throws {
     var space = IDSpace(0...9)
     #expect(try space.takeAny(isSerial: true) == 0)
     try space.take(7)
     #expect(try space.takeAny(isSerial: true) == 1)
   }
 
-  @Test("a lowest pick moves the cursor too") func lowestMovesCursor() throws {
+  @Test("allocating the lowest free ID also moves the cursor") func lowestMovesCursor() throws {
     var space = IDSpace(0...9)
     #expect(try space.takeAny(isSerial: false) == 0)
     #expect(try space.takeAny(isSerial: false) == 1)
@@ -40,7 +40,7 @@ import Testing
     #expect(try space.takeAny(isSerial: true) == 2)
   }
 
-  @Test("a number in use, or outside, is refused in the original's words") func refusals() throws {
+  @Test("an ID that is in use or out of range is rejected with Docker's error message") func refusals() throws {
     var space = IDSpace(10...20)
     try space.take(10)
     #expect(throws: IDSpace.Refusal.taken(10)) { try space.take(10) }
@@ -55,7 +55,7 @@ import Testing
     #expect(space.count == 1)
   }
 
-  @Test("a pick inside a part starts at the part's beginning unless the cursor is in it") func parts() throws {
+  @Test("allocation within a subrange starts at its beginning unless the cursor is inside it") func parts() throws {
     var space = IDSpace(0...255)
     #expect(try space.takeAny(in: 128...143, isSerial: true) == 128)
     #expect(try space.takeAny(in: 128...143, isSerial: true) == 129)
@@ -65,7 +65,7 @@ import Testing
     #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(in: 128...143, isSerial: true) }
   }
 
-  @Test("it agrees with a set of numbers and a loop", arguments: 0..<16 as Range<UInt64>)
+  @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var dice = Dice(seed: seed, label: "ids")
     let lower = UInt32(dice.below(70))
@@ -111,7 +111,7 @@ private struct NaiveIDSpace {
 }
 
 @Suite struct PortAndVXLANSpaceTests {
-  @Test("dynamic ports go upward from 30000, pass over ports in use and are not given again at once")
+  @Test("dynamic ports count up from 30000, skip ports in use and are not reused immediately")
   func dynamicPorts() throws {
     var ports = PortSpace()
     #expect(try ports.takeAny() == 30_000)
@@ -134,7 +134,7 @@ private struct NaiveIDSpace {
     #expect(try ports.takeAny() == 30_007)
   }
 
-  @Test("VXLAN ids begin at 4096, go on serially, and those of a user's list come first") func vxlan() throws {
+  @Test("VXLAN IDs count up from 4096, and IDs that the user lists are used first") func vxlan() throws {
     var ids = VXLANSpace()
     #expect(try ids.take(1, preferring: nil) == [4096])
     #expect(try ids.take(2, preferring: nil) == [4097, 4098])

@@ -47,7 +47,7 @@ import Testing
     }
   }
 
-  @Test("nodes get an overlay address when a task of it arrives, and lose it with the last one") func overlayBalancers()
+  @Test("a node gets an overlay address with its first task on that network, and loses it with the last") func overlayBalancers()
   {
     var rig = Self.lab()
     for (n, node) in [(1, 3), (2, 4), (3, 1), (4, 1)] { rig.move(n, to: .assigned, node: node) }

@@ -7,7 +7,7 @@ import Testing
 
 /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator_test.go`; moby/swarmkit `manager/allocator`.
 @Suite struct NetworkAllocationTests {
-  @Test("subnets are the lowest free ones, ids go on") func subnets() {
+  @Test("networks get the lowest free subnet and increasing VXLAN IDs") func subnets() {
     var rig = Rig.fresh()
     rig.also((1...3).map { .put(network($0)) })
     #expect((0...3).compactMap { rig.subnet($0) } == (0...3).map { "10.0.\($0).0/24 10.0.\($0).1 \(4096 + $0)" })
@@ -32,7 +32,7 @@ import Testing
     #expect(Rig.fresh(cluster: cluster).subnet(0) == "10.0.0.0/24 10.0.0.1 4096")
   }
 
-  @Test("a subnet, a gateway and an id asked for are given; addresses begin at the range's first") func requested() {
+  @Test("a requested subnet, gateway and VXLAN ID are honoured, and addresses start at the beginning of the range") func requested() {
     var rig = Rig.fresh()
     rig.also([
       .put(
@@ -65,7 +65,7 @@ import Testing
     #expect(rig.component.refusal(of: networkID(2)) == nil)
   }
 
-  @Test("an id in use, a driver or an address management that is not there leave a network unallocated") func refusals()
+  @Test("a VXLAN ID in use, an unknown driver or an unknown IPAM driver leaves a network unallocated") func refusals()
   {
     var rig = Rig.fresh()
     let option = "com.docker.network.driver.overlay.vxlanid_list"
@@ -88,7 +88,7 @@ import Testing
   }
 
   @Test(
-    "networks that live on each node get a driver and nothing else", arguments: ["bridge", "host", "macvlan", "ipvlan"])
+    "node-local networks are allocated only a driver", arguments: ["bridge", "host", "macvlan", "ipvlan"])
   func nodeLocal(driver: String) {
     var rig = Rig.fresh()
     rig.also([.put(network(1) { $0.spec.driver = Driver(name: driver) })])
@@ -117,7 +117,7 @@ import Testing
     #expect(rig.balancers(1) == ["2:10.0.0.2/24"])
   }
 
-  @Test("pools used up leave further networks waiting") func exhausted() {
+  @Test("further networks stay unallocated once the address pools are exhausted") func exhausted() {
     var cluster = Cluster()
     cluster.defaultAddressPool = ["10.0.0.0/23"]
     cluster.subnetSize = 24
@@ -157,7 +157,7 @@ import Testing
     #expect(rig.balancers(1) == ["0:10.0.0.2/24", "1:10.0.1.3/24"])
   }
 
-  @Test("an address asked for is given if it is free; a task whose address is taken waits") func requested() {
+  @Test("a requested address is allocated if it is free; a task whose address is taken waits") func requested() {
     var rig = Rig.fresh()
     rig.also([.put(network(1))])
     let attach = { (n: Int, address: String) in
@@ -190,7 +190,7 @@ import Testing
         == "service \(serviceID(1)) to which task \(taskID(1)) belongs has pending allocations")
   }
 
-  @Test("a released address comes back only after the cursor has been round") func serial() {
+  @Test("a released address is reused only after the cursor wraps around") func serial() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29"))])
     let web = service(1, on: [1])
@@ -203,7 +203,7 @@ import Testing
     #expect(rig.addresses(5) == ["1:10.1.0.3/29"])
   }
 
-  @Test("without a free address a task stays NEW in silence, and gets one when another ends") func exhaustion() {
+  @Test("without a free address a task stays NEW with no error, and gets one when another task ends") func exhaustion() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29"))])
     let web = service(1, on: [1])
@@ -220,7 +220,7 @@ import Testing
     #expect(rig.addresses(6) == ["1:10.1.0.3/29"])
   }
 
-  @Test("five minutes after the last trial the next commit tries again") func retry() throws {
+  @Test("a failed allocation is retried at the first commit five minutes after the last attempt") func retry() throws {
     var rig = Rig.fresh()
     let web = service(1, on: [1])
     rig.also([.put(web), .put(task(1, of: web))])
@@ -236,7 +236,7 @@ import Testing
     #expect(rig.addresses(1) == [], "it was noted when the network did not exist")
   }
 
-  @Test("networks of one task are all or none") func allOrNone() {
+  @Test("a task gets addresses on all of its networks or on none") func allOrNone() {
     var rig = Rig.fresh()
     rig.also([.put(network(1)), .put(network(2, subnet: "10.1.0.0/30"))])
     let web = service(1, on: [1, 2])
@@ -248,7 +248,7 @@ import Testing
     #expect(rig.vips(2) == ["1:10.0.1.4/24"], "the trial took .3 and gave it back behind the cursor")
   }
 
-  @Test("a task removed before it was served is forgotten") func removed() {
+  @Test("a task removed before its allocation is dropped from the queue") func removed() {
     var rig = Rig.fresh()
     let web = service(1, on: [1])
     rig.also([.put(web), .put(task(1, of: web))])
@@ -256,7 +256,7 @@ import Testing
     #expect(rig.component.refusal(of: taskID(1)) == nil)
   }
 
-  @Test("more tasks than a batch holds are served in several") func batches() {
+  @Test("tasks that exceed the batch size are allocated in several batches") func batches() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/16"))])
     let web = service(1, on: [1])

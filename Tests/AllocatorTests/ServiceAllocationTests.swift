@@ -25,7 +25,7 @@ extension Rig<Allocator> {
     #expect(rig.transactions == 1, "only ingress was written")
   }
 
-  @Test("dynamic ports go on from the last one, given ones are passed over, each protocol has its own") func ports() {
+  @Test("dynamic ports are sequential, skip explicitly published ports, and are allocated per protocol") func ports() {
     var rig = Rig.fresh()
     rig.also([.put(service(1, ports: [port(80)])), .put(service(2, ports: [port(80), port(53, 0, .udp)]))])
     #expect(rig.ports(1) == ["30000:80/tcp"])
@@ -53,7 +53,7 @@ extension Rig<Allocator> {
     #expect(rig.ports(1) == ["30000:81/udp"])
   }
 
-  @Test("with another number of ports the dynamic ones are chosen anew") func notSticky() {
+  @Test("changing the number of ports reallocates the dynamic ones") func notSticky() {
     var rig = Rig.fresh()
     rig.also([.put(service(1, ports: [port(80)]))])
     rig.update(1, on: [], ports: [port(80), port(443, 443)])
@@ -87,7 +87,7 @@ extension Rig<Allocator> {
     #expect(rig.service(1)?.endpoint?.spec == rig.service(1)?.spec.value.endpoint)
   }
 
-  @Test("an address follows each network that comes, and is freed with each that goes") func networks() {
+  @Test("a service gets a virtual IP on each added network and releases it on each removed one") func networks() {
     var rig = Rig.fresh()
     rig.also([.put(network(1)), .put(network(2)), .put(service(1, on: [1]))])
     #expect(rig.vips(1) == ["1:10.0.1.2/24"])
@@ -102,7 +102,7 @@ extension Rig<Allocator> {
     #expect(rig.vips(2) == ["0:10.0.0.3/24", "1:10.0.1.3/24"])
   }
 
-  @Test("a service that answers with its tasks' addresses has none itself, and loses those it had") func dnsrr() {
+  @Test("a service in DNS round-robin mode has no virtual IPs, and releases those it had") func dnsrr() {
     var rig = Rig.fresh()
     rig.also([.put(network(1)), .put(service(1, on: [1]))])
     rig.update(1, on: [1], ports: [], mode: .dnsrr)
@@ -115,7 +115,7 @@ extension Rig<Allocator> {
   }
 
   /// Source: moby/swarmkit `allocator_test_suite.go` (services with `Spec.Networks`).
-  @Test("networks beside the task template count for service and tasks, until the template has some itself")
+  @Test("service-level networks apply to the service and its tasks unless the task template has its own")
   func deprecatedPlace() {
     var rig = Rig.fresh()
     var old = service(1)
@@ -133,7 +133,7 @@ extension Rig<Allocator> {
     #expect(rig.addresses(2) == ["2:10.0.2.3/24"])
   }
 
-  @Test("without an ingress network a service that needs it waits for its own next change") func noIngress() {
+  @Test("a service that needs a missing ingress network is retried only when the service next changes") func noIngress() {
     var rig = Rig.fresh([])
     let web = service(1, ports: [port(80, 80)])
     rig.also([.put(web), .put(task(1, of: web))])
@@ -144,7 +144,7 @@ extension Rig<Allocator> {
     #expect(rig.vips(1) == ["0:10.0.0.2/24"])
   }
 
-  @Test("a service that is refused an address on one network keeps none on the others") func partial() {
+  @Test("a service that is rejected an address on one network keeps none on the others") func partial() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29")), .put(service(1, on: [1, 7]))])
     #expect(rig.component.refusal(of: serviceID(1)) == .unknownNetwork(networkID(7)))
@@ -152,7 +152,7 @@ extension Rig<Allocator> {
     #expect((2...6).allSatisfy { rig.vips($0).count == 1 })
   }
 
-  @Test("removing the endpoint spec gives the ports back") func noSpec() {
+  @Test("removing the endpoint spec releases the published ports") func noSpec() {
     var rig = Rig.fresh()
     rig.also([.put(service(1, ports: [port(80, 8080)]))])
     rig.update(1, on: [], ports: nil)
@@ -178,7 +178,7 @@ extension Rig<Allocator> {
     #expect(rig.balancers(2) == [])
   }
 
-  @Test("a node that finds no address tries again with its next change only") func nodeRetry() {
+  @Test("a node whose address allocation failed is retried only when the node next changes") func nodeRetry() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29"))] + (1...2).map { .put(node($0)) })
     let web = service(1, on: [1])
@@ -219,7 +219,7 @@ extension Rig<Allocator> {
     #expect(rig.store.nodes.values.map(\.value.attachments) == before.nodes.values.map(\.value.attachments))
   }
 
-  @Test("a new leader fills the holes first, lowest first, and gives nothing twice") func holes() {
+  @Test("a new leader allocates the gaps first, lowest first, and allocates nothing twice") func holes() {
     var rig = Self.busy()
     rig.move(3, to: .failed)
     rig.move(4, to: .shutdown)
@@ -234,7 +234,7 @@ extension Rig<Allocator> {
     expectUnique(rig.store)
   }
 
-  @Test("a leader that finds unallocated things beside allocated ones restores first") func restoresFirst() {
+  @Test("a new leader restores existing allocations before it makes new ones") func restoresFirst() {
     var rig = Self.busy()
     rig.commit([.put(network(9)), .put(service(9, on: [1])), .put(task(99, of: service(9, on: [1])))])
     rig.elect()
@@ -246,7 +246,7 @@ extension Rig<Allocator> {
 
   /// Only updates that find room: one that fails costs a service what it had, in the original too, while its object still
   /// shows it.
-  @Test("no address, port or id is ever in two hands, whatever happens", arguments: 0..<12 as Range<UInt64>)
+  @Test("no address, port or VXLAN ID is ever allocated twice", arguments: 0..<12 as Range<UInt64>)
   func unique(seed: UInt64) {
     var dice = Dice(seed: seed, label: "allocator")
     var rig = Rig.fresh()

@@ -8,7 +8,7 @@ import Testing
 @Suite struct BuildKitServerTests {
   private let shop = Workshop()
 
-  @Test("a client is asked for what the Dockerfile names, without what is ignored") func fetching() {
+  @Test("the server requests only the context files that the Dockerfile uses and that are not ignored") func fetching() {
     shop.files = [
       "a": "a", "large": String(repeating: "x", count: 3 << 20), ".dockerignore": "# no\r\n/x/\r\n! ./y\r\n",
     ]
@@ -18,12 +18,12 @@ import Testing
     #expect(shop.requests.count == 1)
   }
 
-  @Test("what differs from one client's run to the next does not reach the world") func sameOrder() {
+  @Test("values that differ between client runs do not reach the simulation") func sameOrder() {
     for name in ["a", "b"] { shop.build("FROM scratch\n", ["local-sessionid:context": name]) }
     #expect(shop.requests.count == 2 && shop.requests.first == shop.requests.last)
   }
 
-  @Test("a client that goes away takes its build along") func hangingUp() throws {
+  @Test("a client disconnect cancels its build") func hangingUp() throws {
     shop.build("FROM busybox\nRUN sleep 1d\n")
     #expect(try shop.get("/containers/json").array?.count == 1)
     shop.control.close()
@@ -32,14 +32,14 @@ import Testing
     #expect(try shop.get("/images/json?all=1").array?.count == 1)
   }
 
-  @Test("a session that never comes is not waited for for ever") func noSession() {
+  @Test("the wait for a session that never connects times out") func noSession() {
     let build = shop.build("FROM scratch\n", session: "other")
     for timer in shop.timers { timer() }
     shop.settle()
     #expect(build.fault?.message == "no active session for other")
   }
 
-  @Test("what a lab cannot do is refused with the way out") func refusals() {
+  @Test("an unsupported build feature is rejected with a workaround") func refusals() {
     let file = "FROM scratch\n"
     for (build, words) in [
       (shop.build(file, to: "local"), "docker cp"),

@@ -9,7 +9,7 @@ import Testing
 @Suite struct BuildingTests {
   private let shop = Workshop()
 
-  @Test("a step is done again only when what it is made from has changed") func cache() throws {
+  @Test("a build step is rerun only when its inputs have changed") func cache() throws {
     let file = "FROM busybox\nARG V=1\nWORKDIR /app\ncopy a .\nRUN echo \"v$V\" $NOPE; cat a\nCMD [\"sleep\", \"9\"]\n"
     let steps = ["[2/4] WORKDIR /app", "[3/4] COPY a .", "[4/4] RUN echo \"v1\" $NOPE; cat a"]
     func cached(_ build: Workshop.Build) -> Int { build.steps.count { $0.hasPrefix("CACHED") } }
@@ -35,7 +35,7 @@ import Testing
   }
 
   @Test(
-    "what is written for BuildKit does what it says",
+    "BuildKit-only Dockerfile syntax takes effect",
     arguments: [
       ("RUN <<EOF\necho one\necho two\nEOF", "one\ntwo\n"),
       ("RUN <<EOF\n#!/bin/sh\necho $0\nEOF", "/dev/pipes/EOF\n"),
@@ -83,13 +83,13 @@ import Testing
     #expect(try shop.get("/images/json?all=1").array?.allSatisfy { $0["RepoTags"] == ["busybox:latest"] } == true)
   }
 
-  @Test("a fault names all lines of its instruction") func lines() {
+  @Test("a build error points to all lines of the failing instruction") func lines() {
     var order = BuildOrder(options: [:], names: nil)
     order.dockerfile = "FROM busybox\nCOPY --from=7 \\\n a b\n"
     #expect(throws: SolveFault("invalid stage index 7", lines: [2, 3])) { try StageGraph(order) }
   }
 
-  @Test("one target of a bake may begin with another, which is no image") func linkedTargets() throws {
+  @Test("a bake target can use another target as its base without that being an image") func linkedTargets() throws {
     let base = try #require(shop.build("FROM busybox\nENV A=b\n", to: nil).image)
     #expect(try shop.get("/images/json").array?.count == 1)
     let metadata: JSON = ["containerimage.config": .string(Base64.text(Array(base.utf8)))]

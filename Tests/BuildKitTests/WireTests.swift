@@ -7,7 +7,7 @@ import Testing
 @testable import BuildKit
 
 @Suite struct WireTests {
-  @Test("a real BuildKit gets builds, whose names are noted, and no prune") func filter() {
+  @Test("builds are forwarded to a real BuildKit and their names recorded, but prunes are not forwarded") func filter() {
     let filter = CallFilter()
     var verdicts: [CallFilter.Verdict] = []
     let client = GRPCConnection(write: { verdicts.append(filter.take($0)) }, hangUp: {})
@@ -21,7 +21,7 @@ import Testing
     #expect(fault?.message.includes("does not prune") == true)
   }
 
-  @Test("what is larger than frames and windows arrives whole, however it is cut") func largeCall() {
+  @Test("a message larger than HTTP/2 frames and windows arrives intact, however it is split") func largeCall() {
     var (there, back) = ([UInt8]()[...], [UInt8]()[...])
     let long = String(repeating: "ü", count: 1_000)
     let server = GRPCConnection(write: { back += $0 }, hangUp: {}) { call in
@@ -52,7 +52,7 @@ import Testing
     #expect(GRPCError(trailers: trailers)?.message.hasPrefix("üü") == true)
   }
 
-  @Test("who does not speak HTTP/2 is hung up on") func stranger() {
+  @Test("a client that does not speak HTTP/2 is disconnected") func stranger() {
     var isGone = false
     GRPCConnection(write: { _ in }, hangUp: { isGone = true }, serve: { _ in }).receive(
       Array("GET / HTTP/1.1\r\nHost: docker\r\n".utf8))

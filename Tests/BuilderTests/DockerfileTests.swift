@@ -71,7 +71,7 @@ import Testing
     ),
   ]
 
-  @Test("a file that is wrong is refused in Docker's words", arguments: refused)
+  @Test("an invalid Dockerfile is rejected with Docker's error message", arguments: refused)
   func refusals(_ one: (file: String, sentence: String)) {
     #expect(throws: BuildPlan.Fault(sentence: one.sentence)) {
       try BuildPlan(one.file, named: "DX", target: "", labels: [])
@@ -87,7 +87,7 @@ import Testing
     }
   }
 
-  @Test("what Windows writes reads like what Unix does") func windows() throws {
+  @Test("a Dockerfile saved on Windows parses like one saved on Unix") func windows() throws {
     let file = "# escape=`\nFROM b\nRUN a `\n  # no\n\n  && b\nCOPY <<E /f\nCMD\nE\nENV a=\"b c\"\nCMD [\"a\"]\n"
     let plain = try Dockerfile(file)
     #expect(plain.lines.count == 5)
@@ -97,7 +97,7 @@ import Testing
     }
   }
 
-  @Test("two escapes at a line's end are one that is meant, and words in quotes announce no document") func ends()
+  @Test("a doubled escape at the end of a line is literal, and quoted text does not start a heredoc") func ends()
     throws
   {
     let file = try Dockerfile("FROM b\nRUN a \\\\\nRUN echo \"see <<EOF\"\nRUN cat << 'E F' && ls\nno\nE F\nCMD x\n")
@@ -105,7 +105,7 @@ import Testing
       file.lines.map(\.text) == ["FROM b", "RUN a \\\\", "RUN echo \"see <<EOF\"", "RUN cat << 'E F' && ls", "CMD x"])
   }
 
-  @Test("flags that change nothing for the classic builder are read, others are BuildKit's") func flags() throws {
+  @Test("flags with no effect in the classic builder are accepted, and the others require BuildKit") func flags() throws {
     let file =
       "FROM --platform=linux/amd64 b\nCOPY --link --exclude=x --exclude=y a /b\nRUN --mount=type=cache,target=/x a\n"
     let instructions = try Dockerfile(file).instructions
@@ -113,7 +113,7 @@ import Testing
     #expect(instructions[0].kind == .from(image: "b", stage: nil, platform: "linux/amd64"))
   }
 
-  @Test("lines go on after an escape, comments among them fall out, and an empty one is warned of") func lines() throws
+  @Test("an escape continues a line, comments in between are dropped, and an empty line gives a warning") func lines() throws
   {
     let plain = try Dockerfile("FROM b\nRUN one \\\n  # no\n  two\n")
     #expect(plain.lines.map(\.text) == ["FROM b", "RUN one   two"] && plain.warnings.isEmpty)
@@ -125,7 +125,7 @@ import Testing
   }
 
   @Test(
-    "words become what they stand for",
+    "variables, quotes and escapes in Dockerfile arguments are expanded",
     arguments: [
       ("$a", "1"), ("${a}b", "1b"), ("\"$a b\"", "1 b"), ("'$a'", "$a"), ("\\$a", "$a"), ("${no:-x$a}", "x1"),
       ("${empty:-x}", "x"), ("${empty-x}", ""), ("${a:+y}", "y"), ("${no:+y}", ""), ("$no.", "."), ("$", "$"),
@@ -140,7 +140,7 @@ import Testing
   }
 
   @Test(
-    "words without a meaning are refused in Docker's words",
+    "malformed Dockerfile arguments are rejected with Docker's error message",
     arguments: [
       ("${b:?oops}", "b: oops"), ("${b?}", "b: is not allowed to be unset"),
       ("${empty:?}", "empty: is not allowed to be empty"), ("${a", "unsupported modifier (\u{FFFD}) in substitution"),
@@ -156,7 +156,7 @@ import Testing
     #expect(fault?.sentence == "failed to process \(word.goQuoted): \(reason)")
   }
 
-  @Test("a pattern of many stars is matched in a moment") func stars() throws {
+  @Test("a glob pattern with many wildcards is matched quickly") func stars() throws {
     let value = String(repeating: "a", count: 1_000)
     let word = "${a//" + String(repeating: "*a", count: 50) + "*b/}"
     #expect(try WordExpansion.text(word, ["a": value], escape: "\\") == value)

@@ -24,7 +24,7 @@ import Testing
     }
   }
 
-  @Test("where a file lands depends on what stands there and on the slash") func places() throws {
+  @Test("a copied file's destination depends on what exists there and on a trailing slash") func places() throws {
     #expect(try Self.copied(["a.txt"], to: "/new") == ["/new", "/there"])
     #expect(try Self.copied(["a.txt"], to: "/new/") == ["/new", "/there", "/new/a.txt"])
     #expect(try Self.copied(["a.txt"], to: "/there") == ["/there", "/there/a.txt"])
@@ -35,7 +35,7 @@ import Testing
   }
 
   @Test(
-    "what cannot be copied is refused in Docker's words",
+    "an invalid copy is rejected with Docker's error message",
     arguments: [
       (["nope"], "/x", "file not found in build context or excluded by .dockerignore: stat nope: file does not exist"),
       (["../x"], "/x", "forbidden path outside the build context: ../x ()"),
@@ -46,7 +46,7 @@ import Testing
     #expect(fault?.sentence == "COPY failed: \(reason)")
   }
 
-  @Test("several files need a directory to go to") func several() {
+  @Test("copying several files requires a directory as the destination") func several() {
     let fault = #expect(throws: FileCopy.Fault.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
     #expect(fault?.sentence.hasSuffix("the destination must be a directory and end with a /") == true)
   }

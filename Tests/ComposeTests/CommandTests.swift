@@ -24,7 +24,7 @@ private let shop = """
   """
 
 @Suite struct CommandTests {
-  @Test("up makes what the file says in the order of needs, and waits for health and for jobs")
+  @Test("up creates resources in dependency order, and waits for health checks and for jobs")
   func up() {
     let host = TestHost(shop)
     #expect(
@@ -103,7 +103,7 @@ private let shop = """
     #expect(host.compose("down").screen == "")
   }
 
-  @Test("a dependency that is unhealthy, or a job that fails, ends up with its name")
+  @Test("an unhealthy dependency or a failed job makes up fail with that name")
   func failures() {
     let sick = TestHost(shop.replacing("test: \"true\"", with: "test: \"false\""))
     let outcome = sick.compose("up -d")
@@ -149,7 +149,7 @@ private let shop = """
     #expect(host.compose("down").screen.hasSuffix(" Network tools_default  Resource is still in use\n"))
   }
 
-  @Test("a container is made anew where its service has changed, and only there")
+  @Test("only containers whose service has changed are recreated")
   func recreation() throws {
     let host = TestHost("services:\n  web:\n    image: nginx:alpine\n  db:\n    image: redis:alpine\n")
     _ = host.compose("up -d")
@@ -170,7 +170,7 @@ private let shop = """
     #expect(new.count { old.contains($0.id) } == 1)
   }
 
-  @Test("the body of a container is the one that the plugin sends")
+  @Test("the container create request matches the one that the real compose plugin sends")
   func body() throws {
     let host = TestHost(
       """
@@ -204,7 +204,7 @@ private let shop = """
     #expect(body["Labels"]["com.docker.compose.project.config_files"].string == "/home/me/shop/compose.yaml")
   }
 
-  @Test("attached up shows what containers say, and ends with the last of them")
+  @Test("attached up prints the containers' output, and exits when the last one stops")
   func attached() {
     let host = TestHost(
       "services:\n  a:\n    image: job\n    command: [\"0\"]\n  long:\n    image: job\n    command: [\"3\"]\n")
@@ -248,7 +248,7 @@ private let shop = """
     #expect(made.body["Cmd"].text == "[\"0\"]")
   }
 
-  @Test("a missing image is pulled, and one that is nowhere ends the command")
+  @Test("a missing image is pulled, and an image that does not exist fails the command")
   func pulls() {
     let host = TestHost("services:\n  a:\n    image: busybox\n")
     #expect(host.compose("up -d").screen.hasPrefix(" a Pulling \n a Pulled \n Network shop_default  Creating\n"))
@@ -273,7 +273,7 @@ private let shop = """
     #expect(host.engine?.containers.isEmpty == true && host.engine?.networks.isEmpty == true)
   }
 
-  @Test("what a file no longer has is an orphan: told of, and removed if asked to")
+  @Test("a container no longer in the compose file is reported as an orphan, and removed on request")
   func orphans() throws {
     let host = TestHost("services:\n  old:\n    image: redis:alpine\n")
     _ = host.compose("up -d")
@@ -285,7 +285,7 @@ private let shop = """
     #expect(host.engine?.containers.map(\.name) == ["shop-new-1"])
   }
 
-  @Test("a secret out of a variable is written into the container before it starts, one of a file is mounted")
+  @Test("a secret from a variable is written into the container before it starts; one from a file is mounted")
   func secrets() throws {
     let host = TestHost(
       """
@@ -307,7 +307,7 @@ private let shop = """
         "environment variable \"TOKEN\" required by secret \"shop_token\" is not set\n"))
   }
 
-  @Test("on a terminal a block of lines tells how it stands, and stays")
+  @Test("on a terminal, progress is drawn as a block of lines that stays on screen")
   func terminal() {
     let host = TestHost("services:\n  a:\n    image: redis:alpine\n")
     host.terminalSize = (70, 24)
@@ -323,7 +323,7 @@ private let shop = """
         """)
   }
 
-  @Test("up --wait ends when everything is healthy, and not when its time is up")
+  @Test("up --wait succeeds when everything is healthy, and fails when it times out")
   func waiting() {
     let host = TestHost("services:\n  a:\n    image: redis:alpine\n    healthcheck: {test: \"true\"}\n")
     #expect(host.compose("up --wait").screen.hasSuffix(" Container shop-a-1  Waiting\n Container shop-a-1  Healthy\n"))

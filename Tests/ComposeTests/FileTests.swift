@@ -94,7 +94,7 @@ import Testing
     #expect(host.compose("config --services").output == "redis\nweb\n")
   }
 
-  @Test("config never asks an engine")
+  @Test("compose config sends no request to an engine")
   func asksNobody() throws {
     let host = TestHost("services:\n  a:\n    image: busybox\n")
     #expect(host.compose("config -q").status == 0)
@@ -104,7 +104,7 @@ import Testing
   }
 
   @Test(
-    "a file that makes no sense is refused in compose's words",
+    "an invalid compose file is rejected with compose's error message",
     arguments: [
       (
         "services:\n  a:\n    image: b\n    prots: []\n",
@@ -158,7 +158,7 @@ import Testing
     #expect(outcome.status == 1)
   }
 
-  @Test("later files change earlier ones: scalars go, lists grow, things with a name are there once")
+  @Test("later compose files override scalars, append to lists, and merge named entries")
   func merging() {
     let host = TestHost(
       """
@@ -187,7 +187,7 @@ import Testing
     #expect(web["volumes"].array?.compactMap { $0["source"].string } == ["new"])
   }
 
-  @Test("!reset takes back what an earlier file says, !override puts its own instead")
+  @Test("!reset removes a value from an earlier file, and !override replaces it")
   func resets() {
     let host = TestHost("services:\n  a:\n    image: b\n    ports: [\"80:80\"]\n    dns: [1.1.1.1]\n")
     host.files["/home/me/shop/compose.override.yaml"] =
@@ -197,7 +197,7 @@ import Testing
         "name: shop\nservices:\n  a:\n    dns:\n      - 2.2.2.2\n    image: b\n    networks:"))
   }
 
-  @Test("variables come of the environment, then of .env; services' own files fill what they do not say")
+  @Test("variables come from the environment, then from .env; env_file supplies those that a service does not set")
   func variables() {
     let host = TestHost(
       "services:\n  a:\n    image: b:${TAG}-${X:-${Y}}\n    env_file: a.env\n    environment: {K: mine, PATH_X: }\n")
@@ -209,7 +209,7 @@ import Testing
     #expect(output.contains("environment:\n      K: mine\n      L: \"9\"\n      PATH_X: 9/x\n"))
   }
 
-  @Test("a variable that nobody has set is warned of, and is empty")
+  @Test("an unset variable gives a warning and expands to an empty string")
   func unset() {
     let outcome = TestHost("services:\n  a:\n    image: b${TAG}\n").compose("config --images")
     #expect(
@@ -244,7 +244,7 @@ import Testing
     #expect(services["c"]["build"]["context"].string == "/home/me/shop/sub")
   }
 
-  @Test("the project has the name of -p, of the environment, of the file, or of its folder")
+  @Test("the project name comes from -p, the environment, the compose file or its directory")
   func names() {
     let host = TestHost("services:\n  a:\n    image: b\n", folder: "/home/me/My App_2.x")
     func name(_ line: String) -> String {
@@ -259,14 +259,14 @@ import Testing
     #expect(host.compose("-p A config").errors.hasPrefix("invalid project name \"A\": must consist only of"))
   }
 
-  @Test("no file, and a file that is not there, are told apart")
+  @Test("finding no compose file and naming a missing one give different errors")
   func missing() {
     let host = TestHost()
     #expect(host.compose("config").screen == "no configuration file provided: not found\n")
     #expect(host.compose("-f no.yml config").screen == "open /home/me/shop/no.yml: no such file or directory\n")
   }
 
-  @Test("files of variables and of labels count as Windows saves them")
+  @Test("env files and label files saved on Windows are read correctly")
   func savedOnWindows() {
     let host = TestHost("\u{FEFF}services:\r\n  a: {image: $I, label_file: l, labels: {b: own}}\r\n")
     host.files["/home/me/shop/.env"] = "\u{FEFF}I=nginx\r\n"

@@ -40,7 +40,7 @@ import Testing
     #expect(hit.value.name == String(id.prefix(3)))
   }
 
-  @Test("what is not there is said in the kind's own words") func notFound() {
+  @Test("a missing object gives the not-found message of its type") func notFound() {
     let leader = Leader()
     for (request, kind, status) in [
       (ControlRequest.getNode("nope"), "node", 404), (.getService("nope", insertDefaults: false), "service", 404),
@@ -62,7 +62,7 @@ import Testing
     #expect(refusal?.status == 400)
   }
 
-  @Test("services are known by their exact case, secrets in any") func letterCase() {
+  @Test("service names are matched case-sensitively, and secret names case-insensitively") func letterCase() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     #expect(leader.refusal(.getService("WEB", insertDefaults: false))?.status == 404)
@@ -85,7 +85,7 @@ import Testing
     #expect(leader.refusal(.getTask("web.3.\(task.id)")) != nil)
   }
 
-  @Test("filters of nodes: prefixes, both kinds of labels, role, membership") func nodeFilters() {
+  @Test("nodes can be filtered by prefix, node label, engine label, role and membership") func nodeFilters() {
     let leader = Leader()
     leader.addNode("alpha", role: .manager) { $0.spec.annotations.labels = ["zone": "a"] }
     leader.addNode("beta") { node in
@@ -108,7 +108,7 @@ import Testing
     #expect(names { $0.idPrefixes = ["?"] } == [])
   }
 
-  @Test("filters of services: prefix, labels, mode, runtime") func serviceFilters() {
+  @Test("services can be filtered by prefix, label, mode and runtime") func serviceFilters() {
     let leader = Leader()
     #expect(leader.make(creation("web") { $0.annotations.labels = ["stack": "one", "tier": "x"] }) != nil)
     #expect(leader.make(creation("worker") { $0.mode = .global }) != nil)
@@ -128,7 +128,7 @@ import Testing
     #expect(names { $0.runtimes = ["plugin"] } == [])
   }
 
-  @Test("filters of tasks: service and node by any name, desired state, service labels, runtime") func taskFilters() {
+  @Test("tasks can be filtered by service, node, desired state, service label and runtime") func taskFilters() {
     let leader = Leader()
     let node = leader.addNode("n1")
     #expect(leader.make(creation("web") { $0.annotations.labels = ["stack": "one"] }) != nil)
@@ -155,7 +155,7 @@ import Testing
     #expect(leader.refusal(.listTasks(gone))?.message == "node nope not found")
   }
 
-  @Test("tasks of an older spec are hidden from those who ask for current ones") func upToDate() {
+  @Test("the up-to-date filter hides tasks of an older spec") func upToDate() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let old = leader.addTask(of: leader.service("web"), slot: 1)
@@ -166,7 +166,7 @@ import Testing
     #expect(tasks(leader) { _ in } == [old.id, current.id].sorted())
   }
 
-  @Test("networks are listed by whole names; twins of the engine's own are hidden") func networkFilters() {
+  @Test("networks are filtered by full name, and predefined node-local networks are hidden") func networkFilters() {
     let leader = Leader()
     leader.write { tx in
       var bridge = Network()

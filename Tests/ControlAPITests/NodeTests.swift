@@ -56,7 +56,7 @@ import Testing
     #expect(leader.refusal(.updateNode("m3", version: nodes[2].meta.version, nodeSpec(.worker))) == nil)
   }
 
-  @Test("two managers that are up may lose either, one may not go at all") func smallQuorums() {
+  @Test("either of two reachable managers can be demoted, but a single manager cannot") func smallQuorums() {
     let leader = Leader()
     let nodes = (1...2).map { leader.addNode("m\($0)", role: .manager) }
     let two = RaftView(nodes.map { member($0) })
@@ -104,7 +104,7 @@ import Testing
     #expect(orphan.meta.version == cluster.meta.version, "it is one transaction")
   }
 
-  @Test("a refused certificate is forgotten a week after it has expired") func blacklistExpires() throws {
+  @Test("a blacklisted certificate is dropped from the blacklist a week after it expires") func blacklistExpires() throws {
     let leader = Leader()
     leader.addNode("w1", state: .down) { node in
       node.certificate.issued.issuer = "root"
@@ -117,7 +117,7 @@ import Testing
     #expect(leader.store.cluster?.value.blacklist.map(\.expiry) == [nil])
   }
 
-  @Test("a list of nodes says who is a manager, as the leader sees it") func reports() {
+  @Test("the node list shows each manager's status as the leader sees it") func reports() {
     let leader = Leader()
     let manager = leader.addNode("m1", role: .manager)
     leader.addNode("w1")

@@ -25,7 +25,7 @@ import Testing
     return options
   }
 
-  @Test("specs that make no sense are refused in swarmkit's order") func refusals() {
+  @Test("invalid specs are rejected in swarmkit's order of checks") func refusals() {
     let leader = Leader()
     func text(_ change: @escaping (inout NetworkSpec) -> Void) -> String? {
       leader.refusal(network("net", change))?.message
@@ -59,7 +59,7 @@ import Testing
   }
 
   @Test(
-    "address management is checked subnet by subnet",
+    "the IPAM configuration is validated subnet by subnet",
     arguments: [
       ("", "", "", "invalid subnet "), ("10.0.0.0", "", "", "invalid subnet 10.0.0.0"),
       ("10.0.0.0/24", "x", "", "invalid range x"),
@@ -74,7 +74,7 @@ import Testing
         == rpc("InvalidArgument", "ipam configuration: \(text)"))
   }
 
-  @Test("a second ingress network is refused, and a name that is taken") func taken() {
+  @Test("a second ingress network is rejected, and a name that is taken") func taken() {
     let leader = Leader()
     let second = leader.refusal(network("mesh") { $0.isIngress = true })
     #expect(second?.message == rpc("AlreadyExists", "ingress network (\(NetworkID(raw: 7))) is already present"))
@@ -85,7 +85,7 @@ import Testing
     #expect(leader.refusal(network("NET"))?.message == rpc("Unknown", "name conflicts with an existing object"))
   }
 
-  @Test("a network in use stays: by a service's spec, then by a live task") func inUse() throws {
+  @Test("a network cannot be removed while a service's spec or a live task uses it") func inUse() throws {
     let leader = Leader()
     let id = try #require(leader.make(network("net")))
     #expect(leader.make(creation("web") { $0.task.networks = [attachment("net")] }) != nil)
@@ -105,7 +105,7 @@ import Testing
     #expect(leader.refusal(.removeNetwork("net")) == nil)
   }
 
-  @Test("the ingress network stays while a service publishes through it; predefined ones always stay")
+  @Test("ingress cannot be removed while a service publishes through it, and predefined networks never can")
   func ingress() throws {
     let leader = Leader()
     let publishing = creation("web") { spec in
@@ -154,7 +154,7 @@ import Testing
       leader.refusal(.createSecret(draft(name)))?.message == (isValid ? nil : rpc("InvalidArgument", text)))
   }
 
-  @Test("sizes have limits") func sizes() {
+  @Test("secret and config data must be within the size limits") func sizes() {
     let leader = Leader()
     let secretText = rpc("InvalidArgument", "secret data must be larger than 0 and less than 512000 bytes")
     let configText = rpc("InvalidArgument", "config data must be larger than 0 and less than 1024000 bytes")
@@ -168,7 +168,7 @@ import Testing
     #expect(leader.refusal(.createConfig(draft("a", big))) == nil)
   }
 
-  @Test("with a driver no data is needed, but a plugin of its name") func driver() {
+  @Test("a secret with a driver needs no data, but needs a plugin of that name") func driver() {
     let leader = Leader()
     var external = draft("vault", nil)
     external.driver = Driver(name: "")
@@ -179,7 +179,7 @@ import Testing
       leader.refusal(.createSecret(external))?.message == rpc("Unknown", "plugin \"vault\" not found"))
   }
 
-  @Test("names are taken in any case") func taken() {
+  @Test("secret and config names conflict case-insensitively") func taken() {
     let leader = Leader()
     #expect(leader.make(.createSecret(draft("pw"))) != nil)
     #expect(leader.make(.createConfig(draft("pw"))) != nil)
@@ -190,7 +190,7 @@ import Testing
     #expect(leader.refusal(.createSecret(draft("")))?.message == rpc("InvalidArgument", "name must be provided"))
   }
 
-  @Test("only labels change") func labels() throws {
+  @Test("only the labels of a secret or config can be updated") func labels() throws {
     let leader = Leader()
     #expect(leader.make(.createSecret(draft("pw", [1, 2]))) != nil)
     let version = try #require(leader.store.secret(named: "pw")).value.meta.version
@@ -204,7 +204,7 @@ import Testing
     #expect(leader.store.secret(named: "pw")?.value.annotations.labels == ["a": "b"])
   }
 
-  @Test("what services refer to stays, and they are named") func inUse() throws {
+  @Test("a secret or config in use cannot be removed, and the error names the services") func inUse() throws {
     let leader = Leader()
     let secretID = try #require(leader.make(.createSecret(draft("pw"))))
     let configID = try #require(leader.make(.createConfig(draft("conf"))))
@@ -229,7 +229,7 @@ import Testing
     #expect(leader.refusal(.removeSecret("pw")) == nil && leader.refusal(.removeConfig("conf")) == nil)
   }
 
-  @Test("lists are by name or ID, with labels; the swarm's own secrets are hidden") func lists() {
+  @Test("secrets are filtered by name, ID and label, and internal secrets are hidden") func lists() {
     let leader = Leader()
     #expect(leader.make(.createSecret(draft("db_pass", labels: ["a": "b"]))) != nil)
     #expect(leader.make(.createSecret(draft("db_user"))) != nil)
@@ -278,7 +278,7 @@ import Testing
     #expect(spec.annotations.name == "default")
   }
 
-  @Test("the settings of an init leave what they do not name") func merges() {
+  @Test("swarm init keeps the defaults of settings that it does not specify") func merges() {
     let leader = Leader()
     var given = ClusterSettings()
     given.taskHistoryRetentionLimit = 2
@@ -289,7 +289,7 @@ import Testing
     #expect(spec.heartbeatPeriod == .seconds(5) && spec.autoLockManagers)
   }
 
-  @Test("spans have lower limits, and versions count") func refusals() {
+  @Test("a cluster update rejects durations below their minimum, and stale versions") func refusals() {
     let leader = Leader()
     let version = cluster(leader).meta.version
     #expect(
@@ -341,7 +341,7 @@ import Testing
     #expect(change(true) != second)
   }
 
-  @Test("without a cluster object there is no swarm to speak of") func noCluster() {
+  @Test("requests about the swarm fail when there is no cluster object") func noCluster() {
     let leader = Leader()
     leader.store = Store()
     #expect(leader.refusal(.getCluster)?.message == "This node is not part of a swarm")
@@ -351,7 +351,7 @@ import Testing
 
 /// Attachments of plain containers. Source: moby/swarmkit `manager/resourceapi/allocator.go`.
 @Suite struct AttachmentTests {
-  @Test("a container gets a task of its own on an attachable network, and gives it back") func attaches() throws {
+  @Test("attaching a container to an attachable network creates a task, and detaching removes it") func attaches() throws {
     let leader = Leader()
     let node = leader.addNode("n1").id
     var spec = NetworkSpec()
@@ -386,7 +386,7 @@ import Testing
     #expect(leader.refusal(.attachNetwork(open))?.message == rpc("NotFound", "network nope not found"))
   }
 
-  @Test("a task is forgotten on request") func removesTask() {
+  @Test("a task is deleted on request") func removesTask() {
     let leader = Leader()
     let task = leader.addTask(state: .complete, desired: .shutdown)
     #expect(leader.refusal(.removeTask(task.id.description)) == nil)
@@ -418,7 +418,7 @@ import Testing
     #expect(leader.service("a").meta.version != leader.service("b").meta.version)
   }
 
-  @Test("of two who ask for one name at once the second is refused") func race() {
+  @Test("the second of two concurrent requests for the same name is rejected") func race() {
     let leader = Leader()
     for id in 1...2 {
       leader.api.submit(
@@ -434,7 +434,7 @@ import Testing
     #expect(error.status == 409)
   }
 
-  @Test("the same dice give the same IDs") func deterministic() {
+  @Test("the same random seed gives the same IDs") func deterministic() {
     let (a, b) = (Leader(), Leader())
     #expect(a.make(creation("")) == b.make(creation("")))
     #expect(a.store.services.keys == b.store.services.keys)

@@ -36,13 +36,13 @@ import Testing
     )
   }
 
-  @Test("a seed's root is the same to the byte in every build: join tokens hold its digest") func bytes() {
+  @Test("a seed's root CA is byte-identical in every build, because join tokens contain its digest") func bytes() {
     var dice = Dice(seed: 4, label: "root")
     #expect(
       RootCA(at: .zero, dice: &dice).digest == "cd30c8cbcc37702ecfbef661fb5db023d2909cf9fa838b636c12a427e1d9af34")
   }
 
-  @Test("a forced rotation brings a next root that the present one has signed, and keeps root and tokens") func forced()
+  @Test("a forced rotation creates a cross-signed new root CA, and keeps the current root and join tokens") func forced()
     throws
   {
     let leader = RootRotationTests.leader()
@@ -62,7 +62,7 @@ import Testing
         r: number(signature[0]), s: number(signature[1]), ofDigest: SHA256.digest(parts[0].encoding), by: publicKey))
   }
 
-  @Test("the same wish again begins nothing new") func again() throws {
+  @Test("repeating the same rotation request starts no new rotation") func again() throws {
     let leader = RootRotationTests.leader()
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)
     let next = try #require(leader.store.cluster?.value.nextRootCA)
@@ -70,7 +70,7 @@ import Testing
     #expect(leader.store.cluster?.value.nextRootCA == next)
   }
 
-  @Test("a certificate is taken only with its own key") func ownKey() throws {
+  @Test("a CA certificate is accepted only with its matching key") func ownKey() throws {
     let leader = RootRotationTests.leader()
     let (mine, other) = (RootRotationTests.authority("mine"), RootRotationTests.authority("other"))
     let mismatch = RootRotationTests.update(leader) {
@@ -99,7 +99,7 @@ import Testing
   }
 
   @Test(
-    "what is no authority is refused in the engine's words",
+    "a certificate that is not a valid CA is rejected with Docker's error message",
     arguments: [
       ("", "KEY", "if a signing CA key is provided, the signing CA cert must also be provided"),
       (

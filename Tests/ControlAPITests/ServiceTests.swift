@@ -5,7 +5,7 @@ import SwarmStore
 import Testing
 
 @Suite struct ServiceTests {
-  @Test("a service is there after its reply, with version and times of its transaction") func creates() throws {
+  @Test("a created service is stored when the reply arrives, with its transaction's version and timestamps") func creates() throws {
     let leader = Leader()
     leader.now = .zero + .seconds(5)
     let index = leader.index
@@ -18,7 +18,7 @@ import Testing
     #expect(service.jobStatus == nil && service.previousSpec == nil && service.updateStatus == nil)
   }
 
-  @Test("a name is taken in any case") func nameTaken() {
+  @Test("service names conflict case-insensitively") func nameTaken() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let refusal = leader.refusal(creation("WEB"))
@@ -28,7 +28,7 @@ import Testing
     #expect(refusal?.status == 409)
   }
 
-  @Test("a service without a name is given one of two words") func randomName() throws {
+  @Test("a service without a name gets a random two-word name") func randomName() throws {
     let leader = Leader()
     #expect(leader.make(creation("")) != nil)
     let name = try #require(leader.store.services.values.first).value.name
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test(
-    "published ports collide unless both are on the nodes, or protocols differ",
+    "published ports conflict unless both use host mode or their protocols differ",
     arguments: [
       (PublishMode.ingress, PublishMode.ingress, "an ingress" as String?), (.host, .ingress, "a host-published"),
       (.ingress, .host, "an ingress"), (.host, .host, nil),
@@ -56,7 +56,7 @@ import Testing
     #expect(leader.refusal(publishing("dns", mine, .udp)) == nil)
   }
 
-  @Test("a port that the allocator gave collides like one that was asked for") func allocatedPort() {
+  @Test("a dynamically allocated port conflicts just like an explicitly published one") func allocatedPort() {
     let leader = Leader()
     #expect(leader.make(creation("pub")) != nil)
     var service = leader.service("pub")
@@ -100,7 +100,7 @@ import Testing
         == rpc("InvalidArgument", "Service cannot be explicitly attached to the ingress network \"ingress\""))
   }
 
-  @Test("a network of the engine alone is refused by name") func localNetwork() {
+  @Test("a service on a local-scope network is rejected, and the error names the network") func localNetwork() {
     let leader = Leader()
     let local = [
       ServiceSubmission.LocalNetwork(id: "abc", name: "mynet", isPredefined: false),
@@ -148,7 +148,7 @@ import Testing
     #expect(service.meta.createdAt == old.meta.createdAt)
   }
 
-  @Test("a stale version is out of sequence") func stale() {
+  @Test("an update with a stale version fails as out of sequence") func stale() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let refusal = leader.refusal(update("web", 1, spec("web")))
@@ -156,7 +156,7 @@ import Testing
     #expect(refusal?.status == 500)
   }
 
-  @Test("name and kind of a service stay") func unchangeable() {
+  @Test("a service's name and mode cannot be changed") func unchangeable() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let version = leader.service("web").meta.version
@@ -168,7 +168,7 @@ import Testing
         == rpc("Unimplemented", "service mode change is not allowed"))
   }
 
-  @Test("networks beside the task template may leave for it, but not change where they are") func deprecatedNetworks() {
+  @Test("service-level networks can be moved to the task template, but not changed in place") func deprecatedNetworks() {
     let leader = Leader()
     for name in ["front", "back"] {
       var network = NetworkSpec()
@@ -190,7 +190,7 @@ import Testing
     #expect(leader.refusal(.removeNetwork("front")) == nil)
   }
 
-  @Test("a rollback goes back, and a second one forth again") func rollback() {
+  @Test("a rollback restores the previous spec, and a second rollback undoes the first") func rollback() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let first = leader.service("web").spec
@@ -245,7 +245,7 @@ import Testing
     #expect(leader.refusal(.updateService("web", previous))?.message == "unsupported registryAuthFrom value")
   }
 
-  @Test("a service may publish the ports that it has") func ownPorts() {
+  @Test("a service's update does not conflict with its own published ports") func ownPorts() {
     let leader = Leader()
     func publishing(_ count: Int) -> ServiceSpec {
       spec("web") { spec in
@@ -267,7 +267,7 @@ import Testing
     #expect(refusal?.status == 404)
   }
 
-  @Test("running tasks count wherever they are, wanted ones by the kind of service") func counts() throws {
+  @Test("service status counts running tasks on any node, and desired tasks according to the service mode") func counts() throws {
     let leader = Leader()
     let node = leader.addNode("n1").id
     #expect(leader.make(creation("web") { $0.mode = .replicated(replicas: 2) }) != nil)

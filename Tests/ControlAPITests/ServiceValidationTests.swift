@@ -161,14 +161,14 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
 }
 
 @Suite struct ServiceValidationTests {
-  @Test("a spec with one fault is refused with that fault's sentence", arguments: Fault.all)
+  @Test("a spec with one invalid field is rejected with the matching error message", arguments: Fault.all)
   fileprivate func oneFault(fault: Fault) {
     let leader = Leader()
     #expect(leader.refusal(creation("web", fault.inflict))?.message == rpc(fault.code, fault.text))
     #expect(leader.store.services.isEmpty)
   }
 
-  @Test("of two faults the one that is checked first is told", arguments: 0..<Fault.all.count - 1)
+  @Test("a spec with two invalid fields reports the one that is validated first", arguments: 0..<Fault.all.count - 1)
   func order(place: Int) {
     let (earlier, later) = (Fault.all[place], Fault.all[place + 1])
     // The earlier fault may write over the later one's place, never the other way round.
@@ -206,7 +206,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
     }
   }
 
-  @Test("a rollback config is not looked at") func rollbackConfig() {
+  @Test("a rollback config is not validated") func rollbackConfig() {
     let leader = Leader()
     #expect(leader.refusal(creation("web") { $0.rollback = update { $0.delay = .seconds(-1) } }) == nil)
   }

@@ -31,7 +31,7 @@ import Testing
     #expect(try expanded("{{if eq .Task.Slot \"3\"}}{{join \"+\" \"a\" \"b\"}}{{end}}") == "a+b")
   }
 
-  @Test("a name that leads nowhere is an error that says where it stands")
+  @Test("an unknown template field is an error that gives its position")
   func nowhere() {
     #expect(
       throws: TemplateError(

@@ -43,7 +43,7 @@ struct VolumeTests {
         == "rpc error: code = InvalidArgument desc = secrets not found: secret-a, secret-b")
   }
 
-  @Test("without a plugin a removed volume stays, until it is removed by force")
+  @Test("without a plugin a removed volume remains until it is removed by force")
   func removal() {
     let leader = Leader()
     #expect(leader.make(.createVolume(spec("v"))) != nil)
@@ -68,7 +68,7 @@ struct VolumeTests {
     #expect(leader.store.volume(named: "v")?.value.spec.availability == .drain)
   }
 
-  @Test("a volume survives the byte form of a store")
+  @Test("a volume survives encoding and decoding the store")
   func archive() throws {
     let leader = Leader()
     let wish = spec("v") { spec in

@@ -19,7 +19,7 @@ struct GossipTests {
     }
   }
 
-  @Test("the many forget a silent node after five to eight seconds, all at once", arguments: UInt64(1)...20)
+  @Test("the other nodes all drop an unresponsive node at once, after five to eight seconds", arguments: UInt64(1)...20)
   func silentNode(seed: UInt64) throws {
     func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
     let times = try (0..<3).map { try #require(forgets($0, 3, seed: seed, reach)) }
@@ -27,20 +27,20 @@ struct GossipTests {
     #expect(forgets(0, 1, seed: seed, reach) == nil)
   }
 
-  @Test("the silent one goes on naming the others for half a minute") func isolated() throws {
+  @Test("an isolated node keeps resolving the other nodes' tasks for half a minute") func isolated() throws {
     func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
     let times = try (0..<3).map { try #require(forgets(3, $0, seed: 1, reach)) }
     #expect((25_500...26_500).contains(times[0]) && (28_400...29_400).contains(times[1]))
     #expect((34_900...35_900).contains(times[2]))
   }
 
-  @Test("two who are silent at once are suspected for longer, as only one other can confirm it") func two() throws {
+  @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws {
     func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { max(a, b) > HostID(1) ? .none : .whole }
     let time = try #require(forgets(0, 2, seed: 1, reach))
     #expect((12_300...14_000).contains(time))
   }
 
-  @Test("suspicion grows with the logarithm of the number of members") func suspicion() {
+  @Test("the suspicion timeout grows with the logarithm of the cluster size") func suspicion() {
     #expect(Gossip.thousandthsOfLog10(1) == 0 && Gossip.thousandthsOfLog10(10) == 1_000)
     #expect(Gossip.thousandthsOfLog10(2) == 301 && Gossip.thousandthsOfLog10(500) == 2_699)
     #expect(Gossip.suspicion(known: 100, confirmations: 90) == .seconds(8))
@@ -48,7 +48,7 @@ struct GossipTests {
     #expect(Gossip.suspicion(known: 3, confirmations: 0) == .seconds(4))
   }
 
-  @Test("after the repair a forgotten node is known again within a second, a remembered one at once")
+  @Test("after a partition heals, a dropped node is known again within a second, and any other immediately")
   func repair() {
     var gossip = Gossip(dice: Dice(seed: 1, label: "gossip"))
     func cut(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }

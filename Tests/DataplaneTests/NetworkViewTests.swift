@@ -31,7 +31,7 @@ struct NetworkViewTests {
     NetworkView(of: network, from: HostID(node), table, gossip, at: .zero + .seconds(seconds))
   }
 
-  @Test("a service's name is its virtual address, tasks. its tasks, whatever the letters") func names() {
+  @Test("a service name resolves to its virtual IP and tasks.NAME to its tasks, case-insensitively") func names() {
     let view = view(table())
     #expect(
       view.addresses(of: "WEB") == [IPv4Address(10, 0, 1, 2)] && view.addresses(of: "www") == view.addresses(of: "web"))
@@ -42,13 +42,13 @@ struct NetworkViewTests {
     #expect(plain.addresses(of: "web")?.count == 3)
   }
 
-  @Test("news takes up to a fifth of a second to other nodes, and none at home") func delay() {
+  @Test("gossip reaches other nodes within 200 ms, and the local node immediately") func delay() {
     #expect(view(table(), from: 2, at: 3).addresses(of: "web.3.x") != nil)
     #expect(view(table(), from: 0, at: 3).addresses(of: "web.3.x") == nil)
     #expect(view(table(), from: 0, at: 4).addresses(of: "web.3.x") != nil)
   }
 
-  @Test("a task that is to end has no names and no turns, its service's name lives on to the last") func disabled() {
+  @Test("a stopping task leaves DNS and load balancing; the service name resolves until its last task is gone") func disabled() {
     var table = table()
     for number in UInt8(1)...3 {
       table.take(.disabled(container(number)), of: HostID(Int(number) - 1), at: .zero + .seconds(10))
@@ -64,7 +64,7 @@ struct NetworkViewTests {
     #expect(self.view(table).addresses(of: "web") == nil && table.meshPorts.isEmpty)
   }
 
-  @Test("each node deals out in turn, and has turns of its own") func turns() throws {
+  @Test("each node balances round-robin with its own counter") func turns() throws {
     var balancer = Balancer()
     let view = view(table())
     func next(_ node: Int) throws -> IPv4Address? {

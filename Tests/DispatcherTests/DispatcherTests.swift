@@ -9,14 +9,14 @@ import Testing
 @Suite struct DispatcherTests {
   // MARK: Sessions
 
-  @Test("a new leader first calls unknown every node that was not down") func takeover() {
+  @Test("a new leader marks every node that was not down as unknown") func takeover() {
     var swarm = AgentRig(nodes: [.ready, .down])
     swarm.pass(.zero)
     #expect(swarm.states == [.unknown, .down])
     #expect(swarm.rig.transactions == 1)
   }
 
-  @Test("a node is ready, and hears of its session, with the batch after its registration") func registration() {
+  @Test("a node becomes ready and receives its session in the batch after it registers") func registration() {
     var swarm = AgentRig(nodes: [.unknown])
     let stream = swarm.register(1, "first")
     swarm.pass(.milliseconds(99))
@@ -41,7 +41,7 @@ import Testing
     #expect(swarm.refusal(of: swarm.call(.heartbeat(new), from: 1)) == nil)
   }
 
-  @Test("who is not registered is told so, whatever it asks") func unregistered() {
+  @Test("every request from an unregistered node fails as not registered") func unregistered() {
     var swarm = AgentRig(nodes: [.unknown])
     let nobody = SessionID(drawnFrom: &swarm.rig.dice)
     for call in [DispatcherCall.heartbeat(nobody), .assignments(nobody), .updateStatus(nobody, [])] {
@@ -67,7 +67,7 @@ import Testing
     #expect(swarm.session(of: again)?.session == session)
   }
 
-  @Test("a changed list of managers is told to every session") func managers() throws {
+  @Test("a changed list of managers is sent to every session") func managers() throws {
     var swarm = AgentRig(nodes: [.unknown, .unknown])
     let streams = try [1, 2].map { try swarm.join($0).stream }
     swarm.rig.component.managersChanged([ManagerPeer(node: nodeID(1), addr: "10.0.0.1:2377")], at: swarm.rig.now)
@@ -92,7 +92,7 @@ import Testing
     #expect(swarm.refusal(of: stream) == "node not registered")
   }
 
-  @Test("a node that a new leader never hears of is down after six periods") func lost() {
+  @Test("a node that never contacts a new leader is down after six heartbeat periods") func lost() {
     var swarm = AgentRig(nodes: [.ready])
     swarm.pass(.milliseconds(26_900))
     #expect(swarm.states == [.unknown])
@@ -102,7 +102,7 @@ import Testing
       swarm.rig.store.nodes[nodeID(1)]?.value.status.message == "heartbeat failure for node in \"unknown\" state")
   }
 
-  @Test("the period is the cluster's, from its next change on") func period() throws {
+  @Test("the dispatcher adopts the cluster's heartbeat period when the cluster next changes") func period() throws {
     var swarm = AgentRig(nodes: [.unknown])
     var cluster = Cluster()
     cluster.spec.heartbeatPeriod = .seconds(1)
@@ -123,7 +123,7 @@ import Testing
 
   // MARK: Assignments
 
-  @Test("the first message lists all tasks from ASSIGNED on, the later ones what has changed, numbered on")
+  @Test("the first assignment message lists all tasks from ASSIGNED on; later ones are numbered increments")
   func messages() throws {
     var swarm = AgentRig(nodes: [.unknown, .unknown])
     let tasks: [(Int, TaskState)] = [(1, .pending), (2, .assigned), (3, .running), (4, .failed)]
@@ -147,7 +147,7 @@ import Testing
     #expect([second.appliesTo, second.resultsIn] == [first.resultsIn, first.resultsIn + 1])
   }
 
-  @Test("a hundred changes are sent without waiting for quiet") func full() throws {
+  @Test("a hundred assignment changes are sent without waiting for the batching delay") func full() throws {
     var swarm = AgentRig(nodes: [.unknown])
     swarm.rig.commit((1...100).map { .put(swarm.task($0, on: 1, .pending)) })
     let (session, _) = try swarm.join(1)
@@ -158,7 +158,7 @@ import Testing
     #expect(swarm.assignments(of: stream).map(\.changes.count) == [100])
   }
 
-  @Test("a report of an agent's own is not sent back to it") func echo() throws {
+  @Test("an agent's own status update is not sent back to it") func echo() throws {
     var swarm = AgentRig(nodes: [.unknown])
     swarm.rig.commit([.put(swarm.task(1, on: 1, .assigned))])
     let (session, _) = try swarm.join(1)
@@ -191,7 +191,7 @@ import Testing
 
   // MARK: Statuses
 
-  @Test("a status is written with the next batch, by the leader's name, and never goes back") func statuses() throws {
+  @Test("a task status is written in the next batch, attributed to the leader, and never moves backwards") func statuses() throws {
     var swarm = AgentRig(nodes: [.unknown])
     swarm.rig.commit([.put(swarm.task(1, on: 1, .assigned))])
     let (session, _) = try swarm.join(1)
@@ -205,7 +205,7 @@ import Testing
     #expect(swarm.taskStates == [.running])
   }
 
-  @Test("a node that reports on another's task is refused, and nothing of it is taken") func foreign() throws {
+  @Test("a status report for another node's task is rejected entirely") func foreign() throws {
     var swarm = AgentRig(nodes: [.unknown, .unknown])
     swarm.rig.commit([.put(swarm.task(1, on: 1, .assigned)), .put(swarm.task(2, on: 2, .assigned))])
     let (session, _) = try swarm.join(1)

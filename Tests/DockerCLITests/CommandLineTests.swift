@@ -14,7 +14,7 @@ struct CommandLineTests {
     return (host, status)
   }
 
-  @Test("without a command the help goes to standard error, with --help to standard output, and both are no failure")
+  @Test("help goes to standard error without a command and to standard output with --help, and both succeed")
   func rootHelp() {
     let bare = run([])
     #expect(bare.host.errorText.hasPrefix("Usage:  docker [OPTIONS] COMMAND\n\nA self-sufficient runtime"))
@@ -43,7 +43,7 @@ struct CommandLineTests {
     visit(CommandTree.root, [])
   }
 
-  @Test("flags may stand anywhere, in clusters, with or without an equals sign, and end at --")
+  @Test("flags may appear anywhere, combined, with or without an equals sign, and end at --")
   func flagForms() throws {
     let parser = CommandParser(options: ContainerList.command.options, endsAtArgument: false, host: FakeHost())
     guard
@@ -57,7 +57,7 @@ struct CommandLineTests {
     #expect(!flags.isOn("latest"))
   }
 
-  @Test("the engine is the one of -H, else the environment's, else the context's, else the default")
+  @Test("the engine address comes from -H, then the environment, then the context, then the default")
   func whichEngine() throws {
     func address(_ globals: GlobalOptions, _ prepare: (FakeHost) -> Void) -> String? {
       let host = FakeHost()
@@ -82,7 +82,7 @@ struct CommandLineTests {
     #expect(address(GlobalOptions()) { _ in } == nil)
   }
 
-  @Test("a context that is not there is refused before any command runs")
+  @Test("a context that is not there is rejected before any command runs")
   func missingContext() {
     let result = run(["--context", "nope", "ps"])
     #expect(
@@ -105,7 +105,7 @@ struct CommandLineTests {
     #expect(DockerCommandLine.run(["context", "inspect", "lab"], in: host) == 1)
   }
 
-  @Test("variables that a service update adds keep their places, and a new one comes last")
+  @Test("a service update keeps the order of existing environment variables and appends new ones")
   func environmentOrder() throws {
     let host = FakeHost()
     let engine = FakeEngine(now: Timestamp(unixNanoseconds: 0), answers: [:])
@@ -124,7 +124,7 @@ struct CommandLineTests {
   }
 
   @Test(
-    "a compose file is held to the schema of its own version",
+    "a compose file is validated against the schema of its own version",
     arguments: [
       ("3.6", "services:\n  a: {image: x, init: true}", "services.a Additional property init is not allowed"),
       ("3.7", "services:\n  a: {image: x, init: true}", ""),
@@ -144,7 +144,7 @@ struct CommandLineTests {
   }
 
   @Test(
-    "what is no YAML is refused in the words and with the lines of Go's parser",
+    "invalid YAML is rejected with the messages and line numbers of Go's parser",
     arguments: [
       ("a: b: c", "yaml: mapping values are not allowed in this context"),
       ("a:\n  b: c\n    d: e", "yaml: line 3: mapping values are not allowed in this context"),

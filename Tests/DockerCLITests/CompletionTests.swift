@@ -7,7 +7,7 @@ struct CompletionTests {
   }
 
   @Test(
-    "a command's use line and flags say what kind of name comes next",
+    "shell completion infers the kind of name from the command's usage line and flags",
     arguments: [
       ("service scale web=1", "SERVICE"), ("node update --availability drain", "NODE"), ("node inspect", "NODE"),
       ("-H x exec -it", "CONTAINER"), ("service update --secret-add", "SECRET"), ("stack deploy -c", "FILE"),

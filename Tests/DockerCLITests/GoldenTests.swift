@@ -3,7 +3,7 @@ import Testing
 @Suite("What the real docker prints and asks over a recorded swarm, the built-in one does too")
 struct GoldenTests {
   @Test(
-    "byte for byte, request for request",
+    "the CLI's output and API requests match the golden files exactly",
     arguments: [
       "help-service", "service-create", "service-update", "help-swarm", "errors", "node", "service-read", "swarm",
       "network", "objects", "container", "image", "system", "stack", "help-more", "help-rest", "login",

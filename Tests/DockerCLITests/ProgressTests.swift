@@ -70,7 +70,7 @@ private final class ScriptedService {
 
 @Suite("Waiting for a service")
 struct ProgressTests {
-  @Test("off a terminal only changes of the whole show, bars never, and the wait lasts the monitoring period")
+  @Test("without a terminal, only overall progress is printed, and the wait lasts the monitoring period")
   func plainReplicated() {
     let script = ScriptedService()
     script.polls = [
@@ -91,7 +91,7 @@ struct ProgressTests {
     #expect(script.status == 0)
   }
 
-  @Test("on a wide terminal each task owns a line that is drawn over, with a bar")
+  @Test("on a wide terminal each task has a line with a progress bar that is redrawn in place")
   func wideTerminal() {
     let script = ScriptedService()
     script.mode = ["Replicated": ["Replicas": 1]]
@@ -133,7 +133,7 @@ struct ProgressTests {
     #expect(script.status == 1)
   }
 
-  @Test("a rollback says why it began, counts as one, and says that it is done")
+  @Test("a rollback's progress output shows its cause, the rollback itself and its completion")
   func rollback() {
     let script = ScriptedService()
     script.polls = [[(1, "starting", ""), (2, "running", "")], [(1, "running", ""), (2, "running", "")]]
@@ -147,7 +147,7 @@ struct ProgressTests {
     #expect(text.hasSuffix("verify: Service web converged\nrollback: rollback completed\n"))
   }
 
-  @Test("an update seen as completed before the tasks converge ends the wait in silence")
+  @Test("an update seen as completed before the tasks converge ends the wait with no message")
   func completedAtOnce() {
     let script = ScriptedService()
     script.polls = [[(1, "starting", "")]]
@@ -189,7 +189,7 @@ struct ProgressTests {
     #expect(script.status == 0)
   }
 
-  @Test("--quiet waits and says nothing")
+  @Test("--quiet waits and prints nothing")
   func quiet() {
     let script = ScriptedService()
     script.polls = [[(1, "running", ""), (2, "running", "")]]

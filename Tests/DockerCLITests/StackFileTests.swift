@@ -10,7 +10,7 @@ import Testing
 @Suite struct StackFileTests {
   private static let cases = Golden.read("stack-files.txt").trimmed().pieces(separatedBy: "\n\n")
 
-  @Test("a stack's files come to what they do with the real docker", arguments: cases)
+  @Test("stack files load to the same result as with the real docker CLI", arguments: cases)
   func agrees(text: String) {
     let lines = text.pieces(separatedBy: "\n")
     func part(_ mark: Character) -> String {

@@ -41,7 +41,7 @@ import Testing
     """
 
   @Test(
-    "a later file replaces words, joins mappings, lets lists grow, and takes the place of ports, mounts and networks")
+    "a later stack file replaces scalars, merges mappings, extends lists, and overrides ports, mounts and networks")
   func merging() {
     let host = FakeHost()
     host.workingDirectory = "/home/me"

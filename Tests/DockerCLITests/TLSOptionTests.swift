@@ -26,7 +26,7 @@ import Testing
     "Failed to initialize: unable to resolve docker endpoint: open \(path): no such file or directory\n"
   }
 
-  @Test("the words of docker-machine config are taken with the quotes left in them") func quotes() throws {
+  @Test("TLS flags from docker-machine config are accepted with their literal quotes") func quotes() throws {
     let host = TLSOptionTests.host("/m")
     let words = [
       "--tlsverify", "--tlscacert=\"/m/ca.pem\"", "--tlscert='/m/cert.pem'", "--tlskey=\"/m/key.pem\"",
@@ -39,7 +39,7 @@ import Testing
     #expect(TLSOptions.unquoted("\"\"a\"\"") == "\"a\"" && TLSOptions.unquoted("\"a'") == "\"a'")
   }
 
-  @Test("the environment asks for TLS, and says where the files are") func environment() {
+  @Test("environment variables enable TLS and set the certificate directory") func environment() {
     let host = TLSOptionTests.host("/certs/client")
     host.variables["DOCKER_TLS_VERIFY"] = "1"
     #expect(TLSOptionTests.complaint(["ps"], host) == TLSOptionTests.missing("/root/.docker/ca.pem"))

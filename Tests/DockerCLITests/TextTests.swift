@@ -9,7 +9,7 @@ import YAML
 @Suite("Words, numbers and columns")
 struct TextTests {
   @Test(
-    "a span reads as docker words it",
+    "a duration is formatted as docker formats it",
     arguments: [
       (-5_000, "Less than a second"), (0, "Less than a second"), (999, "Less than a second"), (1_000, "1 second"),
       (59_999, "59 seconds"), (60_000, "About a minute"), (119_999, "About a minute"), (120_000, "2 minutes"),
@@ -21,7 +21,7 @@ struct TextTests {
   func spans(milliseconds: Int64, words: String) { #expect(Duration.milliseconds(milliseconds).humanText == words) }
 
   @Test(
-    "a size to the base 1000 has four digits, or three",
+    "a decimal size is formatted with three or four significant digits",
     arguments: [
       (0, "0B", "0B"), (999, "999B", "999B"), (1_000, "1kB", "1kB"), (2_063_409, "2.063MB", "2.06MB"),
       (999_950, "1000kB", "1e+03kB"), (18_587_473, "18.59MB", "18.6MB"), (1_234_567_890, "1.235GB", "1.23GB"),
@@ -32,13 +32,13 @@ struct TextTests {
   }
 
   @Test(
-    "a size to the base 1024 has four digits",
+    "a binary size is formatted with four significant digits",
     arguments: [(25_276_510_208, "23.54GiB"), (67_108_864, "64MiB"), (0, "0B"), (1_023, "1023B"), (340_000, "332KiB")]
       as [(Double, String)])
   func binarySizes(bytes: Double, text: String) { #expect(bytesSize(bytes) == text) }
 
   @Test(
-    "sizes are read with any unit, and refused in docker's words",
+    "sizes are parsed with any unit, and invalid ones are rejected with docker's error message",
     arguments: [
       ("64M", "67108864"), ("1g", "1073741824"), ("1.5k", "1536"), ("10 kb", "10240"), ("7", "7"), ("3b", "3"),
       ("2GiB", "2147483648"), ("x", "invalid size: 'x'"), ("5x", "invalid suffix: 'x'"), ("", "invalid size: ''"),
@@ -47,7 +47,7 @@ struct TextTests {
     do throws(FlagTrouble) { #expect(String(try parsedSize(text)) == result) } catch { #expect(error.reason == result) }
   }
 
-  @Test("numbers that no machine has are refused, not computed with")
+  @Test("numbers that would overflow are rejected")
   func absurdNumbers() {
     #expect(humanAge(nil, now: Timestamp(unixNanoseconds: 0)) == "292 years")
     #expect(throws: FlagTrouble("invalid size: '99999999999999999999g'")) { try parsedSize("99999999999999999999g") }
@@ -58,7 +58,7 @@ struct TextTests {
     #expect((try? parsedCPUs("0.5")) == 500_000_000)
   }
 
-  @Test("natural order takes digits as numbers, fewer zeros first, digits before letters")
+  @Test("natural sort order compares digits as numbers, with fewer zeros first and digits before letters")
   func naturalOrder() {
     let sorted = ["web", "web10", "web.1", "web.2", "web.02", "web.10", "web.a", "weba"]
     #expect(sorted.reversed().sorted(naturallyBy: { $0 }) == sorted)
@@ -71,20 +71,20 @@ struct TextTests {
     #expect(text == "ID             NAME      X\nabcdefghijkl   b         \nplain line\n1         2\n")
   }
 
-  @Test("wide characters take two columns, in tables and in cut texts")
+  @Test("wide characters take two columns, in tables and in truncated text")
   func wideCharacters() {
     #expect(TabWriter().aligned("日本語日本語\tx\n") == "日本語日本語   x\n")
     #expect(ellipsis("日本語", 5) == "日本…")
     #expect(ellipsis("sh -c 'echo out; echo err'", 20) == "sh -c 'echo out; ec…")
   }
 
-  @Test("a command line in one word is split as a shell would")
+  @Test("a command string is split into arguments as a shell would split it")
   func words() throws {
     #expect(try shellWords("sh -c \"echo 'a b'\" x\\ y ''") == ["sh", "-c", "echo 'a b'", "x y", ""])
     #expect(throws: FlagTrouble("EOF found when expecting closing quote")) { try shellWords("'a") }
   }
 
-  @Test("base 64 reads back what it wrote")
+  @Test("base64 encoding round-trips")
   func base64() {
     for count in 0..<9 {
       let bytes = (0..<count).map { UInt8(($0 * 89 + 200) % 256) }
@@ -105,7 +105,7 @@ struct TemplateTests {
   }
 
   @Test(
-    "actions print what Go's would",
+    "template actions produce the same output as Go's templates",
     arguments: [
       ("{{range .l}}{{.}},{{else}}none{{end}}", "1,2,3,"),
       ("{{range $i, $e := .l}}{{$i}}={{$e}} {{end}}", "0=1 1=2 2=3 "),
@@ -128,7 +128,7 @@ struct TemplateTests {
   }
 
   @Test(
-    "what is wrong is told as Go tells it",
+    "template errors have Go's error messages",
     arguments: [
       ("{{", "template: :1: unclosed action"), ("{{end}}", "template: :1: unexpected {{end}}"),
       ("{{if .a}}", "template: :1: unexpected EOF"), ("{{nope}}", "template: :1: function \"nope\" not defined"),
@@ -167,7 +167,7 @@ struct YAMLTests {
   func reading(text: String, json: String) { #expect(read(text) == json) }
 
   @Test(
-    "a key that docker cannot write down is refused as it refuses it",
+    "a YAML key that docker cannot represent is rejected with docker's error message",
     arguments: [
       ("a: {{x}}\n", "yaml: invalid map key: map[string]interface {}{\"x\":interface {}(nil)}"),
       ("a:\n  [b, 1]: c\n", "yaml: invalid map key: []interface {}{\"b\", 1}"),
@@ -175,7 +175,7 @@ struct YAMLTests {
     ])
   func keys(text: String, message: String) { #expect(read(text) == message) }
 
-  @Test("what is written reads back the same")
+  @Test("YAML encoding round-trips")
   func roundTrip() throws {
     let document: JSON = [
       "a": ["x", "1", "", "true", "b: c", "- d", "it's", "#e", "two\nlines\n", "tail\nless"],

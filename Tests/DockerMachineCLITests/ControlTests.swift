@@ -2,7 +2,7 @@ import SimBase
 import Testing
 
 @Suite struct ControlTests {
-  @Test("start, stop, restart and kill say what the real ones say")
+  @Test("start, stop, restart and kill print the same output as the real docker-machine")
   func power() {
     let laptop = Laptop.with("a")
     let moved = "machines may have new IP addresses. You may need to re-run the `docker-machine env` command.\n"
@@ -21,7 +21,7 @@ import Testing
     #expect(laptop.run("status a").output == "Running\n")
   }
 
-  @Test("of several machines all are changed, or none if one is unknown")
+  @Test("a command on several machines changes all of them, or none if one is unknown")
   func several() {
     let laptop = Laptop.with("a", "b")
     #expect(
@@ -43,7 +43,7 @@ import Testing
     #expect(answer.errors == "Error: No machine name(s) specified and no \"default\" machine exists\n")
   }
 
-  @Test("rm asks first, and then leaves neither container nor files")
+  @Test("rm asks for confirmation, then removes the container and the machine's files")
   func remove() {
     let laptop = Laptop.with("a", "b")
     let question = """
@@ -67,7 +67,7 @@ import Testing
     #expect(laptop.run("ls -q").output == "")
   }
 
-  @Test("provision, regenerate-certs and upgrade walk through the real one's steps")
+  @Test("provision, regenerate-certs and upgrade print the real docker-machine's steps")
   func provision() {
     let laptop = Laptop.with("a")
     let waiting = "Waiting for SSH to be available...\nDetecting the provisioner...\n"
@@ -102,7 +102,7 @@ import Testing
             """))
   }
 
-  @Test("inspect prints the description, and templates walk it")
+  @Test("inspect prints the machine's configuration, and supports format templates")
   func inspect() {
     let laptop = Laptop.with("a")
     #expect(laptop.run("inspect a").output.hasPrefix("{\n    \"ConfigVersion\": 3,\n    \"Driver\": {\n"))

@@ -29,7 +29,7 @@ import Testing
     """
   }
 
-  @Test("create says what the real one says, and of the authority only the first time")
+  @Test("create prints the real docker-machine's output, and mentions the CA only the first time")
   func transcript() {
     let laptop = Laptop()
     let authority = """
@@ -61,7 +61,7 @@ import Testing
     #expect(body["Labels"]["swarmlab.machine.driver"] == "virtualbox")
   }
 
-  @Test("the image is pulled without a word where it is missing")
+  @Test("a missing machine image is pulled silently")
   func pull() {
     let laptop = Laptop.with("first")
     laptop.engine.hasImage = false
@@ -69,7 +69,7 @@ import Testing
     #expect(laptop.engine.pulls == ["docker:dind"])
   }
 
-  @Test("certificates and the description are written down as docker-machine does, keys for their owner only")
+  @Test("certificates and config are saved as docker-machine saves them, with keys readable only by their owner")
   func files() throws {
     let laptop = Laptop.with("myvm1")
     let root = "/home/me/.docker/machine"
@@ -86,7 +86,7 @@ import Testing
     #expect(document["HostOptions"]["SwarmOptions"]["Host"] == "tcp://0.0.0.0:3376")
   }
 
-  @Test("what cannot be created is refused in docker-machine's words")
+  @Test("an invalid create command is rejected with docker-machine's error message")
   func refusals() {
     let laptop = Laptop.with("myvm1")
     #expect(laptop.run("create myvm1") == .init(errors: "Docker machine \"myvm1\" already exists\n", status: 1))
@@ -110,7 +110,7 @@ import Testing
     #expect(keyless.status == 3)
   }
 
-  @Test("an engine that does not come up says why, and the machine stays to be looked at")
+  @Test("an engine that fails to start reports why, and the machine is kept for inspection")
   func failure() {
     let laptop = Laptop()
     laptop.engine.failure = "unknown flag: --nonsense"
@@ -122,7 +122,7 @@ import Testing
     #expect(answer.status == 1 && laptop.run("status a").output == "Stopped\n")
   }
 
-  @Test("other drivers say their own lines and make the same thing")
+  @Test("other drivers print their own output but create the same kind of machine")
   func drivers() {
     let laptop = Laptop()
     let hyperv = laptop.run("create --driver hyperv --hyperv-virtual-switch myswitch h").output
@@ -142,7 +142,7 @@ import Testing
     #expect(laptop.run("stop g").errors == "generic driver does not support stop\n")
   }
 
-  @Test("passwords and keys of clouds are kept nowhere, wherever they come from")
+  @Test("cloud passwords and keys are never stored, however they are supplied")
   func secrets() throws {
     let laptop = Laptop()
     laptop.host.variables["AWS_SECRET_ACCESS_KEY"] = "hush"
@@ -152,7 +152,7 @@ import Testing
     #expect(!laptop.host.files.values.contains { String(decoding: $0, as: UTF8.self).includes("hush") })
   }
 
-  @Test("a driver called none only writes an address down")
+  @Test("the none driver only records an address")
   func none() {
     let laptop = Laptop()
     let answer = laptop.run("create -d none --url tcp://10.0.0.7:2376 far")

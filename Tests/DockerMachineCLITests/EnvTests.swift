@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test(
-    "each shell has its own words",
+    "env prints the right syntax for each shell",
     arguments: [
       ("fish", "set -gx DOCKER_TLS_VERIFY \"1\";\n", "set -e DOCKER_HOST;\n", "# eval (CMD)\n"),
       ("cmd", "SET DOCKER_TLS_VERIFY=1\n", "SET DOCKER_HOST=\n", "REM \t@FOR /f \"tokens=*\" %i IN ('CMD') DO @%i\n"),
@@ -53,7 +53,7 @@ import Testing
     #expect(laptop.run("env --shell=\(shell) -u").output.includes(unset))
   }
 
-  @Test("the address is one that works from the laptop: a published port where there is one")
+  @Test("env prints an address reachable from the laptop, using the published port if there is one")
   func door() {
     let laptop = Laptop()
     laptop.engine.door = { _ in ("127.99.0.1", "23760") }
@@ -85,7 +85,7 @@ import Testing
       laptop.run("env myvm1") == .init(errors: "Error checking TLS connection: Host is not running\n", status: 1))
   }
 
-  @Test("certificates that somebody deleted are there again after env, and -s puts them elsewhere")
+  @Test("env recreates deleted certificates, and -s stores them in another directory")
   func storage() {
     let laptop = Laptop.with("myvm1")
     laptop.host.files = [:]
@@ -97,7 +97,7 @@ import Testing
     #expect(laptop.run("config myvm1").output.includes("/var/m/machines/myvm1/ca.pem"))
   }
 
-  @Test("the refusals of env are docker-machine's")
+  @Test("env fails with docker-machine's error messages")
   func refusals() {
     let laptop = Laptop.with("a")
     #expect(laptop.run("env -u a").errors == "Error: Expected no machine name when the -u flag is present\n")
@@ -112,7 +112,7 @@ import Testing
     #expect(laptop.run("env a").errors == "Error: Unknown shell\n")
   }
 
-  @Test("--no-proxy adds the machine's address to what is there")
+  @Test("--no-proxy adds the machine's address to the existing no_proxy value")
   func proxy() {
     let laptop = Laptop.with("a")
     #expect(laptop.run("env --no-proxy a").output.includes("export NO_PROXY=\"192.168.99.100\"\n"))

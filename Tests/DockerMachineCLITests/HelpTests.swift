@@ -2,7 +2,7 @@ import SimBase
 import Testing
 
 @Suite struct HelpTests {
-  @Test("a command's help has the real one's layout, tabs and all")
+  @Test("a command's help has the real docker-machine's layout, including tabs")
   func command() {
     let help = """
       Usage: docker-machine ls [OPTIONS] [arg...]
@@ -35,7 +35,7 @@ import Testing
         """)
   }
 
-  @Test("the help lists every command, and no words at all are a call for it")
+  @Test("the help lists every command, and is printed when there are no arguments")
   func all() {
     let laptop = Laptop()
     let help = laptop.run("").output
@@ -47,7 +47,7 @@ import Testing
     #expect(laptop.run("--help").output == help && laptop.run("help").output == help)
   }
 
-  @Test("versions, and words that are no command")
+  @Test("the version is printed on request, and unknown commands are rejected")
   func words() {
     let laptop = Laptop()
     for line in ["version", "-v", "--version"] {
@@ -59,7 +59,7 @@ import Testing
     #expect(answer.status == 1)
   }
 
-  @Test("where the lab is not there, docker's own sentence says so")
+  @Test("an unreachable lab gives docker's own connection error")
   func unreachable() {
     let answer = Laptop().run(words: ["ls"], engine: "unix:///gone.sock")
     #expect(answer.errors.hasPrefix("Cannot connect to the Docker daemon at unix:///gone.sock.") && answer.status == 1)

@@ -3,7 +3,7 @@ import SimBase
 import Testing
 
 @Suite struct ListTests {
-  @Test("ls shows the machines as the real one does, to the blank at the line's end")
+  @Test("ls matches the real docker-machine's output, including trailing spaces")
   func table() {
     let laptop = Laptop.with("myvm1", "myvm2")
     _ = laptop.run("stop myvm2")
@@ -20,12 +20,12 @@ import Testing
     #expect(laptop.run("active") == .init(errors: "No active host found\n", status: 1))
   }
 
-  @Test("without machines there is the header alone")
+  @Test("ls prints only the header when there are no machines")
   func empty() {
     #expect(Laptop().run("ls").output == "NAME   ACTIVE   DRIVER   STATE   URL   SWARM   DOCKER   ERRORS\n")
   }
 
-  @Test("machines that the lab had before are listed with the driver swarmlab")
+  @Test("a lab's pre-existing machines are listed with the driver swarmlab")
   func lab() throws {
     let laptop = Laptop.with("myvm1")
     let body = try #require(laptop.engine.containers.first?.value.body)
@@ -34,13 +34,13 @@ import Testing
     #expect(laptop.run("ls --format {{.Name}}:{{.DriverName}}").output == "myvm1:virtualbox\nworker1:swarmlab\n")
   }
 
-  @Test("machines are in the order of their names, numbers by value, whatever the case")
+  @Test("machines are listed in case-insensitive natural order of their names")
   func order() {
     #expect(Laptop.with("vm10", "VM9", "a").run("ls -q").output == "a\nVM9\nvm10\n")
   }
 
   @Test(
-    "filters: one value of each key must fit",
+    "a machine is listed if it matches at least one value of each filter key",
     arguments: [
       ("name=vm1", "vm1"), ("name=^vm --filter name=x", "vm1 vm2"), ("state=stopped", "vm2"),
       ("driver=VirtualBox --filter label=disk=ssd", "vm3"), ("swarm=m", ""),
@@ -53,7 +53,7 @@ import Testing
     #expect(laptop.run("ls -q --filter \(filter)").output.split(separator: "\n").joined(separator: " ") == wanted)
   }
 
-  @Test("bad filters and formats are refused in docker-machine's words")
+  @Test("bad filters and formats are rejected with docker-machine's error messages")
   func refusals() {
     let laptop = Laptop.with("a")
     #expect(laptop.run("ls --filter x=y").errors == "Unsupported filter key 'x'\n")
@@ -63,7 +63,7 @@ import Testing
         == "template: :1:2: executing \"\" at <.Nope>: can't evaluate field Nope in type commands.HostListItem\n")
   }
 
-  @Test("a table of one's own has headers")
+  @Test("a custom table format has headers")
   func formats() {
     let laptop = Laptop.with("a")
     #expect(

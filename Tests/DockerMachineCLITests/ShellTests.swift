@@ -4,7 +4,7 @@ import SimBase
 import Testing
 
 @Suite struct ShellTests {
-  @Test("ssh joins the words for the machine's shell, and brings back both streams")
+  @Test("ssh joins its arguments into one shell command, and returns standard output and standard error")
   func command() throws {
     let laptop = Laptop.with("myvm1")
     laptop.engine.program = { _ in ("out\n", "err\n", 0) }
@@ -14,7 +14,7 @@ import Testing
     #expect(request["WorkingDir"] == "/home/docker" && request["Tty"] == false)
   }
 
-  @Test("a command that fails is an exit status on standard error, and 1")
+  @Test("a failed ssh command prints its exit status to standard error and exits with 1")
   func failure() {
     let laptop = Laptop.with("a")
     laptop.engine.program = { _ in ("", "no\n", 3) }
@@ -23,7 +23,7 @@ import Testing
     #expect(laptop.run("ssh a true").errors == "Error: Cannot run SSH command: Host \"a\" is not running\n")
   }
 
-  @Test("input goes to the command unless it would have to be typed, and ssh's own options go nowhere")
+  @Test("ssh forwards non-interactive input to the command, and ignores ssh options")
   func input() throws {
     let laptop = Laptop.with("a")
     laptop.host.input = Array("hello".utf8)
@@ -36,7 +36,7 @@ import Testing
     #expect(laptop.engine.execs.last?.input == [])
   }
 
-  @Test("a shell on a terminal is greeted as boot2docker greets")
+  @Test("an interactive ssh session shows the boot2docker banner")
   func shell() throws {
     let laptop = Laptop.with("a")
     laptop.host.terminals = [.input, .output]
@@ -56,7 +56,7 @@ import Testing
     #expect(request["Cmd"] == ["sh", "-l"] && request["Tty"] == true && request["ConsoleSize"] == [40, 100])
   }
 
-  @Test("scp copies there, back and between machines, by scp's rules for names")
+  @Test("scp copies to, from and between machines, following scp's naming rules")
   func copy() throws {
     let laptop = Laptop.with("a", "b")
     laptop.host.files["/home/me/compose.yml"] = Array("x".utf8)
@@ -68,7 +68,7 @@ import Testing
     #expect(files.contains { $0["/home/docker/compose.yml"] != nil } && files.contains { $0["/tmp/other.yml"] != nil })
   }
 
-  @Test("scp copies folders only when told to, under their name or a new one")
+  @Test("scp copies directories only with the recursive flag, under the same name or a new one")
   func folders() throws {
     let laptop = Laptop.with("a")
     try laptop.host.writeFile("/home/me/site/css/a.css", [1])
@@ -81,7 +81,7 @@ import Testing
     #expect(laptop.engine.containers.first?.value.files["/tmp/css/a.css"] == [1])
   }
 
-  @Test("what scp cannot find it says")
+  @Test("scp reports a missing path")
   func missing() {
     let laptop = Laptop.with("a")
     #expect(laptop.run("scp nofile a:").errors == "scp: nofile: No such file or directory\nexit status 1\n")

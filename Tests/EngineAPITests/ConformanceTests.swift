@@ -20,7 +20,7 @@ import Testing
     }
   }
 
-  @Test("an answer is the recorded one", arguments: rows)
+  @Test("each API response matches the one recorded from a real engine", arguments: rows)
   func answers(row: RecordedSwarm.Row) throws {
     let answer = answer(to: row)
     #expect(answer.status == row.status)
@@ -126,7 +126,7 @@ import Testing
 
   private func keys(_ json: JSON) -> [String] { (json.fields ?? []).map(\.key) }
 
-  @Test("every recorded spec is what it was when it is read and written again") func specsRoundTrip() throws {
+  @Test("every recorded spec is unchanged after decoding and re-encoding") func specsRoundTrip() throws {
     for recorded in RecordedSwarm.answer("/services").array ?? [] {
       var service = Service()
       service.spec = Shared(decodedSpec(recorded["Spec"]))

@@ -12,7 +12,7 @@ import Testing
     return decodedSpec(json)
   }
 
-  @Test("names of fields count in any case, unknown ones not at all") func letterCase() {
+  @Test("JSON field names match case-insensitively, and unknown fields are ignored") func letterCase() {
     let sparse = spec(
       #"{"name":"w","TASKTEMPLATE":{"containerspec":{"image":"i","Args":null}},"Mode":{"replicated":{"Replicas":4}},"x":1}"#
     )
@@ -20,7 +20,7 @@ import Testing
     #expect(sparse.task.container?.image == "i")
   }
 
-  @Test("what is absent stays absent where it shows, and gets its default where not") func absence() {
+  @Test("an absent field stays absent where clients can see the difference, and otherwise gets its default") func absence() {
     let bare = spec(#"{"TaskTemplate":{"ContainerSpec":{"Image":"i"}}}"#)
     #expect(bare.mode == .replicated(replicas: 1) && bare.update == nil && bare.endpoint == nil)
     #expect(bare.task.resources == nil && bare.task.placement == nil && bare.task.restart == nil)
@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test(
-    "what cannot be converted is refused in the engine's words",
+    "a spec that cannot be converted is rejected with Docker's error message",
     arguments: [
       (#"{"TaskTemplate":{}}"#, "mismatched Runtime and *Spec fields"),
       (#"{"TaskTemplate":{"Runtime":"plugin"}}"#, "mismatched Runtime and *Spec fields"),
@@ -90,7 +90,7 @@ import Testing
     #expect(found?.message == message)
   }
 
-  @Test("a number that is none of the field's type is refused with the way to it") func types() {
+  @Test("a number that does not fit its field's type is rejected with the field's path") func types() {
     let wrapped = #"{"TaskTemplate":{"ContainerSpec":{}},"Mode":{"Replicated":{"Replicas":-1}}}"#
     #expect(
       refusal(post("/services/create", wrapped))?.message
@@ -102,7 +102,7 @@ import Testing
         + "ServiceSpec.TaskTemplate.ContainerSpec.Env of type []string")
   }
 
-  @Test("older versions do not know newer fields") func olderVersions() {
+  @Test("older API versions ignore newer fields") func olderVersions() {
     let body =
       #"{"TaskTemplate":{"ContainerSpec":{"Sysctls":{"a":"b"},"CapabilityAdd":["x"],"OomScoreAdj":5},"#
       + #""Placement":{"MaxReplicas":2}},"Mode":{"GlobalJob":{}}}"#
@@ -121,7 +121,7 @@ import Testing
     #expect(new?.task.container?.sysctls == ["a": "b"] && new?.task.container?.oomScoreAdj == 5)
   }
 
-  @Test("credentials come in a header, and networks stay in the place where they were given") func extras() {
+  @Test("registry credentials are read from a header, and networks stay in the spec field that they came in") func extras() {
     var request = post(
       "/services/create", #"{"Name":"w","Networks":[{"Target":"n"}],"TaskTemplate":{"ContainerSpec":{}}}"#)
     request.headers.append(HTTPHeader("X-Registry-Auth", "e30="))
@@ -182,7 +182,7 @@ import Testing
     return result
   }
 
-  @Test("an init as the CLI sends it") func initAsSent() throws {
+  @Test("a swarm init request from the CLI is decoded") func initAsSent() throws {
     let body =
       #"{"ListenAddr":"0.0.0.0:2377","AdvertiseAddr":"10.99.21.11","DataPathAddr":"","DataPathPort":0,"#
       + #""ForceNewCluster":false,"Spec":{"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"#
@@ -197,7 +197,7 @@ import Testing
   }
 
   @Test(
-    "what is wrong with an init is said by a node that is in no swarm",
+    "a node outside a swarm reports the validation errors of an init request",
     arguments: [
       (#"{}"#, #"invalid ListenAddr "": invalid empty address"#),
       (#"{"ListenAddr":"0.0.0.0","Spec":{"Name":"x"}}"#, #"swarm spec must be named "default""#),
@@ -213,7 +213,7 @@ import Testing
   }
 
   @Test(
-    "numbers of an init have limits, told after its addresses",
+    "an init request's numeric limits are validated after its addresses",
     arguments: [
       (#""DataPathPort":80"#, "Datapath port number is not in valid range (1024-49151) : 80"),
       (
@@ -246,7 +246,7 @@ import Testing
     }
   }
 
-  @Test("an update of the swarm carries what was given and what is to be renewed") func update() {
+  @Test("a swarm update request carries the given spec and the rotation flags") func update() {
     let body =
       #"{"Name":"default","Labels":{"a":"b"},"Orchestration":{"TaskHistoryRetentionLimit":0},"Raft":{"SnapshotInterval":5,"#
       + #""KeepOldSnapshots":0,"LogEntriesForSlowFollowers":6,"ElectionTick":10,"HeartbeatTick":1},"#
@@ -266,7 +266,7 @@ import Testing
     #expect(given.forceRotate == 2 && !given.autoLockManagers)
   }
 
-  @Test("an unlock carries its key") func unlock() {
+  @Test("an unlock request carries its key") func unlock() {
     guard
       case .swarm(.unlock(let key)) = EngineRouter.route(post("/swarm/unlock", #"{"UnlockKey":"SWMKEY-1-x"}"#)).call
     else {
@@ -302,7 +302,7 @@ import Testing
     #expect(try creation(#"{"Name":"n","Scope":"swarm","Driver":"macvlan"}"#).isSwarmScoped)
   }
 
-  @Test("without address management none is asked for") func noIPAM() throws {
+  @Test("a network created without an IPAM configuration requests none") func noIPAM() throws {
     guard case .createNetwork(let spec) = try creation(#"{"Name":"n","Driver":"overlay","IPAM":null}"#).control else {
       Issue.record("not a creation")
       return

@@ -8,7 +8,7 @@ import SwarmStore
 import Testing
 
 @Suite struct SwarmRefusalTests {
-  @Test("every standing but a manager's has its own sentence, all of status 503") func gate() {
+  @Test("each non-manager node state has its own error message, all with status 503") func gate() {
     let standings: [SwarmStanding] = [.inactive, .worker, .managerStarting, .locked]
     let refusals = standings.compactMap(\.managerRefusal)
     #expect(refusals.count == standings.count && refusals.allSatisfy { $0.status == 503 })
@@ -17,7 +17,7 @@ import Testing
     #expect(SwarmStanding.locked.unlockRefusal == nil && SwarmStanding.manager.unlockRefusal?.status == 409)
   }
 
-  @Test("a manager that is to leave is told what that would do") func leave() {
+  @Test("a manager that tries to leave is warned of the consequences") func leave() {
     func text(_ isActive: Bool, _ counts: (Int, Int)?) -> String {
       APIError.leaveAsManager(
         isActive: isActive, isReachable: true, counts: counts.map { (reachable: $0.0, unreachable: $0.1) }
@@ -40,7 +40,7 @@ import Testing
     #expect(text(false, (3, 0)) == opening + "Doing so may lose the consensus of your cluster. " + tail)
   }
 
-  @Test("errors of the control API wear gRPC's words, the engine's own do not") func words() {
+  @Test("control API errors have the gRPC prefix, and the engine's own errors do not") func words() {
     let noLeader = APIError(ControlError.noLeader)
     #expect(noLeader.message.hasPrefix("rpc error: code = Unknown desc = The swarm does not have a leader."))
     #expect(noLeader.status == 500)
@@ -58,7 +58,7 @@ import Testing
     String(decoding: EngineAnswer(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
   }
 
-  @Test("made objects are named, in each kind's own way") func created() {
+  @Test("a create response identifies the new object in the format of its type") func created() {
     let reply = ControlReply.created(id: "abc", warnings: [])
     #expect(body(reply, .created) == "{\"ID\":\"abc\"}\n")
     #expect(body(reply, .serviceCreated) == "{\"ID\":\"abc\",\"Warnings\":null}\n")
@@ -71,7 +71,7 @@ import Testing
     #expect(body(.unlockKey("k"), .object) == "{\"UnlockKey\":\"k\"}\n")
   }
 
-  @Test("a node that was never heard of, a network without addresses, a task of a plain container") func blanks() {
+  @Test("a node without a description, a network without addresses and an attachment task are encoded") func blanks() {
     let node = body(.node(NodeReport(Shared(Node()))), .object)
     #expect(
       node.contains(
@@ -89,7 +89,7 @@ import Testing
         #""Spec":{"NetworkAttachmentSpec":{"ContainerID":"c1"},"ForceUpdate":0,"Runtime":"attachment"},"Status""#))
   }
 
-  @Test("a later run of a job has a number, failure ratios are short") func numbers() {
+  @Test("a job's later iteration is encoded with its number, and failure ratios in short form") func numbers() {
     var service = Service()
     service.jobStatus = JobStatus()
     service.jobStatus?.iteration = 522
@@ -121,7 +121,7 @@ import Testing
     return Shared(network)
   }
 
-  @Test("a swarm network in use here is shown as the engine knows it") func engineFirst() throws {
+  @Test("a swarm network in use on this node is shown with the local engine's details") func engineFirst() throws {
     let there = swarm("net", 5)
     let here = local("net", there.value.id.description, scope: "swarm")
     let both = NetworkResolution(local: [here], swarm: [there])
@@ -142,7 +142,7 @@ import Testing
     #expect(throws: APIError(.notFound, "network nope not found")) { try both.inspect("nope", scope: "") }
   }
 
-  @Test("a twin of the engine's own network shows only to who asks the swarm") func predefined() throws {
+  @Test("the swarm's copy of a predefined network is shown only in the swarm scope") func predefined() throws {
     let networks = NetworkResolution(
       local: [local("bridge", "abc")], swarm: [swarm("bridge", 5, isPredefined: true)])
     #expect(try networks.inspect("bridge", scope: "").id == "abc")
@@ -172,7 +172,7 @@ import Testing
       line(secret).hasPrefix(#"{"Type":"secret","Action":"create","Actor":{"ID":"kk","Attributes":{"name":"pw"}}"#))
   }
 
-  @Test("a changed service says what changed") func serviceChange() throws {
+  @Test("a service update event lists the changed attributes") func serviceChange() throws {
     var old = Service()
     var spec = ServiceSpec()
     spec.annotations.name = "web"
@@ -192,7 +192,7 @@ import Testing
     #expect(removal.action == "remove" && removal.instant == .zero + .seconds(9))
   }
 
-  @Test("a node's events carry its hostname, and a task has none") func nodes() throws {
+  @Test("node events include the hostname, and tasks emit no events") func nodes() throws {
     var old = Node()
     old.description = NodeDescription()
     old.description?.hostname = "n1"
@@ -210,7 +210,7 @@ import Testing
   }
 
   @Test(
-    "filters of events",
+    "events can be filtered",
     arguments: [
       ("", true), (#"{"type":["container"]}"#, true), (#"{"type":["service"]}"#, false),
       (#"{"event":["exec_start"]}"#, true), (#"{"event":["start"]}"#, false), (#"{"container":["c"]}"#, true),

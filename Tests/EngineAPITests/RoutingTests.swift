@@ -25,7 +25,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
 
 @Suite struct RoutingTests {
   @Test(
-    "each route makes its call",
+    "each API route dispatches to its operation",
     arguments: [
       ("GET", "/_ping", "ping"), ("HEAD", "/_ping", "ping"), ("GET", "/v1.51/_ping", "ping"),
       ("GET", "/version", "version"), ("GET", "/info", "info"),
@@ -70,7 +70,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "an unknown path and a wrong method are the same",
+    "an unknown path and a wrong method get the same response",
     arguments: [
       ("GET", "/nonsense"), ("PUT", "/nodes"), ("POST", "/nodes/n1"), ("DELETE", "/info"), ("GET", "/nodes/"),
       ("GET", "/services/a/b"), ("GET", "/v1.51"), ("GET", "/"), ("GET", "/images//json"), ("GET", "/vx/info"),
@@ -90,7 +90,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     }
   }
 
-  @Test("any path may be asked for its options") func options() {
+  @Test("any path accepts an OPTIONS request") func options() {
     guard case .answered(let answer) = EngineRouter.route(EngineRequest("OPTIONS", "/what/ever")).call else {
       Issue.record("no answer")
       return
@@ -98,7 +98,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(answer.status == 200 && answer.body.isEmpty)
   }
 
-  @Test("versions have limits, and an error of theirs lacks one header") func versions() {
+  @Test("an API version out of range is rejected, and that response omits one header") func versions() {
     #expect(
       refusal(EngineRequest("GET", "/v1.99/info"))?.message
         == "client version 1.99 is too new. Maximum supported API version is 1.51")
@@ -144,7 +144,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "bodies need their content type and must be one JSON document",
+    "a request body needs the JSON content type and must be a single document",
     arguments: [
       (
         "application/x-www-form-urlencoded", "a=b",
@@ -185,7 +185,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "numbers and truths of queries are refused in Go's words",
+    "invalid numbers and booleans in a query are rejected with Go's error messages",
     arguments: [
       (
         "POST", "/services/a/update",
@@ -220,7 +220,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(found?.status == 400)
   }
 
-  @Test("a service's logs without a stream are a server's error") func serviceLogs() throws {
+  @Test("requesting service logs without stdout or stderr is a server error") func serviceLogs() throws {
     let found = refusal(EngineRequest("GET", "/services/a/logs"))
     #expect(found?.status == 500)
     #expect(found?.message == "Bad parameters: you must choose at least one stream")
@@ -241,7 +241,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "loose truths deny with few words",
+    "a lenient boolean query parameter is false for only a few values",
     arguments: [
       ("", false), ("0", false), ("No", false), ("%20false", false), ("NONE", false), ("1", true), ("off", true),
       ("False", false), ("True", true),
@@ -255,7 +255,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(force == isTrue)
   }
 
-  @Test("a refusal of a conversion is a manager's: other nodes say that they are none") func managersRefusal() {
+  @Test("only a manager reports a spec conversion error; other nodes reply that they are not managers") func managersRefusal() {
     let request = post("/nodes/n1/update?version=1", #"{"Role":"boss","Availability":"active"}"#)
     guard case .managerRefusal(let error) = EngineRouter.route(request).call else {
       Issue.record("not a manager's refusal")
@@ -276,7 +276,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "both encodings say the same, and a false entry counts",
+    "both filter encodings are equivalent, and an entry set to false still applies",
     arguments: [
       #"{"label":{"a=b":true,"c":false},"name":{"x":true}}"#, #"{"label": ["a=b", "c"], "name": ["x"]}"#,
     ])
@@ -286,12 +286,12 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(arguments["name"] == ["x"] && arguments.names == ["label", "name"])
   }
 
-  @Test("what is no filter is refused", arguments: ["x", "[]", #"{"a":1}"#, #"{"a":[1]}"#, #"{"a":{"b":"c"}}"#])
+  @Test("a malformed filter is rejected", arguments: ["x", "[]", #"{"a":1}"#, #"{"a":[1]}"#, #"{"a":{"b":"c"}}"#])
   func undecodable(text: String) {
     #expect(refusal(listed("/nodes", text))?.message == "invalid filter")
   }
 
-  @Test("blanks come as plus signs too") func plus() {
+  @Test("a plus sign in a query is decoded as a space") func plus() {
     guard
       case .control(.listServices(let filter, _), _) =
         EngineRouter.route(EngineRequest("GET", "/services?filters=%7B%22name%22%3A+%5B%22a%22%5D%7D")).call
@@ -303,7 +303,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test(
-    "names and words that a list does not know are refused",
+    "unknown filter names and values are rejected",
     arguments: [
       ("/nodes", #"{"mode":["x"]}"#, 400, "invalid filter 'mode'"),
       ("/nodes", #"{"role":["foo"]}"#, 500, "Invalid role filter: 'foo'"),

@@ -10,7 +10,7 @@ import Testing
 @testable import EngineAPI
 
 @Suite struct ArchiveTests {
-  @Test("an archive reads back as it was packed, long names and links too") func roundTrip() throws {
+  @Test("a tar archive round-trips, including long names and links") func roundTrip() throws {
     var archive = TarArchive()
     let long = "/" + String(repeating: "d/", count: 70) + "f"
     archive.add("/dir", FileEntry(.directory, mode: 0o755, modified: .zero))
@@ -25,7 +25,7 @@ import Testing
     #expect(TarArchive(broken) == nil)
   }
 
-  @Test("files go into a container and come out of it, and its changes show them") func copying() throws {
+  @Test("files can be copied into and out of a container, and appear in its diff") func copying() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.run("c1", ["Image": "busybox", "Cmd": ["sleep", "99"]])

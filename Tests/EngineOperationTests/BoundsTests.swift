@@ -38,7 +38,7 @@ import Testing
     #expect(told.last?["errorDetail"]["code"] == 137)
   }
 
-  @Test("a log of many pieces comes whole and in order, and its follower goes on behind it") func longLog() throws {
+  @Test("a log of many chunks arrives complete and in order, and following continues after it") func longLog() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.run("chat", ["Image": "busybox", "Cmd": ["sh", "-c", "seq 25000; sleep 5; echo end"]])

@@ -18,7 +18,7 @@ import Testing
     return JSON.parseStream(answer.body)
   }
 
-  @Test("what Windows writes is built, and a context need not be filled up") func forms() throws {
+  @Test("a build context written on Windows builds, and its archive needs no padding") func forms() throws {
     let file = "FROM busybox\nRUN echo hi \\\n  && echo ho\nCMD [\"sh\"]\n"
     var bench = Bench.plain()
     let plain = try Self.build(&bench, file).compactMap { $0["aux"]["ID"].string }
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test(
-    "a build ends where Docker's does",
+    "a build fails in the same cases as Docker's",
     arguments: [
       ("FROM busybox AS a\nFROM busybox AS A\n", "a stage name already used"),
       (
@@ -61,7 +61,7 @@ import Testing
     }
   }
 
-  @Test("a push without a tag sends all of them") func pushingAll() throws {
+  @Test("a push without a tag pushes all of the repository's tags") func pushingAll() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     for tag in ["b", "a"] { try bench.post("/images/busybox/tag?repo=me/mine&tag=\(tag)", expecting: 201) }

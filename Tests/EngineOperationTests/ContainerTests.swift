@@ -80,7 +80,7 @@ private func boxes() throws -> Bench {
   }
 
   @Test(
-    "filters of the list",
+    "the container list can be filtered",
     arguments: [
       (#"{"status":["exited"]}"#, ["/done-box"]), (#"{"name":["^/?plain"]}"#, ["/plain-box"]),
       (#"{"exited":["3"]}"#, ["/done-box"]), (#"{"exited":["0"]}"#, []), (#"{"label":["l=1"]}"#, ["/plain-box"]),
@@ -140,7 +140,7 @@ private func boxes() throws -> Bench {
     #expect(bench.lab.hasEnded(stream))
   }
 
-  @Test("wait answers its head at once and the exit code when the container ends") func wait() throws {
+  @Test("wait sends its response headers immediately, and the exit code when the container exits") func wait() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.post("/containers/create?name=w1", ["Image": "busybox", "Cmd": ["sh", "-c", "exit 3"]], expecting: 201)
@@ -153,7 +153,7 @@ private func boxes() throws -> Bench {
     #expect(String(decoding: again.body, as: UTF8.self) == "{\"StatusCode\":3}\n")
   }
 
-  @Test("start, stop, kill, pause and remove answer as Docker does, redundant or refused") func life() throws {
+  @Test("start, stop, kill, pause and remove respond as Docker does, including redundant and invalid requests") func life() throws {
     var bench = try boxes()
     #expect(try bench.refusal("POST", "/containers/plain-box/start") == "304 ")
     #expect(try bench.refusal("POST", "/containers/done-box/stop") == "304 ")
@@ -180,7 +180,7 @@ private func boxes() throws -> Bench {
     #expect(try bench.post("/containers/prune")["ContainersDeleted"].isNull)
   }
 
-  @Test("creating refuses what Docker refuses") func refusals() throws {
+  @Test("container create rejects the requests that Docker rejects") func refusals() throws {
     var bench = try boxes()
     let id = try bench.get("/containers/plain-box/json")["Id"].string ?? ""
     #expect(

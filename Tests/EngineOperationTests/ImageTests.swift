@@ -4,7 +4,7 @@ import Simulation
 import Testing
 
 @Suite struct ImageTests {
-  @Test("a pull tells of its layers, its digest and its outcome, and is up to date the second time") func pull() throws
+  @Test("a pull reports its layers, digest and status, and is up to date the second time") func pull() throws
   {
     var bench = Bench.plain()
     let first = try bench.ask("POST", "/images/create?fromImage=nginx&tag=alpine")
@@ -22,7 +22,7 @@ import Testing
     #expect(second.count == 3 && second[2]["status"] == "Status: Image is up to date for nginx:alpine")
   }
 
-  @Test("the digest that the registry tells is the one that a pull brings") func distribution() throws {
+  @Test("the digest that the registry reports matches the digest of the pulled image") func distribution() throws {
     var bench = Bench.plain()
     let told = try bench.get("/distribution/nginx:alpine/json")
     #expect(form(told) == form(Recorded.answer("/distribution/nginx:alpine/json")))
@@ -34,7 +34,7 @@ import Testing
     #expect(try bench.get("/images/nginx@\(digest)/json")["Id"] == image["Id"])
   }
 
-  @Test("a registry's refusals are told apart") func refusals() throws {
+  @Test("different registry failures give different errors") func refusals() throws {
     var bench = Bench.plain()
     #expect(try bench.refusal("GET", "/distribution/lab/crash:9/json") == "404 manifest unknown: manifest unknown")
     #expect(try bench.refusal("GET", "/distribution/lab/nosuch/json").hasPrefix("403 errors:\ndenied: "))
@@ -81,7 +81,7 @@ import Testing
     #expect(form(usage["Volumes"]) == form(recorded["Volumes"]))
   }
 
-  @Test("a name can be added and taken away, and the last one takes the image along") func names() throws {
+  @Test("tags can be added and removed, and removing the last tag deletes the image") func names() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.post("/images/busybox/tag?repo=mine&tag=1", expecting: 201)

@@ -39,7 +39,7 @@ import Testing
     return frames(try bench.ask("GET", "/containers/\(id)/logs?stdout=1&stderr=1", on: node).body).joined()
   }
 
-  @Test("a build tells its steps, makes what they ask for, and finds them again") func building() throws {
+  @Test("a build prints its steps, applies them, and reuses them from the cache") func building() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     let file = "FROM busybox\nENV WHO=me\nCOPY a /b\nRUN echo $WHO >> /b\nCMD cat /b\n"
@@ -84,7 +84,7 @@ import Testing
     #expect(items.contains { $0.path == "/\(id).json" })
   }
 
-  @Test("another engine's image is loaded through a linked layer, and keeps its date") func foreign() throws {
+  @Test("an image from another engine loads through a linked layer, and keeps its creation date") func foreign() throws {
     var bench = Bench.plain()
     let layer = Self.archive([("note", "a")])
     let date = "2020-02-03T04:05:06+01:00"
@@ -152,7 +152,7 @@ import Testing
   }
 
   @Test(
-    "a build says by what its image will behave, before its last lines",
+    "a build reports how its image will be simulated, before its final lines",
     arguments: [
       ("FROM nginx\nCOPY app.py /\n", "Behaves as its command says: nginx"),
       (
@@ -171,7 +171,7 @@ import Testing
     #expect(told.last == "Successfully tagged friendlyhello:latest\n")
   }
 
-  @Test("what a stage would have compiled is there for the next one") func compiled() throws {
+  @Test("the files that a build stage would have compiled exist for the next stage") func compiled() throws {
     var bench = Bench.plain()
     let file =
       "FROM golang AS build\nRUN go build -o /out/app .\nFROM alpine\nCOPY --from=build /out/app /app\nCMD [\"/app\"]\n"

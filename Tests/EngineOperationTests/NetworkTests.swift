@@ -24,7 +24,7 @@ import World
     }
   }
 
-  @Test("ingress knows its sandbox and all nodes as peers; the gateway bridge has its sandbox first") func ingress()
+  @Test("ingress lists its sandbox and all nodes as peers; docker_gwbridge lists that sandbox first") func ingress()
     throws
   {
     var bench = try Bench.swarm(workers: 2)
@@ -84,7 +84,7 @@ import World
     #expect(try bench.post("/networks/prune")["NetworksDeleted"].isNull)
   }
 
-  @Test("a plain container gets a place on an attachable network of the swarm, and gives it back", arguments: [0, 1])
+  @Test("a standalone container gets an address on an attachable swarm network, and releases it", arguments: [0, 1])
   func attaching(node: Int) throws {
     var bench = try Bench.swarm(workers: 1)
     for (name, isAttachable) in [("ov1", true), ("ov2", false)] {
@@ -168,7 +168,7 @@ import World
         + "no configured subnet or ip-range contain the IP address 10.8.0.9")
   }
 
-  @Test("a node that leaves keeps no network of the swarm, and its plain containers lose their places") func leaving()
+  @Test("a node that leaves drops its swarm networks, and its standalone containers lose their attachments") func leaving()
     throws
   {
     var bench = try Bench.swarm(workers: 1)
@@ -184,7 +184,7 @@ import World
   }
 
   @Test(
-    "after a crash a container that starts again keeps its place, and one that does not gives it back",
+    "after a crash a restarted container keeps its network attachment, and a stopped one releases it",
     arguments: [0, 1])
   func crashing(node: Int) throws {
     var bench = try Bench.swarm(workers: 1)
@@ -259,7 +259,7 @@ import World
     #expect(try bench.post("/networks/prune")["NetworksDeleted"] == ["local-net"])
   }
 
-  @Test("a manager's events tell of services, nodes and networks; a worker's do not") func swarmEvents() throws {
+  @Test("a manager's events cover services, nodes and networks; a worker's do not") func swarmEvents() throws {
     var bench = try Bench.swarm(workers: 1)
     let stream = bench.open("GET", "/events?filters=%7B%22scope%22%3A%5B%22swarm%22%5D%7D")
     try bench.post(

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct PatternTests {
   @Test(
-    "a pattern is found where a regular expression would be",
+    "pattern matching agrees with regular expressions",
     arguments: [
       ("web", "my-web-1", true), ("^web", "my-web", false), ("^web$", "web", true), ("w.b", "wob", true),
       ("w[a-e]+b", "wadb", true), ("w[^a-e]b", "wab", false), ("a*b", "b", true), ("(ab)+c", "ababc", true),
@@ -16,7 +16,7 @@ import Testing
   }
 
   @Test(
-    "sizes are told in four digits at most",
+    "sizes are formatted with at most four digits",
     arguments: [
       (UInt64(0), "0B"), (999, "999B"), (1_000, "1kB"), (332_032, "332kB"), (327_680, "327.7kB"),
       (31_460_290, "31.46MB"), (5_120, "5.12kB"), (2_000_000_000, "2GB"),

@@ -46,7 +46,7 @@ import Testing
     ),
   ]
 
-  @Test("a container's settings that make no sense are refused when it is made") func containers() throws {
+  @Test("invalid container settings are rejected at creation") func containers() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     for (host, answer) in Self.refusedHosts {
@@ -62,7 +62,7 @@ import Testing
     try bench.post("/containers/create", ["Image": "busybox", "HostConfig": fine], expecting: 201)
   }
 
-  @Test("new limits must go with those that a container has") func updates() throws {
+  @Test("updated resource limits must be consistent with the container's existing limits") func updates() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     let free = try bench.run("free", ["Image": "busybox", "Cmd": ["sleep", "100"]])
@@ -83,7 +83,7 @@ import Testing
         + "been set")
   }
 
-  @Test("a bridge's options are read when it is made") func networks() throws {
+  @Test("a bridge network's options are validated at creation") func networks() throws {
     var bench = Bench.plain()
     func refusal(_ options: JSON, _ more: [JSON.Field] = []) throws -> String {
       let body = JSON.object([JSON.Field("Name", "n"), JSON.Field("Options", options)] + more)
@@ -103,7 +103,7 @@ import Testing
     try bench.post("/networks/create", ["Name": "n", "Options": [mtu: "1400", icc: "false"]], expecting: 201)
   }
 
-  @Test("a request means what its version of the API says") func versions() throws {
+  @Test("a request is interpreted according to its API version") func versions() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     func create(_ version: String, _ more: JSON) throws -> JSON {
@@ -146,7 +146,7 @@ import Testing
         + "\"net.ipv4.conf.IFNAME.forwarding=1\"}.")
   }
 
-  @Test("filters and signals are looked at in Docker's order") func orders() throws {
+  @Test("filters and signals are validated in Docker's order") func orders() throws {
     var bench = Bench.plain()
     #expect(
       try bench.refusal("GET", "/plugins?filters=%7B%22enabled%22:%5B%22a%22%5D%7D")

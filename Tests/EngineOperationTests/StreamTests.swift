@@ -15,7 +15,7 @@ import Testing
     try bench.post("/containers/c1/exec", spec, expecting: 201)["Id"].string ?? ""
   }
 
-  @Test("a command's output comes in frames on an upgraded connection, which ends with it") func exec() throws {
+  @Test("exec output is sent in frames on an upgraded connection, which closes when the command exits") func exec() throws {
     var bench = try box()
     let id = try exec(
       &bench, ["AttachStdout": true, "AttachStderr": true, "Cmd": ["sh", "-c", "echo a; echo b >&2; exit 4"]])
@@ -64,7 +64,7 @@ import Testing
         "404 No such exec"))
   }
 
-  @Test("a command that is not there is told of on standard output, with exit code 127") func missing() throws {
+  @Test("a missing exec command is reported on standard output, with exit code 127") func missing() throws {
     var bench = try box()
     let id = try exec(&bench, ["AttachStdout": true, "Cmd": ["nosuch"]])
     let answer = try bench.ask("POST", "/exec/\(id)/start", ["Detach": false])
@@ -147,14 +147,14 @@ import Testing
     #expect(state["ExitCode"] == 137 && state["OOMKilled"] == true && state["Status"] == "exited")
   }
 
-  @Test("a refusal to attach is plain text on the hijacked connection") func refusedAttach() throws {
+  @Test("an attach error is plain text on the hijacked connection") func refusedAttach() throws {
     var bench = Bench.plain()
     let answer = try bench.ask("POST", "/containers/nope/attach?stream=1")
     #expect(answer.status == 404 && answer.headers.map(\.name) == ["Content-Type"])
     #expect(String(decoding: answer.body, as: UTF8.self) == "No such container: nope\r\n")
   }
 
-  @Test("events tell what happens, replay what was, and end at `until`") func events() throws {
+  @Test("the event stream reports new events, replays past ones, and ends at `until`") func events() throws {
     var bench = try box()
     let filter = "%7B%22type%22%3A%5B%22container%22%5D%7D"
     let stream = bench.open("GET", "/events?filters=\(filter)")

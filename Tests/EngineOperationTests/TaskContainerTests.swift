@@ -25,7 +25,7 @@ import Testing
     #expect(try bench.get("/containers/\(id)/json")["Config"]["ExposedPorts"] == ["53/udp": [:]])
   }
 
-  @Test("a task with credentials for Windows is rejected, and told why") func credentials() throws {
+  @Test("a task with a Windows credential spec is rejected with the reason") func credentials() throws {
     var bench = try Bench.swarm()
     let container: JSON = ["Image": "busybox", "Privileges": ["CredentialSpec": ["File": "x"]]]
     try Self.service(&bench, "win", container)
@@ -34,7 +34,7 @@ import Testing
     #expect(status["Err"] == "invalid --security-opt 2: \"credentialspec=file://x\"")
   }
 
-  @Test("a config's template sees a variable's value, not that one's template") func templates() throws {
+  @Test("a config template sees an environment variable's expanded value, not its template") func templates() throws {
     var bench = try Bench.swarm()
     let config: JSON = [
       "Name": "c", "Data": .string(Base64.text(Array("T={{env \"T\"}}".utf8))), "Templating": ["Name": "golang"],

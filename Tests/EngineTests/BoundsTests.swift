@@ -17,7 +17,7 @@ import Workloads
     return id
   }
 
-  @Test("a container that goes over its memory is killed as by a kernel: 137, out of memory, an event") func killed()
+  @Test("a container that exceeds its memory limit is OOM-killed with exit code 137 and an event") func killed()
     throws
   {
     var rig = Rig()
@@ -42,7 +42,7 @@ import Workloads
     #expect(rig.state(id)?.isOOMKilled == true)
   }
 
-  @Test("all that run in a container share its memory, and the largest of them goes") func shared() throws {
+  @Test("a container's processes share its memory limit, and the largest one is killed") func shared() throws {
     var rig = Rig()
     let held = "x=$(head -c 1800000 /dev/zero | tr '\\0' a); sleep 100"
     let id = try start(&rig, ["sh", "-c", held], name: "box", memory: 6 << 20)
@@ -58,7 +58,7 @@ import Workloads
     #expect(rig.state(id)?.status == .running)
   }
 
-  @Test("a probe that prints without an end is cut off, and what it said is shown in part") func probe() throws {
+  @Test("a health check that prints endlessly is stopped, and its output is truncated") func probe() throws {
     var rig = Rig()
     var config = ContainerConfig()
     (config.image, config.command) = ("alpine", ["sleep", "100"])
@@ -73,7 +73,7 @@ import Workloads
     #expect(health.log.last?.output.utf8.count ?? 0 < 4_200)
   }
 
-  @Test("a container that fills the disk is told so, its neighbours as well, until it is gone") func disk() throws {
+  @Test("a full disk fails writes in all containers until the container that filled it is removed") func disk() throws {
     var rig = Rig()
     rig.engine.config.fileSpace = 1 << 20
     let full = try rig.start("alpine", ["sh", "-c", "cat /dev/zero > /big; sleep 100"], name: "full")

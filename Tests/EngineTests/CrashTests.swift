@@ -24,7 +24,7 @@ import Workloads
     return rig
   }
 
-  @Test("what runs dies in a crash, and policies start theirs again at boot") func crash() throws {
+  @Test("a crash kills running containers, and restart policies start them again at boot") func crash() throws {
     var rig = try full()
     let ids = try ["web", "chatty", "job"].map { try rig.engine.container(.typed($0)).id }
     rig.engine.crash()
@@ -64,7 +64,7 @@ import Workloads
     #expect(ids.map { rig.state($0)?.status } == [.running, .exited, .exited, .exited])
   }
 
-  @Test("the disk's bytes come back as the same disk, and the engine on it goes on as the other") func bytes() throws {
+  @Test("the disk state round-trips through encoding, and the restored engine behaves like the original") func bytes() throws {
     var rig = try full()
     let bytes = rig.engine.onDisk.archived()
     let disk = try #require(EngineDisk(archived: bytes))
@@ -86,7 +86,7 @@ import Workloads
     }
   }
 
-  @Test("an engine on an old disk draws no ID twice") func freshIDs() throws {
+  @Test("an engine restarted from an old disk never generates a duplicate ID") func freshIDs() throws {
     var rig = Rig()
     let first = try rig.create("nginx")
     rig.engine = Engine(hostname: "node1", dice: Dice(seed: 1, label: "engine"), disk: rig.engine.onDisk)
@@ -94,14 +94,14 @@ import Workloads
     #expect(first != second && rig.engine.containerCount == 2)
   }
 
-  @Test("bytes that were cut or changed at their front are refused") func nonsense() throws {
+  @Test("encoded disk state that is truncated or has a corrupt header is rejected") func nonsense() throws {
     let bytes = try full().engine.onDisk.archived()
     #expect(EngineDisk(archived: Array(bytes.dropLast())) == nil)
     #expect(EngineDisk(archived: [77] + bytes.dropFirst()) == nil)
     #expect(EngineDisk(archived: []) == nil)
   }
 
-  @Test("a shut-down stops everything, and policies start theirs at the next boot") func shutDown() throws {
+  @Test("a shutdown stops all containers, and restart policies start them at the next boot") func shutDown() throws {
     var rig = try full()
     rig.engine.shutDown(at: rig.now, into: &rig.out)
     rig.run(for: .seconds(30))
@@ -115,7 +115,7 @@ import Workloads
     #expect(try rig.engine.container("chatty").state.status == .exited)
   }
 
-  @Test("two engines of one seed do the same, of another seed not") func determinism() throws {
+  @Test("engines with the same seed behave identically, and with different seeds differently") func determinism() throws {
     #expect(try full().notices.map(\.0) == full().notices.map(\.0))
     #expect(try full().engine.onDisk.archived() == full().engine.onDisk.archived())
     var rig = Rig(seed: 2, costs: EngineCosts())
@@ -125,7 +125,7 @@ import Workloads
     #expect(rig.engine.onDisk.archived() != same.engine.onDisk.archived())
   }
 
-  @Test("a copy of an engine lives its own life") func fork() throws {
+  @Test("a copy of an engine is independent of the original") func fork() throws {
     var rig = try full()
     let before = rig.engine.onDisk.archived()
     let kept = rig

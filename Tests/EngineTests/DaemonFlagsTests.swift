@@ -4,7 +4,7 @@ import Testing
 
 @Suite("What engines are started with")
 struct DaemonFlagsTests {
-  @Test("labels and resources are read in both of a flag's forms, and other flags are passed over")
+  @Test("label and resource flags are parsed in both forms, and other flags are ignored")
   func forms() throws {
     let line = "dockerd --label disk=ssd --mtu 1400 --label=zone=a --node-generic-resource gpu=2"
     let flags = try DaemonFlags(DaemonFlags.words(line))
@@ -12,7 +12,7 @@ struct DaemonFlagsTests {
     #expect(flags.resources == [.discrete(kind: "gpu", count: 2)])
   }
 
-  @Test("several values of one kind are its names, and kinds come in order")
+  @Test("several values of one generic resource kind become named resources, and kinds are ordered")
   func names() throws {
     let flags = try DaemonFlags([
       "--node-generic-resource", "gpu=UUID2", "--node-generic-resource=gpu=UUID1", "--node-generic-resource", "asic=3",
@@ -20,13 +20,13 @@ struct DaemonFlagsTests {
     #expect(flags.resources == [.discrete(kind: "asic", count: 3), .named(kind: "gpu", ["UUID2", "UUID1"])])
   }
 
-  @Test("quotes hold words together")
+  @Test("quoted daemon arguments are not split")
   func quotes() {
     #expect(DaemonFlags.words(#"--label 'a=b c'  --label "x=y""#) == ["--label", "a=b c", "--label", "x=y"])
   }
 
   @Test(
-    "what dockerd refuses is refused in its words",
+    "invalid daemon flags are rejected with dockerd's error messages",
     arguments: [
       (["--label", "disk"], "bad attribute format: disk"),
       (["--label"], "flag needs an argument: --label"),

@@ -4,7 +4,7 @@ import Testing
 import Workloads
 
 @Suite struct EventTests {
-  @Test("a task's container tells its life in the order of a real engine") func order() throws {
+  @Test("a task's container emits lifecycle events in the same order as on a real engine") func order() throws {
     var rig = Rig()
     let id = try rig.start("lab/well", name: "w1")
     rig.run(for: .milliseconds(1_100))
@@ -21,7 +21,7 @@ import Workloads
       ])
   }
 
-  @Test("an event carries labels, image, name and its own facts") func attributes() throws {
+  @Test("an event carries labels, image, name and its own attributes") func attributes() throws {
     var rig = Rig()
     var config = ContainerConfig()
     config.image = "busybox"
@@ -36,7 +36,7 @@ import Workloads
     #expect(die.instant == .zero + .seconds(3))
   }
 
-  @Test("a volume's use and its end are told around the container's run") func volumeUse() throws {
+  @Test("volume mount and unmount events surround the container's run") func volumeUse() throws {
     var rig = Rig()
     let id = try rig.start("redis:alpine")
     let volume = try #require(rig.engine.volumes.first)
@@ -47,7 +47,7 @@ import Workloads
     #expect(events[1].attributes["destination"] == "/data" && events[1].attributes["read/write"] == "true")
   }
 
-  @Test("events keep their numbers while old ones go, and followers are told") func numbers() throws {
+  @Test("events keep their sequence numbers when old ones are dropped, and subscribers are notified") func numbers() throws {
     var rig = Rig()
     for _ in 0..<400 { _ = try rig.engine.createVolume("", at: rig.now, into: &rig.out) }
     #expect(rig.engine.eventEnd == 400)
@@ -62,7 +62,7 @@ import Workloads
     #expect(rig.engine.firstEvent(since: .zero + .seconds(1)) == 400)
   }
 
-  @Test("a volume in use is not removed, and tells by whom it is used") func volumeInUse() throws {
+  @Test("a volume in use cannot be removed, and the error lists the containers that use it") func volumeInUse() throws {
     var rig = Rig()
     var config = ContainerConfig()
     config.image = "nginx"

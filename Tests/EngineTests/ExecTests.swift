@@ -9,7 +9,7 @@ import Workloads
     return nil
   }
 
-  @Test("a command runs in a container and its code is told") func runs() throws {
+  @Test("an exec runs in a container and reports its exit code") func runs() throws {
     var rig = Rig(costs: EngineCosts())
     try rig.start("nginx:alpine", name: "web")
     rig.run(for: .seconds(1))
@@ -43,7 +43,7 @@ import Workloads
     #expect(rig.notices.last?.1 == .execEnded(id, exitCode: 127))
   }
 
-  @Test("a container's end takes its commands along") func diesWithContainer() throws {
+  @Test("a container's exit ends its exec processes") func diesWithContainer() throws {
     var rig = Rig()
     let web = try rig.start("nginx", name: "web")
     let id = try rig.engine.createExec(in: "web", ExecSpec(["sleep", "100"]), at: rig.now, into: &rig.out)
@@ -55,7 +55,7 @@ import Workloads
     #expect(rig.notices.contains { $0.1 == .execEnded(id, exitCode: 137) })
   }
 
-  @Test("only a running container takes commands") func refusals() throws {
+  @Test("exec works only in a running container") func refusals() throws {
     var rig = Rig()
     let id = try rig.create("nginx", name: "web")
     func tries(_ rig: inout Rig) -> EngineError? {

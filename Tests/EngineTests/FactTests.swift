@@ -20,7 +20,7 @@ import Workloads
     #expect((counts.all, counts.running, counts.paused, counts.stopped) == (4, 2, 1, 1))
   }
 
-  @Test("df counts each layer once and knows who uses what") func diskUsage() throws {
+  @Test("df counts each layer once and tracks which objects are in use") func diskUsage() throws {
     var rig = Rig()
     try rig.pull("alpine")
     try rig.create("redis:alpine", name: "r1")
@@ -32,7 +32,7 @@ import Workloads
     #expect(usage.containers.map(\.own) == [0])
   }
 
-  @Test("what a container uses grows while it runs, stays within its limit and is nothing after it") func stats() throws
+  @Test("a container's resource usage grows while it runs, stays within its limit and is zero after it exits") func stats() throws
   {
     var rig = Rig()
     let id = try rig.start("nginx")
@@ -58,7 +58,7 @@ import Workloads
     #expect(history.first?.createdBy == "CMD [\"nginx\" \"-g\" \"daemon off;\"]")
   }
 
-  @Test("an update that makes no sense changes nothing") func update() throws {
+  @Test("an invalid container update changes nothing") func update() throws {
     var rig = Rig()
     let id = try rig.create("nginx")
     #expect(throws: EngineError.invalidConfig(.lowMemory)) {
@@ -67,7 +67,7 @@ import Workloads
     #expect(rig.engine.container(id)?.host.value.memory == 0)
   }
 
-  @Test("a push takes its time and gives the image its digest's name") func push() throws {
+  @Test("a push takes simulated time and adds a repo digest to the image") func push() throws {
     var rig = Rig(costs: EngineCosts())
     try rig.pull("nginx:alpine")
     let target = try ImageReference("registry:5000/web:1")
@@ -84,7 +84,7 @@ import Workloads
 }
 
 @Suite struct SizeTests {
-  @Test("a container's record stays small: a node of a storm has hundreds") func container() {
+  @Test("a container's record stays small, because a node in a storm holds hundreds") func container() {
     #expect(MemoryLayout<Container>.size <= 432)
   }
 }

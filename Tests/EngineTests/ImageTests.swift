@@ -10,7 +10,7 @@ import Workloads
     return nil
   }
 
-  @Test("a pull takes as long as its bytes, and a second one only asks") func pulling() throws {
+  @Test("a pull's duration depends on its size, and a second pull only checks the registry") func pulling() throws {
     var rig = Rig(costs: EngineCosts())
     try rig.pull("nginx:alpine")
     let first = rig.now - Instant.zero
@@ -22,7 +22,7 @@ import Workloads
     #expect(rig.actions == ["image pull", "image pull"])
   }
 
-  @Test("layers that are here are not fetched again") func sharedLayers() throws {
+  @Test("layers already present are not fetched again") func sharedLayers() throws {
     var rig = Rig(costs: EngineCosts())
     try rig.pull("alpine")
     let id = rig.engine.beginPull(try ImageReference("redis:alpine"), at: rig.now)
@@ -65,7 +65,7 @@ import Workloads
     #expect(rig.engine.names(of: image.id).tags == ["nginx:alpine"])
   }
 
-  @Test("a registry's refusals have Docker's words") func refusals() throws {
+  @Test("registry failures have Docker's error messages") func refusals() throws {
     var rig = Rig()
     #expect(
       refusal { try rig.pull("lab/nosuch") }?.message
@@ -79,7 +79,7 @@ import Workloads
     #expect(refusal { _ = try rig.engine.image("Nope") }?.message.hasSuffix("must be lowercase") == true)
   }
 
-  @Test("an image in use keeps its last name; without users name, digest, image and layers go") func removal() throws {
+  @Test("an image in use keeps its last tag; removing an unused one deletes its tag, digest and layers") func removal() throws {
     var rig = Rig()
     let id = try rig.create("busybox")
     let image = try rig.engine.image("busybox")
@@ -105,7 +105,7 @@ import Workloads
     #expect(rig.engine.images.isEmpty)
   }
 
-  @Test("pruning takes unnamed images, and with all those without containers") func prune() throws {
+  @Test("prune removes dangling images, and with `all` every image without containers") func prune() throws {
     var rig = Rig()
     try rig.create("nginx")
     try rig.pull("redis")

@@ -4,7 +4,7 @@ import Testing
 import Workloads
 
 @Suite struct LifeTests {
-  @Test("a server runs until it is told to stop, and then ends at once with 0") func polite() throws {
+  @Test("a server container runs until it is stopped, then exits immediately with 0") func polite() throws {
     var rig = Rig()
     let id = try rig.start("nginx:alpine", name: "web")
     #expect(rig.state(id)?.status == .running)
@@ -31,7 +31,7 @@ import Workloads
     #expect(rig.state(id)?.finishedAt == asked + .seconds(10))
   }
 
-  @Test("a stop's own patience counts before the container's, and that before the engine's") func patience() throws {
+  @Test("a stop request's timeout overrides the container's, which overrides the engine's") func patience() throws {
     var rig = Rig()
     var config = ContainerConfig()
     config.image = "busybox"
@@ -59,7 +59,7 @@ import Workloads
     #expect(refusal?.kind == .conflict)
   }
 
-  @Test("the images of lab/ print and end as they are made to") func labImages() throws {
+  @Test("the lab/ images print and exit as their personas specify") func labImages() throws {
     var rig = Rig()
     let crash = try rig.start("lab/crash")
     let fast = try rig.start("lab/crash:fast")
@@ -76,7 +76,7 @@ import Workloads
     #expect(rig.lines(chatty) == ["line 1", "line 2", "line 3", "line 4"])
   }
 
-  @Test("start and end take what they were measured to take") func costs() throws {
+  @Test("starting and stopping a container take as long as measured on a real engine") func costs() throws {
     var rig = Rig(costs: EngineCosts())
     let id = try rig.create("lab/crash:fast")
     let asked = rig.now

@@ -11,7 +11,7 @@ import Workloads
     return (rig, id)
   }
 
-  @Test("the tail is the last lines, and since and until sift it") func selection() throws {
+  @Test("tail returns the last log lines, and since and until filter them") func selection() throws {
     let (rig, _) = try chatty(seconds: 9)
     func texts(_ change: (inout LogSelection) -> Void) throws -> [String] {
       var selection = LogSelection()
@@ -32,7 +32,7 @@ import Workloads
     #expect(try texts { $0.output = false } == [])
   }
 
-  @Test("a follower is told of each new line and misses none") func follow() throws {
+  @Test("a log follower receives every new line") func follow() throws {
     var (rig, id) = try chatty(seconds: 2)
     let (lines, next) = try rig.engine.log(of: "chatty")
     #expect(lines.count == 3 && next == 3)
@@ -46,7 +46,7 @@ import Workloads
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
   }
 
-  @Test("who is attached gets the bytes as they are written") func attach() throws {
+  @Test("an attached client receives output as it is written") func attach() throws {
     var (rig, id) = try chatty(seconds: 1)
     #expect(try rig.engine.attach("chatty", at: rig.now, into: &rig.out) == id)
     rig.run(for: .seconds(1))
@@ -57,7 +57,7 @@ import Workloads
     #expect(rig.notices.count == count)
   }
 
-  @Test("every line of a long log is there, whatever it was") func whole() throws {
+  @Test("a long log retains every line, whatever its content") func whole() throws {
     var rig = Rig()
     let id = try rig.start("alpine", ["sh", "-c", "seq 3000; echo ü >&2; seq 3001 5000; printf end"])
     rig.run(for: .seconds(1))
@@ -72,7 +72,7 @@ import Workloads
     #expect(try rig.engine.log(of: .id(id), selection).lines.map(\.text) == ["5000", "end"])
   }
 
-  @Test("a line that is longer than Docker's buffer is kept in pieces, none of which cuts a character") func pieces()
+  @Test("a line longer than Docker's buffer is split into chunks on character boundaries") func pieces()
     throws
   {
     var rig = Rig()
@@ -84,7 +84,7 @@ import Workloads
     #expect(lines.map(\.text).joined() == "x" + String(repeating: "ü", count: 20_000))
   }
 
-  @Test("logs that outgrow their machine lose their oldest lines, the largest first, and no number changes")
+  @Test("logs over the node's limit lose their oldest lines, largest log first, and line numbers stay stable")
   func shrinking() throws {
     var rig = Rig()
     rig.engine.config.logSpace = 2 << 20

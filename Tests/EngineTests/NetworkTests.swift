@@ -69,7 +69,7 @@ import Workloads
     #expect(members.allSatisfy { UInt8($0.macAddress.prefix(2), radix: 16).map { $0 & 3 == 2 } ?? false })
   }
 
-  @Test("range, gateway and addresses set aside are respected, and a full block refuses") func ranges() throws {
+  @Test("the IP range, gateway and reserved addresses are respected, and a full subnet gives an error") func ranges() throws {
     var rig = Rig()
     var subnet = SubnetConfig(subnet: "172.30.0.0/29", gateway: "172.30.0.6", range: "172.30.0.0/30")
     subnet.auxiliary = ["a": "172.30.0.1"]
@@ -99,7 +99,7 @@ import Workloads
         == "invalid endpoint settings:\nno configured subnet or ip-range contain the IP address 172.31.0.5")
   }
 
-  @Test("a template is no network, gives its settings to others, and stays while they are there") func templates()
+  @Test("a config-only network cannot be joined, configures other networks, and cannot be removed while they exist") func templates()
     throws
   {
     var rig = Rig()
@@ -121,7 +121,7 @@ import Workloads
     try rig.engine.removeNetwork("tmpl", at: rig.now, into: &rig.out)
   }
 
-  @Test("what goes together with a template is refused") func templateRefusals() throws {
+  @Test("options that conflict with a config-only network are rejected") func templateRefusals() throws {
     var rig = Rig()
     var template = NetworkSpec("tmpl")
     template.isConfigOnly = true
@@ -148,7 +148,7 @@ import Workloads
   }
 
   @Test(
-    "blocks that make no sense are refused in Docker's words",
+    "invalid subnets are rejected with Docker's error messages",
     arguments: [
       (SubnetConfig(subnet: "foo"), "invalid subnet foo: invalid CIDR block notation"),
       (SubnetConfig(subnet: "", gateway: "172.31.0.1"), "invalid subnet : invalid CIDR block notation"),
@@ -180,7 +180,7 @@ import Workloads
     #expect(refusal { _ = try network(&rig, "x", subnet: subnet) }?.message == "invalid network config:\n" + words)
   }
 
-  @Test("names, drivers and overlaps are refused in Docker's words") func badNetworks() throws {
+  @Test("invalid network names, drivers and overlapping subnets are rejected with Docker's error messages") func badNetworks() throws {
     var rig = Rig()
     _ = try network(&rig, "n1", subnet: SubnetConfig(subnet: "10.1.0.0/16"))
     #expect(refusal { _ = try network(&rig, "") }?.message == "invalid name: name is empty")
@@ -222,7 +222,7 @@ import Workloads
     #expect(event.attributes == ["container": id.description, "name": "n1", "type": "bridge"])
   }
 
-  @Test("a port of the machine has one holder, and the other's start is refused with Docker's words") func ports()
+  @Test("a second container that publishes the same host port fails to start with Docker's error message") func ports()
     throws
   {
     var rig = Rig()
@@ -246,7 +246,7 @@ import Workloads
     #expect(rig.state(second)?.status == .running)
   }
 
-  @Test("ports that nobody chose come in a row from 32768 and do not come back") func ephemeral() throws {
+  @Test("ephemeral host ports are allocated sequentially from 32768 and are not reused") func ephemeral() throws {
     var rig = Rig()
     let id = try container(
       &rig, on: "bridge", ports: [PortBinding(ContainerPort(80)), PortBinding(ContainerPort(53, .udp))])
@@ -264,7 +264,7 @@ import Workloads
     #expect(rig.engine.container(other)?.boundPorts.map(\.hostPort) == [9_001])
   }
 
-  @Test("a container on an overlay wears the swarm's address and leaves by docker_gwbridge") func overlay() throws {
+  @Test("a container on an overlay uses its swarm-allocated address and routes outbound through docker_gwbridge") func overlay() throws {
     var rig = Rig()
     let id = try #require(EngineNetworkID("uz401kltwj392nht7gor8osex") ?? EngineNetworkID("0000000000000000000000000"))
     var record = NetworkRecord(id, name: "ov1", driver: "overlay", created: rig.now)
@@ -294,7 +294,7 @@ import Workloads
     #expect(rig.engine.members(of: gateway.id).isEmpty)
   }
 
-  @Test("a network that is not here is only missed at the start, and then joined if it has come") func wanted() throws {
+  @Test("a missing network is an error only at container start, and is joined if it exists by then") func wanted() throws {
     var rig = Rig()
     let id = try container(&rig, on: "later", name: "c1")
     #expect(refusal { try rig.start(id) }?.message == "failed to set up container networking: network later not found")
@@ -309,7 +309,7 @@ import Workloads
     #expect(rig.engine.container(id)?.endpoints.map(\.network) == [record.id])
   }
 
-  @Test("a container that shares another's network needs it to run") func shared() throws {
+  @Test("a container that shares another's network namespace needs that container to be running") func shared() throws {
     var rig = Rig()
     let missing = try container(&rig, on: "container:nosuch")
     #expect(

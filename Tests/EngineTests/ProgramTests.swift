@@ -33,14 +33,14 @@ import Workloads
     return ContainerSpec(config: config)
   }
 
-  @Test("a command that only gives options starts the image's server, where they say") func serverOptions() throws {
+  @Test("a command of only options starts the image's server with those options") func serverOptions() throws {
     var rig = Rig()
     let id = try rig.start("redis", ["--port", "7000", "--appendonly", "yes"])
     #expect(ask(&rig, id, port: 7_000, "PING\r\n") == "+PONG\r\n")
     #expect(ask(&rig, id, port: 6_379) == nil)
   }
 
-  @Test("an unknown image answers plainly on the ports that it or its container declares") func plainly() throws {
+  @Test("an unknown image serves a default response on the ports that it or its container exposes") func plainly() throws {
     var rig = Rig()
     let known = try rig.start("grafana/grafana:11.2.0")
     let app = try rig.create(spec("example/app", ports: [3_000]))
@@ -52,7 +52,7 @@ import Workloads
   }
 
   @Test(
-    "a command that serves answers as long as it runs, in any image",
+    "a server command responds for as long as it runs, in any image",
     arguments: [
       ("python", ["python", "-m", "http.server", "8000"]), ("busybox", ["httpd", "-f", "-p", "8000", "-h", "/etc"]),
       ("busybox", ["sh", "-c", "cd /etc && httpd -p 8000; sleep 100"]),
@@ -69,7 +69,7 @@ import Workloads
     #expect(ask(&rig, id, port: 8_000) == nil)
   }
 
-  @Test("nc listens, and ends with who has talked to it") func netcat() throws {
+  @Test("nc listens, and exits when its client disconnects") func netcat() throws {
     var rig = Rig()
     let id = try rig.start("alpine", ["nc", "-l", "-p", "9000"])
     #expect(ask(&rig, id, port: 9_000, "hello\n") == "")
@@ -80,7 +80,7 @@ import Workloads
     #expect(rig.state(id)?.exitCode == 0)
   }
 
-  @Test("a script that a container brings along is taken to serve; one that is missing is complained of") func scripts()
+  @Test("a script supplied with the container is assumed to be a server, and a missing script is an error") func scripts()
     throws
   {
     var rig = Rig()
@@ -120,7 +120,7 @@ import Workloads
     #expect(rig.engine.container(id)?.health?.status == .healthy)
   }
 
-  @Test("what every machine has can be bound into a container") func hostPaths() throws {
+  @Test("standard host paths can be bind-mounted into a container") func hostPaths() throws {
     var rig = Rig()
     for path in [
       "/", "/proc", "/proc/1/ns", "/sys", "/dev", "/run", "/etc/hostname", "/etc/os-release", "/etc/localtime",
@@ -142,7 +142,7 @@ import Workloads
     #expect(throws: EngineError.self) { try rig.create(ContainerSpec(config: config, host: host)) }
   }
 
-  @Test("a volume that was made by itself outlives the containers that name it") func volumes() throws {
+  @Test("an implicitly created named volume outlives the containers that use it") func volumes() throws {
     var rig = Rig()
     let volume = try rig.engine.createVolume("", at: rig.now, into: &rig.out).name
     var host = HostConfig()
@@ -181,7 +181,7 @@ import Workloads
       ])
   }
 
-  @Test("with an init process a signal ends what has no handler for it") func initProcess() throws {
+  @Test("with an init process, a signal terminates a program that has no handler for it") func initProcess() throws {
     var rig = Rig()
     let id = try run(&rig, ["sleep", "100"]) { $0.usesInit = true }
     try rig.stop(id)
@@ -189,7 +189,7 @@ import Workloads
   }
 
   @Test(
-    "limits that do not go together are refused",
+    "inconsistent resource limits are rejected",
     arguments: [
       { $0.memorySwap = 1 << 30 }, { $0.memorySwappiness = 500 }, { $0.cpuPeriod = 10 }, { $0.cpuQuota = 10 },
       { ($0.memory, $0.memoryReservation) = (10 << 20, 20 << 20) }, { ($0.nanoCPUs, $0.cpuPeriod) = (1, 100_000) },
@@ -200,7 +200,7 @@ import Workloads
     #expect(throws: EngineError.self) { try run(&rig, ["true"], change) }
   }
 
-  @Test("what was made here stays what its name means, also where a service asks registries for it") func madeHere()
+  @Test("a locally built image keeps its tag, even when a service tries to pull that name") func madeHere()
     throws
   {
     var rig = Rig()
@@ -216,7 +216,7 @@ import Workloads
     #expect(try rig.engine.image("app:1").id == image.id)
   }
 
-  @Test("a program in a file is known by its path, and never read as a script") func binaries() throws {
+  @Test("an executable file is identified by its path, and never run as a script") func binaries() throws {
     var rig = Rig()
     let id = try rig.create("busybox", ["sh", "-c", "/bin/sh -c 'echo a'; /app/tool; echo $?"])
     try rig.engine.changeFiles(of: .id(id), at: rig.now) { files throws(FileError) in

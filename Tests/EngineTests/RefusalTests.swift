@@ -18,7 +18,7 @@ import Workloads
     #expect(error?.kind == .invalid)
   }
 
-  @Test("a taken name is refused with its holder") func takenName() throws {
+  @Test("a container name in use is rejected, and the error identifies the container that has it") func takenName() throws {
     var rig = Rig()
     let id = try rig.create("nginx", name: "dd")
     let error = refusal { try rig.create("nginx", name: "/dd") }
@@ -28,7 +28,7 @@ import Workloads
     #expect(error?.kind == .conflict)
   }
 
-  @Test("drawn names are free, valid and the same for the same seed") func drawnNames() throws {
+  @Test("generated container names are unused, valid and the same for the same seed") func drawnNames() throws {
     func names(seed: UInt64) throws -> [String] {
       var rig = Rig(seed: seed)
       return try (0..<30).map { _ in
@@ -56,7 +56,7 @@ import Workloads
     #expect(refusal { _ = try rig.engine.container(.typed(digit)) } == .ambiguousPrefix(digit))
   }
 
-  @Test("settings that make no sense are refused in Docker's words") func settings() throws {
+  @Test("invalid container settings are rejected with Docker's error messages") func settings() throws {
     var rig = Rig()
     try rig.pull("nginx")
     func message(_ change: (inout ContainerConfig, inout HostConfig) -> Void) -> String? {
@@ -101,7 +101,7 @@ import Workloads
     #expect(message { _, _ in } == nil)
   }
 
-  @Test("what only shows at the start leaves the container as it was, with its reason and exit code") func start()
+  @Test("an error at start leaves the container's state unchanged, and records the error and exit code") func start()
     throws
   {
     var rig = Rig()
@@ -153,7 +153,7 @@ import Workloads
     #expect(try rig.create("nginx", name: "c2") != id)
   }
 
-  @Test("what is so already is told apart from what cannot be") func redundant() throws {
+  @Test("a redundant operation is distinguished from an invalid one") func redundant() throws {
     var rig = Rig()
     let id = try rig.start("nginx")
     #expect(refusal { try rig.start(id) } == .alreadyStarted)

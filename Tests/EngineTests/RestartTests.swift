@@ -73,7 +73,7 @@ import Workloads
     #expect(rig.notices.contains { $0.1 == .stopped(crasher) })
   }
 
-  @Test("restart stops a container and starts it again, and says so once") func restart() throws {
+  @Test("restart stops a container and starts it again, and emits one restart event") func restart() throws {
     var rig = Rig()
     let id = try rig.start("nginx")
     try rig.engine.restart(.id(id), at: rig.now, into: &rig.out)

@@ -32,7 +32,7 @@ import Workloads
     return try rig.create(ContainerSpec(name: name, config: config, host: host))
   }
 
-  @Test("a command's words go to the log, and its code is the container's") func scripts() throws {
+  @Test("a command's output goes to the log, and its exit code becomes the container's") func scripts() throws {
     var rig = Rig()
     let id = try rig.start("busybox", ["sh", "-c", "echo out; echo err >&2; printf end; exit 3"])
     #expect(rig.state(id)?.exitCode == 3)
@@ -44,7 +44,7 @@ import Workloads
     #expect(rig.lines(hi) == ["hi"])
   }
 
-  @Test("a shell as first process ignores SIGTERM, and SIGKILL from inside; with a trap it ends as it says")
+  @Test("a shell as PID 1 ignores SIGTERM, and SIGKILL from inside, but runs a trap if one is set")
   func traps() throws {
     var rig = Rig()
     let deaf = try rig.start("busybox", ["sh", "-c", "while true; do sleep 1; done"])
@@ -57,7 +57,7 @@ import Workloads
     #expect(rig.state(polite)?.exitCode == 4)
   }
 
-  @Test("a process is whose the container says, by name, by number, and of its groups") func identities() throws {
+  @Test("a process runs as the container's user, given by name or ID, with that user's groups") func identities() throws {
     func lines(_ user: String, groups: [String]? = nil) throws -> [String] {
       var rig = Rig()
       let id = try container(&rig, "alpine", name: "who") { config, host in
@@ -139,7 +139,7 @@ import Workloads
     #expect(try exec(&rig, in: "a4", "cat /data/d/g").output == "two\n")
   }
 
-  @Test("a bind shows the machine's files, both ways") func binds() throws {
+  @Test("a bind mount shares the host's files in both directions") func binds() throws {
     var rig = Rig()
     try rig.engine.machineFiles.makeDirectory("/srv/www", at: rig.now)
     try rig.engine.machineFiles.write("/srv/www/index.html", Array("hello".utf8), at: rig.now)
@@ -159,7 +159,7 @@ import Workloads
     }
   }
 
-  @Test("a person at a terminal is prompted, echoed and answered") func terminal() throws {
+  @Test("an interactive shell prompts, echoes input and prints results") func terminal() throws {
     var rig = Rig()
     let id = try container(&rig, "alpine", name: "sh") { config, _ in
       config.tty = true
@@ -178,7 +178,7 @@ import Workloads
     #expect(rig.state(id)?.exitCode == 0)
   }
 
-  @Test("what is sent before a process begins reaches it whole, with its end, though another who looked on has gone")
+  @Test("input sent before a process starts arrives in full, with EOF, even if another attached client has left")
   func earlyInput() throws {
     var rig = Rig()
     let id = try container(&rig, "busybox", name: "counter") { config, _ in
@@ -213,7 +213,7 @@ import Workloads
     #expect(rig.notices.contains { $0.1 == .execEnded(id, exitCode: 0) })
   }
 
-  @Test("a command that talks over the network asks the driver, whose answer it hears")
+  @Test("a network command is passed to the engine's driver and receives its response")
   func beyond() throws {
     var rig = Rig()
     let id = try rig.start("alpine", ["sh", "-c", "ping -c1 web; echo done"])

@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct StoredSettingsTests {
   @Test(
-    "settings that format 4 has added come back, and so do the truths that announce them", arguments: [false, true])
+    "settings added in storage format 4 round-trip, along with their presence flags", arguments: [false, true])
   func additions(truth: Bool) {
     var mount = Mount(.volume, source: "data", target: "/data")
     (mount.hasDriverConfig, mount.details.subpath) = (truth, "part")

@@ -9,7 +9,7 @@ import Testing
   func rewritten(_ target: String) -> String { DateRewriting.rewrite(EngineRequest("GET", target), with: epoch).target }
 
   @Test(
-    "dates of a query become seconds since the world's zero",
+    "dates in a query are rewritten as seconds since the simulation's epoch",
     arguments: [
       ("/events?since=1800000010&until=1800000012.25", "/events?since=9.500000000&until=11.750000000"),
       (
@@ -24,7 +24,7 @@ import Testing
   func query(from: String, to: String) { #expect(rewritten(from) == to) }
 
   @Test(
-    "what is no date stays as it was",
+    "a query value that is not a date is left unchanged",
     arguments: [
       "/events?since=0", "/events?since=", "/events?until=soon", "/nodes?x=1800000010", "/sinceandso", "/events?since",
       "/images/prune?filters=%7B%22until%22%3A%7B%2224h%22%3Atrue%7D%7D",
@@ -32,7 +32,7 @@ import Testing
     ])
   func untouched(target: String) { #expect(rewritten(target) == target) }
 
-  @Test("the absolute dates of a prune's filter are moved in both encodings of filters, and spans are not")
+  @Test("absolute dates in a prune filter are shifted in both filter encodings, and durations are not")
   func filters() throws {
     for json in [#"{"until":{"1800000010":true}}"#, #"{"until":["1800000010","2h"],"label":["a=b"]}"#] {
       let target = rewritten("/containers/prune?filters=" + DateRewriting.percentEncoded(json))

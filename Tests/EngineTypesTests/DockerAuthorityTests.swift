@@ -19,14 +19,14 @@ import Testing
     return found?.parts.last.flatMap { DERValue(Array($0.content)) }
   }
 
-  @Test("one seed gives the same files again, and another seed or label others") func seeds() {
+  @Test("the same seed gives the same certificate files, and another seed or label gives different ones") func seeds() {
     let again = DockerAuthority(.seed(5))
     #expect(again == DockerAuthorityTests.authority && again.client == DockerAuthorityTests.authority.client)
     let all = [again, DockerAuthority(.seed(6)), DockerAuthority(.secret("5"))]
     #expect(Set(all.map(\.certificate)).count == 3 && Set(all.map(\.client.privateKey)).count == 3)
   }
 
-  @Test("server and client are signed by the authority, which is named in them") func signatures() throws {
+  @Test("server and client certificates are signed by the CA and name it as their issuer") func signatures() throws {
     let authority = DockerAuthorityTests.authority
     let ca = try DockerAuthorityTests.parts(authority.certificate)[0].parts
     let key = try #require(ca[6].parts.last).content.dropFirst()
@@ -52,14 +52,14 @@ import Testing
     #expect(addresses == [[127, 0, 0, 1], [127, 99, 0, 1], [192, 168, 99, 100]])
   }
 
-  @Test("they hold from before the first lab to long after the last") func dates() throws {
+  @Test("certificates are valid for the whole range of dates that a lab can have") func dates() throws {
     for pem in [DockerAuthorityTests.authority.certificate, DockerAuthorityTests.authority.client.certificate] {
       let dates = try DockerAuthorityTests.parts(pem)[0].parts[4].parts.compactMap(\.time)
       #expect(dates == [Timestamp(year: 2020, month: 1, day: 1), Timestamp(year: 2120, month: 1, day: 1)])
     }
   }
 
-  @Test("a private key is the one of its certificate") func keys() throws {
+  @Test("each private key matches its certificate") func keys() throws {
     let client = DockerAuthorityTests.authority.client
     let block = try #require(PEM.blocks(in: client.privateKey).first)
     let outer = try #require(DERValue(block.bytes)).parts
@@ -69,7 +69,7 @@ import Testing
     #expect(block.label == "PRIVATE KEY" && shown.map { Array($0.content.dropFirst()) } == key.publicKey)
   }
 
-  @Test("a docker:dind finds its files where its own script would make them") func files() {
+  @Test("docker:dind certificates are at the paths that its entrypoint script would use") func files() {
     let files = DockerAuthorityTests.authority.files(names: ["3f2a"], addresses: [IPv4Address(172, 18, 0, 2)])
     #expect(
       files.map(\.path) == ["ca/key.pem", "ca/cert.pem"]

@@ -19,7 +19,7 @@ import Testing
     #expect(reference.familiar == familiar)
   }
 
-  @Test("a digest stays behind name and tag") func digest() throws {
+  @Test("a digest is kept after the image name and tag") func digest() throws {
     let digest = "sha256:" + String(repeating: "0f", count: 32)
     let reference = try ImageReference("nginx:alpine@" + digest)
     #expect(reference.tag == "alpine")
@@ -28,13 +28,13 @@ import Testing
   }
 
   @Test(
-    "what is no reference is refused",
+    "an invalid image reference is rejected",
     arguments: ["", "a//b", "-a", "a:", "nginx@sha256:12", "a..b", "a___b", "a:b c", "/a"])
   func refuses(text: String) {
     #expect(throws: ImageReference.Refusal.malformed) { try ImageReference(text) }
   }
 
-  @Test("upper-case letters are refused by name") func upperCase() {
+  @Test("an image reference with upper-case letters is rejected with a specific error") func upperCase() {
     #expect(throws: ImageReference.Refusal.upperCase("library/Nginx")) { try ImageReference("Nginx") }
   }
 }

@@ -13,7 +13,7 @@ import Testing
     #expect(Timestamp(rfc3339: text)?.unixNanoseconds == nanoseconds)
   }
 
-  @Test("an offset is taken off") func offset() {
+  @Test("a time zone offset is subtracted when a date is parsed") func offset() {
     #expect(Timestamp(rfc3339: "2026-01-01T09:00:00+09:00") == Epoch.fixed.zero)
   }
 }

@@ -10,7 +10,7 @@ import World
 @Suite struct ForkTests {
   static let seeds = Seeds.sweep(debug: 20, release: 500)
 
-  @Test("a world that is copied at a random instant of a storm goes the same way as its copy") func fork() throws {
+  @Test("a world copied at a random instant of a storm evolves identically to its copy") func fork() throws {
     for seed in Self.seeds {
       var dice = Dice(seed: seed, label: "test/fork")
       var storm = try Storm(StormPlan(seed: seed))
@@ -29,7 +29,7 @@ import World
     }
   }
 
-  @Test("a world that is treated otherwise than its copy does not change the copy") func apart() throws {
+  @Test("changing a world does not affect its copy") func apart() throws {
     var lab = try Simulation.formed(managers: 3, workers: 2, seed: 1)
     var other = lab
     other.apply(.kill(HostID(0)))
@@ -40,7 +40,7 @@ import World
     #expect(lab.world.traceHash == again.world.traceHash && lab.world.traceHash != other.world.traceHash)
   }
 
-  @Test("the inputs of a history, given to a new world at their instants, make the same history") func replay() throws {
+  @Test("replaying recorded inputs at their original times reproduces the history") func replay() throws {
     for seed in Self.seeds {
       let lab = try StandardHistory.run(seed: seed, recorder: Recorder(keepsLines: false))
       let recorder = try #require(lab.recorder)
@@ -52,7 +52,7 @@ import World
     }
   }
 
-  @Test("a history that takes another way is told from its original at the first event that differs") func difference()
+  @Test("a diverging history is detected at the first event that differs") func difference()
     throws
   {
     let mine = try #require(StandardHistory.run(seed: 1, recorder: Recorder()).recorder)

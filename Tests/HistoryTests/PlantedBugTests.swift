@@ -76,7 +76,7 @@ import Testing
     },
   ]
 
-  @Test("a storm finds a load balancer that does not hear of tasks that are to end") func deafBalancer() throws {
+  @Test("a storm detects a load balancer that is not notified of stopping tasks") func deafBalancer() throws {
     for seed in UInt64(1)...20 {
       var storm = try Storm(StormPlan(seed: seed))
       let report = storm.run { storm in
@@ -93,7 +93,7 @@ import Testing
     Issue.record("twenty storms did not find it")
   }
 
-  @Test("a storm finds each planted bug within twenty seeds, and names its law", arguments: bugs)
+  @Test("a storm finds each planted bug within twenty seeds, and names the violated invariant", arguments: bugs)
   func found(bug: Bug) throws {
     for seed in UInt64(1)...20 {
       var storm = try Storm(StormPlan(seed: seed))

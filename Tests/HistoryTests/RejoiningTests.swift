@@ -60,7 +60,7 @@ import Testing
   }
 
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`); a real engine's two managers do the same.
-  @Test("a demoted manager that finds no authority for half a minute leaves a member behind with which the quorum goes")
+  @Test("a demoted manager that cannot reach the CA for 30 s leaves a stale Raft member, which costs the quorum")
   func leftOver() throws {
     var lab = try Simulation.formed(managers: 2, workers: 0, seed: 5)
     let leader = try #require(lab.leader)

@@ -12,7 +12,7 @@ import World
 @Suite struct RestartTests {
   static let seeds = Seeds.sweep(debug: 4, release: 400)
 
-  @Test("however often all machines start again in a storm, no law breaks, and calm brings back what users wish")
+  @Test("restarting all machines during a storm violates no invariant, and the swarm converges afterwards")
   func storms() throws {
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))
@@ -29,7 +29,7 @@ import World
     }
   }
 
-  @Test("what is written after a change is the change, and not all that there is") func changesAreSmall() throws {
+  @Test("persisting a change writes only the change, not the whole state") func changesAreSmall() throws {
     var lab = try Simulation.idle(managers: 1, workers: 3, seed: 5)
     var kept = KeptWorld(nodes: 4)
     let whole = lab.changes(since: &kept).reduce(0) { $0 + $1.count }

@@ -22,7 +22,7 @@ import Testing
     #expect(report.isClean, "\(report)")
   }
 
-  @Test("each step is in the diary, and the summary counts those that were skipped")
+  @Test("each storm step is logged, and the summary counts the skipped ones")
   func skippedSteps() throws {
     let report = try run(seed: 1_000, managers: 1, workers: 0)
     for step in 1...report.plan.steps { #expect(report.diary.contains { $0.includes("step \(step): ") }) }

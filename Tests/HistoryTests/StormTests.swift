@@ -17,7 +17,7 @@ import World
     #expect(steps == plan.steps)
   }
 
-  @Test("a pass may place a task on a node that was removed since it began") func removedNode() throws {
+  @Test("a scheduler pass may place a task on a node that was removed after the pass began") func removedNode() throws {
     var plan = StormPlan(seed: 1_061)
     (plan.managers, plan.workers) = (2, 1)
     var storm = try Storm(plan)
@@ -25,7 +25,7 @@ import World
     #expect(report.isClean, "\(report)")
   }
 
-  @Test("no storm breaks a law, and after it the swarm is what its users wish") func storms() throws {
+  @Test("no storm violates an invariant, and the swarm converges to the desired state afterwards") func storms() throws {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))
@@ -60,12 +60,12 @@ import World
     #endif
   }
 
-  @Test("storms that have found something once stay clean", arguments: finders)
+  @Test("storms that once found a bug still pass", arguments: finders)
   func found(seed: UInt64) throws {
     try expectClean(seed, isWide: false)
   }
 
-  @Test("storms of all weathers that have found something once stay clean", arguments: [405, 1400, 1632])
+  @Test("storms of every fault profile that once found a bug still pass", arguments: [405, 1400, 1632])
   func foundInAllWeathers(seed: UInt64) throws { try expectClean(seed, isWide: true) }
 
   private func expectClean(_ seed: UInt64, isWide: Bool) throws {
@@ -76,7 +76,7 @@ import World
     #expect(report.isClean, "\(report)")
   }
 
-  @Test("a storm is a value: the same seed makes the same storm, and a copy of one in its midst goes the same way")
+  @Test("the same seed gives the same storm, and a copy made midway evolves identically")
   func sameSeed() throws {
     var storm = try Storm(StormPlan(seed: 4))
     for _ in 0..<10 { _ = storm.step() }
@@ -87,7 +87,7 @@ import World
     #expect(reports[0].diary == reports[2].diary && reports[0].diary.count > 5)
   }
 
-  @Test("sweeping after every event finds nothing more than looking at what changed")
+  @Test("a full invariant check after every event finds no more than the incremental check")
   func sweeps() throws {
     for seed in Seeds.sweep(debug: 1, release: 200) {
       let reports = try [InvariantChecker(), InvariantChecker(.collects, sweepsAlways: true)].map { checker in
@@ -101,7 +101,7 @@ import World
     }
   }
 
-  @Test("a storm tells how to see it again, and a failing one is cut down to the steps that matter") func smaller()
+  @Test("a storm reports how to reproduce it, and a failing one is shrunk to the steps that matter") func smaller()
     throws
   {
     let clean = StormPlan(seed: 4)

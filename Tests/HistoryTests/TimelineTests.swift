@@ -182,7 +182,7 @@ import World
     }
   }
 
-  @Test("a promoted worker is a manager after half a second and its way into Raft; a demoted one is none at once")
+  @Test("promotion takes half a second plus the time to join Raft, and demotion is immediate")
   func roles() throws {
     var observed: [Duration] = []
     var certified: [Duration] = []
@@ -231,7 +231,7 @@ import World
     }
   }
 
-  @Test("a join at an address where nobody is gives up after 20 s") func lostJoin() throws {
+  @Test("a join to an unreachable address times out after 20 s") func lostJoin() throws {
     try expect("join at a dead address", in: .seconds(19) ... .milliseconds(20_100)) { seed in
       var lab = try Simulation.idle(managers: 1, workers: 1, seed: seed)
       var bare = Simulation(Simulation.plan(managers: 2, workers: 0, seed: seed))

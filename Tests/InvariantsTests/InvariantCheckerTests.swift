@@ -22,7 +22,7 @@ import World
       ], at: HostID(0))
   }
 
-  @Test("a healthy swarm with a service breaks no law, reaches what is wished, and the watch has seen it all")
+  @Test("a healthy swarm with a service violates no invariant, converges, and is fully observed by the checker")
   func healthy() throws {
     var lab = try Simulation.formed(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
     #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
@@ -35,7 +35,7 @@ import World
     #expect(checker.counts.entries > 20 && checker.counts.comparisons >= 3)
   }
 
-  @Test("watching changes nothing: a watched history has the hash of the unwatched one") func passive() throws {
+  @Test("invariant checking does not change the history's hash") func passive() throws {
     let hashes = try [nil, InvariantChecker()].map { checker in
       var lab = try Simulation.formed(managers: 3, workers: 1, seed: 5, checker: checker)
       _ = try Self.create("web", replicas: 2, in: &lab)
@@ -45,7 +45,7 @@ import World
     #expect(hashes[0] == hashes[1])
   }
 
-  @Test("a swarm that lacks a node, a leader or a container is not as desired") func unmet() throws {
+  @Test("a swarm that lacks a node, a leader or a container has not converged") func unmet() throws {
     var lab = try Simulation.formed(managers: 3, workers: 1, seed: 6)
     lab.apply(.kill(HostID(3)))
     #expect(Convergence.unmet(in: lab.world).contains("worker1 is down"))
@@ -54,7 +54,7 @@ import World
     #expect(Convergence.unmet(in: lab.world).contains("no manager leads"))
   }
 
-  @Test("a write that was never committed is missed when it is acknowledged") func acknowledged() throws {
+  @Test("acknowledging a write that was never committed is reported as a violation") func acknowledged() throws {
     var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8, checker: InvariantChecker())
     let id = try #require(ServiceID(Self.create("web", replicas: 1, in: &lab).json["ID"].string ?? ""))
     let cluster = try #require(lab.world[HostID(0)].clusterID)
@@ -76,7 +76,7 @@ import World
     #expect(checker.violations.count == before)
   }
 
-  @Test("every lab is watched, and holds its own swarm to the answers that it gives") func labsAreWatched() throws {
+  @Test("every lab checks invariants, including that its swarm keeps the writes it acknowledged") func labsAreWatched() throws {
     var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8)
     #expect(lab.checker != nil)
     lab.checker = InvariantChecker()

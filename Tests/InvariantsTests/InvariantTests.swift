@@ -70,7 +70,7 @@ import Testing
   let there = LawTests.node(2)
   var basis: [StoreChange] { [.putNode(Shared(here)), .putNode(Shared(there)), .putService(Shared(web))] }
 
-  @Test("a task's ordinary life breaks no law") func peace() {
+  @Test("a normal task lifecycle violates no invariant") func peace() {
     var rig = Rig(basis)
     var task = Self.task(1, of: web)
     #expect(rig.commit([.putTask(Shared(task))]) == [])
@@ -84,7 +84,7 @@ import Testing
     #expect(rig.commit([.putTask(Shared(task)), .putTask(Shared(Self.task(2, of: web)))]) == [])
   }
 
-  @Test("a task that goes back, is born too old, or is wanted less than before breaks a law") func moves() {
+  @Test("a task whose state or desired state moves backwards, or that is created in a late state, violates an invariant") func moves() {
     var rig = Rig(basis)
     #expect(
       rig.commit([.putTask(Shared(Self.placed(Self.task(1, of: web), on: here, .running)))]).contains(.taskStates))
@@ -96,12 +96,12 @@ import Testing
     #expect(rig.commit([.putTask(Shared(late))]) == [.taskStates])
   }
 
-  @Test("a task that changes its node breaks a law") func moved() {
+  @Test("a task that changes its node violates an invariant") func moved() {
     var rig = Rig(basis + [.putTask(Shared(Self.placed(Self.task(1, of: web), on: here)))])
     #expect(rig.commit([.putTask(Shared(Self.placed(Self.task(1, of: web), on: there)))]) == [.taskNode])
   }
 
-  @Test("two live tasks in a slot break a law, unless an update may start the new one first") func slots() {
+  @Test("two live tasks in a slot violate an invariant, unless an update may start the new one first") func slots() {
     var rig = Rig(basis + [.putTask(Shared(Self.task(1, of: web)))])
     #expect(rig.commit([.putTask(Shared(Self.task(2, of: web)))]) == [.slots])
     let gentle = Self.service(2) {
@@ -118,7 +118,7 @@ import Testing
     #expect(other.commit([.putTask(Shared(Self.task(5, of: gentle, version: 3)))]) == [.slots])
   }
 
-  @Test("two wanted tasks of a global service on a node break a law; one on each of two nodes do not") func globals() {
+  @Test("two desired tasks of a global service on one node violate an invariant; one on each of two nodes does not") func globals() {
     let everywhere = Self.service(3) { $0.mode = .global }
     func task(_ n: Int, on node: Node) -> StoreChange {
       var task = Self.task(n, of: everywhere, slot: 0)
@@ -130,7 +130,7 @@ import Testing
     #expect(rig.commit([task(3, on: here)]) == [.slots])
   }
 
-  @Test("a scheduler may decide on the node as it was when its pass began, and no later than that") func lateNodes() {
+  @Test("the scheduler may use a node's state from the start of its pass, but nothing staler") func lateNodes() {
     func place(decidedAt second: Int64, committedAfter wait: Duration = .milliseconds(1)) -> [Invariant] {
       var task = Self.task(1, of: web)
       task.status.state = .pending
@@ -148,7 +148,7 @@ import Testing
     #expect(place(decidedAt: 6, committedAfter: .seconds(1)) == [])
   }
 
-  @Test("a node that can be reached gives up within a minute the secrets that it no longer needs") func secrets() {
+  @Test("a reachable node must drop the secrets that it no longer needs within a minute") func secrets() {
     let secret = SecretID(raw: 4)
     var reference = SecretReference()
     reference.secretID = secret.description
@@ -177,7 +177,7 @@ import Testing
     }
   }
 
-  @Test("a task that is placed where it may not be breaks a law") func placement() {
+  @Test("a task placed on an ineligible node violates an invariant") func placement() {
     func place(_ node: Node, _ change: @escaping (inout ServiceSpec) -> Void = { _ in }) -> [Invariant] {
       let service = Self.service(1, change)
       var task = Self.task(1, of: service)
@@ -204,7 +204,7 @@ import Testing
       } == [.placement])
   }
 
-  @Test("an address, a published port or a host port that two have breaks a law, and one that is handed on does not")
+  @Test("a duplicate address, published port or host port violates an invariant, but reuse after release does not")
   func claims() {
     var first = web
     var second = Self.service(2)
@@ -237,7 +237,7 @@ import Testing
     #expect(!freed.commit([user(1, .failed), user(2, .assigned)]).contains(.hostPorts))
   }
 
-  @Test("an entry with another content or term than the committed one is told from it") func entries() {
+  @Test("a Raft entry whose content or term differs from the committed one is detected") func entries() {
     let changes: [StoreChange] = [.putNode(Shared(here))]
     func entry(_ term: UInt64, _ changes: [StoreChange]) -> RaftEntry<ManagerEntry> {
       RaftEntry(term: term, index: 1, kind: .normal, size: 1, payload: Shared(ManagerEntry(changes: changes)))
@@ -248,7 +248,7 @@ import Testing
     #expect(!known.isSame(as: entry(1, [.putNode(Shared(there))])))
   }
 
-  @Test("two stores differ by an object that one lacks, or has otherwise") func stores() {
+  @Test("comparing two stores finds an object that is missing or different") func stores() {
     let full = Store(contents: basis)
     #expect(full.difference(from: Store(contents: basis)) == nil)
     #expect(full.difference(from: Store(contents: Array(basis.dropLast()))) != nil)
@@ -256,7 +256,7 @@ import Testing
     #expect(full.difference(from: Store(contents: basis + [.putService(Shared(renamed))])) != nil)
   }
 
-  @Test("a history that stays too long under one leader breaks a law once others have had their turns") func history() {
+  @Test("task history that stays over its limit under one leader violates an invariant after a grace period") func history() {
     var cluster = Cluster()
     cluster.spec.taskHistoryRetentionLimit = 2
     var rig = Rig(basis + [.putCluster(Shared(cluster))])

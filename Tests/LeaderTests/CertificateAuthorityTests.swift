@@ -47,7 +47,7 @@ import Testing
     rig.store.nodes.values.map(\.value.certificate.state)
   }
 
-  @Test("a token makes a node of its role; its status is answered when the certificate is signed, not before")
+  @Test("a join token creates a node of its role, whose status request is answered only once its certificate is signed")
   func newNodes() throws {
     for (token, role) in [("worker-token", NodeRole.worker), ("manager-token", .manager)] {
       var rig = Self.leader()
@@ -94,7 +94,7 @@ import Testing
     #expect(rig.store.nodes.isEmpty)
   }
 
-  @Test("a renewal carries the role that the node has by then, and the wish for no token") func renewal() {
+  @Test("a certificate renewal uses the node's current role and needs no token") func renewal() {
     var rig = Self.leader(nodes: [Self.node(1, .issued)])
     var promoted = Self.node(1, .issued)
     promoted.role = .manager
@@ -108,7 +108,7 @@ import Testing
     #expect(certificate?.state == .issued && certificate?.issued.role == .manager && certificate?.csr == [5])
   }
 
-  @Test("a new leader signs what the last one left, and nobody's who was not accepted") func leftOver() {
+  @Test("a new leader signs pending certificate requests, except those of nodes that were not accepted") func leftOver() {
     var pending = Self.node(2, .pending)
     pending.spec.membership = .pending
     var rig = Self.leader(nodes: [Self.node(1, .pending), pending, Self.node(3, .renew), Self.node(4, .issued)])
@@ -118,7 +118,7 @@ import Testing
     #expect(dates[3] == Certificate().notAfter, "it was not signed again")
   }
 
-  @Test("another life of certificates holds from the next root or the next leader on") func expiry() {
+  @Test("a changed certificate expiry takes effect with the next root CA or the next leader") func expiry() {
     func life(_ rig: inout Rig<CAServer>, _ n: Int) -> Duration? {
       rig.commit([.put(Self.node(n, .pending))])
       rig.run(for: .seconds(1))
@@ -134,7 +134,7 @@ import Testing
     #expect(life(&rig, 3) == .hours(48))
   }
 
-  @Test("a rotation asks thirty nodes every three seconds, and none that is asked or in the middle of it")
+  @Test("a root rotation asks thirty nodes to renew every three seconds, skipping those already asked or renewing")
   func batches() {
     let busy: [IssuanceState] = [.renew, .pending, .rotate]
     var nodes = (1...40).map { Self.node($0, .issued) }
@@ -166,7 +166,7 @@ import Testing
     #expect(rig.component.nextDeadline == nil)
   }
 
-  @Test("a rotation that is taken back leaves the nodes that were asked to renew, and the tokens as they were")
+  @Test("cancelling a root rotation leaves pending renewals and the join tokens unchanged")
   func takenBack() {
     var rig = Self.leader({ $0.nextRootCA = Self.next }, nodes: [Self.node(1, .issued)])
     rig.run(for: .seconds(1))

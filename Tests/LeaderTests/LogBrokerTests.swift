@@ -74,7 +74,7 @@ import Testing
     #expect(Self.heard(&rig) == [], "the subscription is over")
   }
 
-  @Test("nodes that do not listen are named, and then tasks without a node") func incomplete() {
+  @Test("a log request's error lists nodes that are not listening, then tasks without a node") func incomplete() {
     var rig = Self.swarm(listening: [2])
     rig.component.subscribe(Self.selector(tasks: [3, 1]), ref: CallRef(7), in: rig.store)
     let reasons = "node \(nodeID(1)) is not available, task \(taskID(3)) has not been scheduled"
@@ -83,7 +83,7 @@ import Testing
     #expect(Self.heard(&rig) == ["end: "], "a task that is not there is nobody's")
   }
 
-  @Test("a node that goes before it is done is named, one that was done is not") func disconnected() {
+  @Test("a node that disconnects before it has sent its logs is reported, and one that had finished is not") func disconnected() {
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(), ref: CallRef(7), in: rig.store)
     rig.component.publish([], isDone: true, for: 7, from: nodeID(1))
@@ -92,7 +92,7 @@ import Testing
     #expect(Self.heard(&rig) == [Self.incomplete + "node \(nodeID(2)) disconnected unexpectedly"])
   }
 
-  @Test("who follows hears of tasks that get their node later and of nodes that listen later, and no end") func follow()
+  @Test("following logs includes tasks scheduled later and nodes that connect later, and never ends") func follow()
   {
     var rig = Self.swarm(listening: [1])
     rig.component.subscribe(Self.selector(follow: true), ref: CallRef(7), in: rig.store)
@@ -109,7 +109,7 @@ import Testing
     #expect(Self.heard(&rig) == [])
   }
 
-  @Test("a client that goes away takes the subscription from all nodes that had it") func hangUp() {
+  @Test("a client disconnect cancels its log subscription on all nodes") func hangUp() {
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(follow: true), ref: CallRef(7), in: rig.store)
     _ = Self.told(&rig)

@@ -15,7 +15,7 @@ struct ConstraintTests {
   }
 
   @Test(
-    "a constraint is a key, an operator and a value, or is refused in swarmkit's words",
+    "a constraint parses into key, operator and value, or is rejected with swarmkit's error message",
     arguments: [
       ("node.labels.disk==ssd", "node.labels.disk|==|ssd"),
       ("  node.role !=\tmanager \n", "node.role|!=|manager"),
@@ -65,7 +65,7 @@ struct ConstraintTests {
   }
 
   @Test(
-    "a node is compared whole and without regard to case; label keys keep theirs",
+    "constraint values match in full and case-insensitively, but label keys are case-sensitive",
     arguments: [
       ("node.hostname==node-1", true), ("NODE.HostName==NODE-1", true), ("node.hostname==node", false),
       ("node.hostname!=node", true), ("node.hostname==node-.*", false),
@@ -85,13 +85,13 @@ struct ConstraintTests {
     #expect(try Constraint(text).allows(node()) == expected)
   }
 
-  @Test("a node's ID is compared like all else")
+  @Test("a node ID constraint matches like any other constraint")
   func id() throws {
     #expect(try Constraint("node.id==\(node().id)").allows(node()))
     #expect(try !Constraint("node.id!=\(node().id)").allows(node()))
   }
 
-  @Test("a node that has told nothing of itself has empty names and no address")
+  @Test("a node without a description matches as having empty names and no address")
   func blank() throws {
     let blank = Node()
     for text in ["node.hostname!=x", "node.platform.os!=x", "engine.labels.a!=x", "node.ip!=10.0.0.0/8"] {

@@ -35,7 +35,7 @@ struct DelayedStartsTests {
     #expect(drain(&starts) == [new])
   }
 
-  @Test("the old task's end counts even if it comes during the delay")
+  @Test("a delayed start notices the old task's exit even if it happens during the delay")
   func endDuringDelay() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
@@ -45,7 +45,7 @@ struct DelayedStartsTests {
     #expect(drain(&starts) == [new])
   }
 
-  @Test("a minute after the beginning nobody waits longer; a longer delay is waited for all the same")
+  @Test("the wait for the old task times out after a minute, but a longer restart delay still applies")
   func patience() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
@@ -59,7 +59,7 @@ struct DelayedStartsTests {
     #expect(drain(&starts) == [new])
   }
 
-  @Test("a lost node releases those that wait for its tasks, and no others")
+  @Test("losing a node releases only the delayed starts that wait for its tasks")
   func lostNode() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
@@ -69,7 +69,7 @@ struct DelayedStartsTests {
     #expect(drain(&starts) == [new])
   }
 
-  @Test("a second start of the same task takes the first one's place, even where that was due")
+  @Test("a second delayed start of the same task replaces the first, even if that was due")
   func replaced() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)
@@ -81,7 +81,7 @@ struct DelayedStartsTests {
     #expect(starts.nextDeadline == nil)
   }
 
-  @Test("several may wait for one task, and a cancelled one does not come back")
+  @Test("several delayed starts can wait for one task, and a cancelled one never fires")
   func several() {
     var starts = DelayedStarts()
     let others = [TaskID(raw: 3), TaskID(raw: 4)]
@@ -109,7 +109,7 @@ struct RestartHistoryTests {
     return task
   }
 
-  @Test("attempts count for one spec version and are forgotten with the next")
+  @Test("restart attempts are counted per spec version")
   func versions() {
     var history = RestartHistory()
     for _ in 0..<3 { history.record(task(), at: .zero) }
@@ -124,7 +124,7 @@ struct RestartHistoryTests {
     #expect(allowsOne(1), "a task of an older version never exceeds the limit")
   }
 
-  @Test("in a window count the restarts after its beginning and before the task's own end")
+  @Test("a restart window counts the restarts between its start and the task's exit")
   func window() {
     var history = RestartHistory()
     for created in [10, 20, 30] as [Int64] { history.record(task(created: created, window: 15), at: .zero) }

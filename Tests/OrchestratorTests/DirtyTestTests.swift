@@ -29,7 +29,7 @@ struct DirtyTestTests {
     return isDirty(task, of: service, on: Node())
   }
 
-  @Test("labels, replicas and update settings replace nothing")
+  @Test("changing labels, replicas or update settings replaces no task")
   func clean() {
     #expect(!replaces { _ in })
     #expect(!replaces { $0.annotations.labels["a"] = "b" })
@@ -38,7 +38,7 @@ struct DirtyTestTests {
     #expect(!replaces { $0.rollback = UpdateConfig() })
   }
 
-  @Test("what runs, how it is reached, and a forced update replace")
+  @Test("changing the container spec or endpoint, or forcing an update, replaces tasks")
   func dirty() {
     #expect(replaces { $0.setImage("v2") })
     #expect(replaces { $0.task.forceUpdate = 1 })
@@ -65,7 +65,7 @@ struct DirtyTestTests {
       })
   }
 
-  @Test("a task of the same spec version is clean, whatever it says")
+  @Test("a task with the service's spec version is up to date, whatever its spec contains")
   func sameVersion() {
     var (task, service) = pair { $0.setImage("v2") }
     service.specVersion = 0
@@ -74,7 +74,7 @@ struct DirtyTestTests {
     #expect(isDirty(task, of: service, on: Node()))
   }
 
-  @Test("placement alone replaces only where the node does not meet it")
+  @Test("a placement change replaces only tasks whose node does not satisfy it")
   func placement() {
     let (task, service) = pair { $0.constrain("node.labels.disk==ssd") }
     var fit = Node()
@@ -89,7 +89,7 @@ struct DirtyTestTests {
     #expect(isDirty(other, of: changed, on: fit))
   }
 
-  @Test("other credentials replace a task only while it has no image, or is not meant to run")
+  @Test("new registry credentials replace a task only before its image is pulled, or if it is not desired to run")
   func credentials() {
     let change: (inout ServiceSpec) -> Void = {
       var container = $0.task.container ?? ContainerSpec()

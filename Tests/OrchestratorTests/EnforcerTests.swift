@@ -53,7 +53,7 @@ struct EnforcerTests {
     #expect(rig.tasks(web).first?.status.state == .running)
   }
 
-  @Test("a node that shrinks keeps tasks in the order of their IDs as long as they fit")
+  @Test("a node whose resources shrink keeps as many tasks as fit, in ID order")
   func memory() {
     var rig = Rig()
     let node = rig.addNode()
@@ -71,7 +71,7 @@ struct EnforcerTests {
     #expect(ids.map { rig.task($0)?.status.state } == [.running, .running, .rejected, .rejected])
   }
 
-  @Test("a lost generic resource rejects its task and ends the look; numbers are counted down")
+  @Test("a lost generic resource rejects its task and ends the node's check; discrete resources are counted down")
   func generic() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -126,7 +126,7 @@ struct EnforcerTests {
     #expect(rig.running(web).count == 1)
   }
 
-  @Test("a new leader looks at every node")
+  @Test("a new leader enforces constraints on every node")
   func newLeader() {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }

@@ -70,7 +70,7 @@ struct GlobalTests {
     #expect(rig.task(task.id)?.desiredState == .shutdown)
   }
 
-  @Test("a paused node that was left behind by an update gets the new spec when it is active again, without an update")
+  @Test("a paused node that missed an update gets the new spec when reactivated, without a new update")
   func unpausedNode() {
     var (rig, nodes, agent) = started()
     rig.update(nodes[1]) { $0.spec.availability = .pause }
@@ -143,7 +143,7 @@ struct GlobalTests {
   }
 
   @Test(
-    "a finished task's node can get two tasks, by its own change and by an update under way; the next change mends it")
+    "a race with an update can give a node two tasks of a global service, and the next change corrects it")
   func finishedTwice() {
     var rig = Rig()
     let nodes = rig.addNodes(2)
@@ -165,7 +165,7 @@ struct GlobalTests {
     #expect(rig.running(agent).map(\.nodeID) == nodes)
   }
 
-  @Test("an update goes from node to node")
+  @Test("a global service is updated node by node")
   func update() {
     var (rig, nodes, agent) = started()
     rig.update(agent) { $0.setImage("v2") }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Jobs")
 struct JobTests {
-  @Test("a replicated job runs so many at once until so many are complete, in slots from 0 on")
+  @Test("a replicated job runs up to its concurrency limit until its total completions are reached, in slots from 0")
   func replicatedJob() {
     var rig = Rig()
     _ = rig.addNodes(2)
@@ -66,7 +66,7 @@ struct JobTests {
     #expect(rig.tasks(job).count == 3)
   }
 
-  @Test("a global job gives a task to each node that is ready, active and fit, when it is looked at")
+  @Test("reconciling a global job creates a task on each ready, active and eligible node")
   func globalJob() {
     var rig = Rig()
     let nodes = rig.addNodes(2)
@@ -100,7 +100,7 @@ struct JobTests {
     }
   }
 
-  @Test("a task of a global job on a drained node is shut down at the next look, not before")
+  @Test("a task of a global job on a drained node is shut down at the next reconciliation, not before")
   func drainedGlobalJob() {
     var rig = Rig()
     let nodes = rig.addNodes(2)
@@ -117,7 +117,7 @@ struct JobTests {
     #expect(rig.tasks(job).map(\.desiredState) == [.shutdown, .complete])
   }
 
-  @Test("a job whose policy gives up stands still, and the next look at it begins anew")
+  @Test("a job stalls when its restart policy gives up, and starts again at its next reconciliation")
   func givenUp() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -165,7 +165,7 @@ struct JobTests {
     #expect(rig.tasks(job).count == 10)
   }
 
-  @Test("more tasks at once than allowed do not hold back new ones: the difference wraps")
+  @Test("a job over its concurrency limit still gets new tasks, because the unsigned difference wraps around")
   func underflow() {
     var rig = Rig()
     rig.platform.isIdle = true

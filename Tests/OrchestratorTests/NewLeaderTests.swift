@@ -5,7 +5,7 @@ import Testing
 
 @Suite("A new leader")
 struct NewLeaderTests {
-  @Test("takes up a replacement's delay where it was, counted from the replacement's last status")
+  @Test("a new leader resumes a replacement's restart delay, counted from its last status")
   func delay() {
     for (pause, left) in [(2, 2_900), (10, 0)] {
       var rig = Rig()
@@ -26,7 +26,7 @@ struct NewLeaderTests {
     }
   }
 
-  @Test("deletes tasks whose service is gone")
+  @Test("a new leader deletes tasks whose service is gone")
   func withoutService() {
     var rig = Rig()
     _ = rig.addNodes(2)
@@ -41,7 +41,7 @@ struct NewLeaderTests {
     #expect(ids.allSatisfy { rig.tasks($0).isEmpty })
   }
 
-  @Test("restarts replicated tasks that ended or lost their node while nobody led")
+  @Test("a new leader restarts replicated tasks that ended or lost their node while there was no leader")
   func missedEnds() {
     var rig = Rig()
     let nodes = rig.addNodes(2)
@@ -63,7 +63,7 @@ struct NewLeaderTests {
     #expect(rig.running(web).map(\.nodeID) == Array(repeating: nodes[0], count: 4))
   }
 
-  @Test("shuts down global tasks on lost nodes and restarts those that ended")
+  @Test("a new leader shuts down global tasks on lost nodes and restarts those that ended")
   func global() {
     var rig = Rig()
     let nodes = rig.addNodes(3)
@@ -87,7 +87,7 @@ struct NewLeaderTests {
     #expect(rig.tasks(job).map(\.desiredState) == [.complete, .shutdown, .shutdown])
   }
 
-  @Test("counts the attempts that the store still shows")
+  @Test("a new leader counts the restart attempts that the store still shows")
   func history() {
     for mode in [ServiceMode.replicated(replicas: 1), .global] {
       var rig = Rig()
@@ -108,7 +108,7 @@ struct NewLeaderTests {
     }
   }
 
-  @Test("leaves a healthy swarm as it is")
+  @Test("a new leader leaves a healthy swarm unchanged")
   func nothingToDo() {
     var rig = Rig()
     _ = rig.addNodes(2)
@@ -123,7 +123,7 @@ struct NewLeaderTests {
     #expect(rig.taskEvents.isEmpty)
   }
 
-  @Test("loses a proposal that was in flight, and decides anew")
+  @Test("a leader change loses an in-flight proposal, and the new leader decides again")
   func lostProposal() {
     var rig = Rig(latency: .milliseconds(100))
     _ = rig.addNodes(1)

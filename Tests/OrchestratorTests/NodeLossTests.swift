@@ -93,7 +93,7 @@ struct NodeLossTests {
     #expect(rig.tasks(web) == before)
   }
 
-  @Test("nothing moves back to a node that has come back")
+  @Test("tasks are not moved back to a node that returns")
   func noRebalance() {
     var (rig, nodes, web) = started()
     rig.update(nodes[0]) { $0.spec.availability = .drain }

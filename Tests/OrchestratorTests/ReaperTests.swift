@@ -36,20 +36,20 @@ struct ReaperTests {
     #expect(Set(rig.tasks(web).map(\.id)) == Set(all.suffix(Int(limit))), "the oldest went")
   }
 
-  @Test("a negative limit keeps all")
+  @Test("a negative task history limit keeps all tasks")
   func negative() {
     let (rig, web) = crashLoop(-1)
     #expect(rig.tasks(web).count == rig.taskEvents.count { $0.old == nil })
     #expect(rig.tasks(web).count > 15)
   }
 
-  @Test("a limit of attempts keeps one task more than that, whatever the cluster says")
+  @Test("a service with max restart attempts keeps one task more than that, whatever the cluster's history limit")
   func attempts() {
     let (rig, web) = crashLoop(1) { $0.maxAttempts = 7 }
     #expect(rig.tasks(web).count == 8)
   }
 
-  @Test("a changed limit holds from the next creation in a slot on")
+  @Test("a changed history limit applies when a slot's next task is created")
   func changedLimit() throws {
     var (rig, web) = crashLoop(5)
     rig.platform.behaviours["crashes"] = Behaviour()
@@ -63,7 +63,7 @@ struct ReaperTests {
     #expect(rig.tasks(web).count == 2)
   }
 
-  @Test("slots are trimmed one by one, and global services' nodes likewise")
+  @Test("task history is trimmed per slot, and per node for global services")
   func perPlace() {
     var rig = Rig()
     retain(2, &rig)
@@ -76,7 +76,7 @@ struct ReaperTests {
     #expect(rig.tasks(agent).map(\.nodeID) == [nodes[0], nodes[0], nodes[1], nodes[1]])
   }
 
-  @Test("what was created is looked at a quarter of a second after the first event")
+  @Test("the reaper processes new tasks 250 ms after the first event")
   func batching() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -94,7 +94,7 @@ struct ReaperTests {
     #expect(rig.tasks(web).count == 1)
   }
 
-  @Test("more than a thousand things are looked at without waiting")
+  @Test("the reaper runs immediately when more than a thousand items are pending")
   func manyAtOnce() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -142,7 +142,7 @@ struct ReaperTests {
     #expect(rig.task(task.id) == nil)
   }
 
-  @Test("old tasks that still run are kept, and their slot is looked at again until one is left")
+  @Test("old tasks that still run are kept, and their slot is checked again until one is left")
   func runningOnes() {
     var rig = Rig()
     retain(1, &rig)

@@ -48,7 +48,7 @@ struct ReplicatedTests {
     #expect(sizes.count == 5)
   }
 
-  @Test("tasks that are still to be made for an older spec are not made any more")
+  @Test("pending task creations for an outdated spec are dropped")
   func overtakenCreation() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -104,7 +104,7 @@ struct ReplicatedTests {
     #expect(rig.show(web) == ["1 running/running runs"])
   }
 
-  @Test("a scaled-away slot that still stops is deleted by the next look at the service")
+  @Test("a scaled-down slot that is still stopping is deleted at the service's next reconciliation")
   func deadSlotsAreDeletedAtOnce() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -171,7 +171,7 @@ struct ReplicatedTests {
     #expect(rig.show(web) == ["1 running/running runs", "2 running/remove runs", "2 new/running runs"])
   }
 
-  @Test("scaling to nothing and back gives the service its slots anew")
+  @Test("scaling to zero and back recreates the service's slots")
   func zeroReplicas() {
     var rig = Rig()
     _ = rig.addNodes(2)

@@ -55,7 +55,7 @@ struct RestartTests {
     #expect(rig.wanted(web).count == 1)
   }
 
-  @Test("none never replaces, and the finished slot counts when the service is scaled")
+  @Test("the restart condition none never replaces a task, and the finished slot counts when scaling")
   func none() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -146,7 +146,7 @@ struct RestartTests {
     #expect(zip(made, made.dropFirst()).allSatisfy { $1 - $0 >= .seconds(5) })
   }
 
-  @Test("only updates of an ended task bring a restart: one restart, however often it is reported")
+  @Test("an ended task is restarted once, on a status update, however often it is reported")
   func oneRestart() {
     var rig = Rig()
     _ = rig.addNodes(1)

@@ -40,7 +40,7 @@ struct ScaleDownTests {
     #expect(order([[slot(1, on: nil)], double, [slot(3, on: 3)], [slot(4, on: 3, .failed)]]) == [3, 4, 1, 2])
   }
 
-  @Test("agrees with a plain reading of the rule", arguments: 0..<200)
+  @Test("the choice of slots to remove agrees with a simple reference model", arguments: 0..<200)
   func agreesWithTwin(seed: UInt64) {
     var dice = Dice(seed: seed, label: "slots")
     var slots: [[SwarmTask]] = []

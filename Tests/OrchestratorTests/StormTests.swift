@@ -9,7 +9,7 @@ import Testing
 struct StormTests {
   private let images = ["runs", "runs", "crashes", "rejected", "slow", "stubborn", "finishes"]
 
-  @Test("nothing breaks a law while it storms, and all settles afterwards", arguments: 0..<16)
+  @Test("no invariant is violated during a storm, and the orchestrator converges afterwards", arguments: 0..<16)
   func storm(seed: UInt64) {
     var dice = Dice(seed: seed, label: "storm")
     var rig = Rig(latency: .milliseconds(Int64(dice.below(30) + 1)))
@@ -36,7 +36,7 @@ struct StormTests {
     #expect(live.allSatisfy { $0.value.serviceID.map { rig.store.services.contains($0) } ?? false })
   }
 
-  @Test("one seed, one history")
+  @Test("the same seed gives the same history")
   func repeats() {
     func history() -> [String] {
       var dice = Dice(seed: 7, label: "storm")

@@ -21,7 +21,7 @@ import Testing
     ]
   }()
 
-  @Test("each writer may make the moves of its row, and no others") func moves() {
+  @Test("each component may make only its permitted task state transitions") func moves() {
     #expect(Self.expected.map(\.0) == TaskWriter.allCases)
     for (writer, row) in Self.expected {
       for from in TaskState.allCases {
@@ -61,7 +61,7 @@ import Testing
     }
   }
 
-  @Test("what is desired is the orchestrator's, addresses the allocator's, nodes the scheduler's; nobody takes back")
+  @Test("only the orchestrator sets desired state, the allocator addresses and the scheduler nodes; none is reverted")
   func fields() {
     func others(than writer: TaskWriter) -> [TaskWriter] { TaskWriter.allCases.filter { $0 != writer } }
     #expect(Self.refused { $0.desiredState = .shutdown } == others(than: .orchestrator))
@@ -76,7 +76,7 @@ import Testing
     #expect(Self.refused { $0.status.message = "said" }.isEmpty)
   }
 
-  @Test("the scheduler shuts down only a waiting task that nobody wants") func shutdown() {
+  @Test("the scheduler may shut down only a pending task that is no longer desired") func shutdown() {
     let waits: (inout SwarmTask) -> Void = { ($0.status.state, $0.nodeID) = (.pending, nil) }
     #expect(Self.refused(waits) { $0.status.state = .shutdown } == TaskWriter.allCases)
     let unwanted: (inout SwarmTask) -> Void = {
@@ -85,7 +85,7 @@ import Testing
     #expect(!Self.refused(unwanted) { $0.status.state = .shutdown }.contains(.scheduler))
   }
 
-  @Test("tasks are made new, by orchestrators and for attachments; the reaper deletes what has ended")
+  @Test("orchestrators and attachments create tasks in state NEW, and the reaper deletes ended tasks")
   func makingAndDeleting() {
     func makers(_ state: TaskState) -> [TaskWriter] {
       TaskWriter.allCases.filter { writer in

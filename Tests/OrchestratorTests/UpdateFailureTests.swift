@@ -43,7 +43,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .completed)
   }
 
-  @Test("continue takes failures as they come")
+  @Test("the failure action continue lets an update proceed despite failures")
   func goOn() {
     var (rig, web) = started { $0.failureAction = .continue }
     rig.update(web) { $0.setImage("crashes") }
@@ -79,7 +79,7 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == Array(repeating: "runs", count: 4))
   }
 
-  @Test("without a previous spec there is no way back: the service stays as it is, updating for ever")
+  @Test("a rollback without a previous spec leaves the service unchanged and updating forever")
   func noPrevious() {
     var (rig, web) = started { $0.failureAction = .rollback }
     rig.update(web) { $0.setImage("crashes") }
@@ -113,7 +113,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a task that ends after its monitoring is no failure of the update; within it, even a clean end is")
+  @Test("a task that exits after its monitoring period does not fail the update; within it, even a clean exit does")
   func monitoring() {
     for (wait, expected) in [(3, UpdateState.completed), (1, .paused)] {
       var (rig, web) = started(2) { $0.monitor = .seconds(2) }
@@ -148,7 +148,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a rollback gives life to a slot that had finished and that its policy would have left alone")
+  @Test("a rollback restarts a finished slot that its restart policy would have left alone")
   func rollbackRevives() throws {
     var (rig, web) = started(2) {
       $0.failureAction = .rollback
@@ -167,7 +167,7 @@ struct UpdateFailureTests {
     #expect(rig.running(web).map(\.slot) == [1, 2])
   }
 
-  @Test("what the restart supervisor replaced is no failure of the update")
+  @Test("a task that the restart supervisor replaced does not count as an update failure")
   func othersDoNotCount() throws {
     var (rig, web) = started(3) { $0.delay = .seconds(10) }
     rig.update(web) { $0.setImage("v2") }
@@ -179,7 +179,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .completed)
   }
 
-  @Test("with more workers, the slots in progress at a pause are finished, and no more are begun")
+  @Test("when a parallel update pauses, slots in progress finish and no new ones start")
   func pauseFinishesSlots() throws {
     var (rig, web) = started(9) { $0.parallelism = 3 }
     rig.platform.behaviours["v2"] = Behaviour(start: .seconds(2))
@@ -214,7 +214,7 @@ struct UpdateFailureTests {
   }
 
   /// Measured: a real swarm's rollbacks with start-first end so now and then.
-  @Test("a slot that got a second clean task behind the rollback's back is an update of its own when the rollback ends")
+  @Test("a slot that gains a second up-to-date task during a rollback triggers a new update when the rollback ends")
   func secondCleanTask() {
     var (rig, web) = started(2) {
       $0.failureAction = .rollback

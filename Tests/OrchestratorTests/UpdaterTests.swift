@@ -20,7 +20,7 @@ struct UpdaterTests {
     rig.running(id).compactMap { $0.spec.container?.image }
   }
 
-  @Test("a service that was never changed has no update status, nor one whose change replaces nothing")
+  @Test("a service has no update status until a change replaces its tasks")
   func noStatus() {
     var (rig, web) = started(3)
     #expect(rig.service(web).updateStatus == nil)
@@ -216,7 +216,7 @@ struct UpdaterTests {
     #expect(images(rig, web) == ["v2", "v2", "v2"])
   }
 
-  @Test("a slot with a clean task beside an old one needs no third")
+  @Test("a slot with an up-to-date task beside an old one gets no third task")
   func cleanTaskIsUsed() {
     var (rig, web) = started(1) { $0.setUpdate { $0.order = .startFirst } }
     rig.platform.behaviours["v2"] = Behaviour(start: .seconds(3))
@@ -227,7 +227,7 @@ struct UpdaterTests {
     #expect(rig.show(web) == ["1 shutdown/shutdown runs", "1 running/running v2"])
   }
 
-  @Test("of two clean tasks in a slot the one that is desired to run stays")
+  @Test("of two up-to-date tasks in a slot the one that is desired to run stays")
   func runningCleanTask() {
     var (rig, web) = started(1)
     let running = rig.running(web)[0]
@@ -256,7 +256,7 @@ struct UpdaterTests {
     #expect(rig.tasks(web).isEmpty)
   }
 
-  @Test("four hundred slots, fifty at a time")
+  @Test("an update of four hundred slots proceeds fifty at a time")
   func many() {
     var (rig, web) = started(400) { $0.setUpdate { $0.parallelism = 50 } }
     rig.run(for: .seconds(2))

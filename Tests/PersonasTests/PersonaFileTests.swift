@@ -19,7 +19,7 @@ struct PersonaFileTests {
     return nil
   }
 
-  @Test("a persona says what an image is, what it says of its containers, and what it does")
+  @Test("a persona file defines an image's metadata, container defaults and behaviour")
   func whole() throws {
     let entry = try entry(
       """
@@ -68,7 +68,7 @@ struct PersonaFileTests {
 
   private func page(_ text: Template) -> ServerDescription { .page(text, type: "text/plain; charset=utf-8") }
 
-  @Test("an image from another has what that one has, and its own besides")
+  @Test("a persona that extends another inherits its settings and adds its own")
   func base() throws {
     let persona = try entry("image: mine\nfrom: nginx:alpine\nsize: 1MB\nenv: [A=1]\n").persona
     let nginx = try PersonaLibrary().persona(for: ImageReference("nginx:alpine"))
@@ -77,7 +77,7 @@ struct PersonaFileTests {
     #expect(persona.name == "mine" && persona.tags.isEmpty)
   }
 
-  @Test("a shell's line is run by the shell unless the persona says what it does, and then only this line is meant")
+  @Test("a shell command line runs in the shell unless the persona defines a behaviour for exactly that line")
   func shell() throws {
     let plain = try entry("image: a\ntools: busybox\ncommand: echo hello\n").persona
     #expect(try plain.launch(["/bin/sh", "-c", "echo hello"]) == .command(["/bin/sh", "-c", "echo hello"]))
@@ -86,7 +86,7 @@ struct PersonaFileTests {
     #expect(try told.launch(["/bin/sh", "-c", "echo"]) == .command(["/bin/sh", "-c", "echo"]))
   }
 
-  @Test("images at hand are on every machine from the start, under each of their tags")
+  @Test("preloaded images are on every machine from the start, under each of their tags")
   func atHand() throws {
     #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").atHand.map(\.familiar) == ["a/b:1", "a/b:2"])
     #expect(try entry("image: a\nat-hand: true\n").atHand.map(\.familiar) == ["a:latest"])
@@ -96,7 +96,7 @@ struct PersonaFileTests {
   }
 
   @Test(
-    "what is wrong is said with its file, its line, and what to write instead",
+    "a persona error gives the file, the line and a suggested fix",
     arguments: [
       ("", "web.yml:1: there is no image in it; begin with `image: NAME`."),
       ("command: [a]", "web.yml:1: `image` is missing: which name it stands for."),
@@ -127,7 +127,7 @@ struct PersonaFileTests {
     ])
   func troubles(text: String, sentence: String) { #expect(trouble(text) == sentence) }
 
-  @Test("a key that nobody reads is named, with those that there are")
+  @Test("an unknown key is reported with the list of valid keys")
   func unknownKey() {
     #expect(
       trouble("image: a\ncomand: [x]")?.hasPrefix("web.yml:2: `comand`: there is no such key; there are image, tags,")
@@ -147,7 +147,7 @@ struct PersonaFileTests {
   }
 
   @Test(
-    "a key, an element or a document with nothing in it is as good as absent",
+    "an empty YAML key, element or document is treated as absent",
     arguments: [
       "labels:\nenv:", "env:\n  -", "tags:\nvolumes: ~\ncommand:\nentrypoint:\nhealth:\nexpose:", "---\n# no more",
     ])

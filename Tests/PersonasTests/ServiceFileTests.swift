@@ -24,7 +24,7 @@ struct ServiceFileTests {
     return nil
   }
 
-  @Test("the short forms mean what they always did")
+  @Test("the short forms of a persona's service definition keep their meaning")
   func shortForms() throws {
     let text = """
       serves:
@@ -44,7 +44,7 @@ struct ServiceFileTests {
     #expect(try services(text) == servers.enumerated().map { PersonaService(UInt16($0.offset + 1), $0.element) })
   }
 
-  @Test("a site has paths, files, a log and an end")
+  @Test("a persona's HTTP service can define routes, files, logging and exit behaviour")
   func wholeSite() throws {
     let site = try site(
       """
@@ -73,7 +73,7 @@ struct ServiceFileTests {
     #expect(try self.site("like: nginx\nfolder: /a\nlog: none").log == nil)
   }
 
-  @Test("what a route asks of others, says and answers where they fail")
+  @Test("a route defines its upstream calls, its log output and its response when they fail")
   func calls() throws {
     let site = try site(
       """
@@ -102,13 +102,13 @@ struct ServiceFileTests {
     #expect(route.failure == WebReply(502, "no quotes"))
   }
 
-  @Test("the plainer path comes first, wherever it stands")
+  @Test("the more specific route matches first, whatever the order in the file")
   func order() throws {
     let paths = "/*: a, /users/*: b, '/users/{id}': c, 'GET /users/{id}': d, /users/me: e, /: f"
     #expect(try site("paths: {\(paths)}").routes.map(\.reply.body) == ["f", "e", "d", "c", "b", "a"])
   }
 
-  @Test("the type follows from the body unless it is said")
+  @Test("the content type is inferred from the body unless it is specified")
   func types() throws {
     let paths = #"/a: "<h1>x", /b: '{"a": 1}', /c: "[]", /d: "{hostname}", /e: {status: 204}"#
     #expect(
@@ -117,7 +117,7 @@ struct ServiceFileTests {
       ])
   }
 
-  @Test("a worker takes jobs and carries them on")
+  @Test("a queue worker persona consumes jobs and forwards them")
   func worker() throws {
     let text = """
       works:
@@ -133,7 +133,7 @@ struct ServiceFileTests {
     #expect(try services(text) == [PersonaService(nil, .worker(worker))])
   }
 
-  @Test("the manual's examples are images") func manual() throws {
+  @Test("the manual's example personas are valid") func manual() throws {
     let root = URL(fileURLWithPath: #filePath).appendingPathComponent("../../..").standardized
     let text = try String(contentsOf: root.appendingPathComponent("docs/PERSONAS.md"), encoding: .utf8)
     let examples = text.components(separatedBy: "```yaml\n").dropFirst().map { $0.components(separatedBy: "```")[0] }
@@ -141,7 +141,7 @@ struct ServiceFileTests {
     for example in examples { #expect(try !PersonaFile(name: "PERSONAS.md", text: example).entries().isEmpty) }
   }
 
-  @Test("an image that serves runs a program without being told, and answers in place of the one it is made from")
+  @Test("a persona with a service gets a default command, and overrides its base image's responses")
   func program() throws {
     func persona(_ text: String) throws -> Persona {
       try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).entries().first).persona
@@ -158,7 +158,7 @@ struct ServiceFileTests {
   }
 
   @Test(
-    "what cannot be read is said with its place and what to write instead",
+    "an invalid service definition is reported with its position and a suggested fix",
     arguments: [
       (
         "80: hello",
@@ -218,7 +218,7 @@ struct ServiceFileTests {
   func troubles(text: String, sentence: String) { #expect(trouble("serves:\n  \(text)") == "web.yml:3: " + sentence) }
 
   @Test(
-    "a worker has no request to speak of",
+    "a queue worker's templates cannot refer to an HTTP request",
     arguments: [
       ("says: x", "`works`: `takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`."),
       ("takes: {a: LPOP x, b: LPOP y}", "`works.takes`: it takes its jobs by one call, as `{job: BLPOP votes 30}`."),

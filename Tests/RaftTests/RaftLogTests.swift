@@ -64,7 +64,7 @@ import Testing
     }
   }
 
-  @Test("a cut of the entries is the longest that fits, and never empty") func cuts() {
+  @Test("a size-limited slice of log entries is the longest that fits, and never empty") func cuts() {
     let sizes = [10, 200, 1, 1, 500, 3]
     var dice = Dice(seed: 2, label: "cut")
     let all = sizes.enumerated().map { Entry(UInt64($0) + 1, 1, String(repeating: "x", count: $1)) }
@@ -80,14 +80,14 @@ import Testing
     #expect(log.entries(from: 7, through: 6, maxBytes: 1)?.isEmpty == true)
   }
 
-  @Test("an entry is as long as in etcd's protobuf") func encodedSizes() {
+  @Test("an entry's size equals its size in etcd's protobuf encoding") func encodedSizes() {
     // Two bytes of type, two each of term and index, and tag, length and content of the data if there is any.
     #expect(Entry(1, 1).encodedSize == 6)
     #expect(Entry(1, 1, "x").encodedSize == 9)
     #expect(Entry(128, 1, String(repeating: "x", count: 200)).encodedSize == 7 + 203)
   }
 
-  @Test("the hint is the last place whose term is not above the one asked for", arguments: UInt64(1)...20)
+  @Test("the conflict hint is the last index whose term is not above the given term", arguments: UInt64(1)...20)
   func hints(seed: UInt64) {
     var dice = Dice(seed: seed, label: "hint")
     var terms: [UInt64] = []

@@ -31,7 +31,7 @@ import Testing
     #expect(member.node.electionElapsedTicks == 1 && member.node.nextDeadline == first + .seconds(8))
   }
 
-  @Test("requests are refused at once after more than ten ticks without a leader") func lostQuorum() {
+  @Test("requests are rejected at once after more than ten ticks without a leader") func lostQuorum() {
     var member = Lone(of: 3, term: 1)
     member.tick(10)
     #expect(member.node.ticksWithoutLeader == 10 && !member.node.hasLostQuorum)
@@ -46,7 +46,7 @@ import Testing
     #expect(member.node.ticksWithoutLeader == 1 && member.node.status.leader == nil)
   }
 
-  @Test("a leader that nobody answers any more steps down 10 to 20 ticks later", arguments: 0..<10)
+  @Test("a leader that gets no responses steps down 10 to 20 ticks later", arguments: 0..<10)
   func isolatedLeader(ticksBefore: Int) {
     var member = Lone(of: 3, term: 1)
     member.becomeLeader()
@@ -78,7 +78,7 @@ import Testing
     #expect(member.node.canRemove(target, reachable: reachable) == isAllowed)
   }
 
-  @Test("messages of the removed, of strangers who want votes, and for others do not get in") func receptions() {
+  @Test("messages from removed members, vote requests from non-members, and misaddressed messages are dropped") func receptions() {
     var member = Lone(of: 3)
     member.node.membership = RaftMembership(members: [RaftMember(id: 2, payload: nil)], removed: [8])
     let vote = Message.Kind.vote(lastIndex: 1, lastTerm: 1, isTransfer: false)
@@ -93,7 +93,7 @@ import Testing
     #expect(reception(5, 1, .heartbeat(commit: 0)) == .step)
   }
 
-  @Test("answers of someone who is no voter are not heard") func strangersAnswers() {
+  @Test("responses from a non-voter are ignored") func strangersAnswers() {
     var member = Lone(of: 3, term: 1)
     member.step(.campaign)
     member.drain()
@@ -111,7 +111,7 @@ import Testing
     #expect(member.node.voters == [1, 2])
   }
 
-  @Test("a leader that hands its lead over takes no proposals, and takes them again once it has given that up")
+  @Test("a leader rejects proposals during a leadership transfer, and accepts them again once it is aborted")
   func handingOver() {
     var member = Lone(of: 3, term: 1)
     member.becomeLeader()
@@ -156,7 +156,7 @@ import Testing
     #expect(member.node.status.role == .candidate && member.node.voters == [1, 2, 3, 4])
   }
 
-  @Test("IDs are drawn from 1 upward and differ") func identities() {
+  @Test("random Raft member IDs are nonzero and distinct") func identities() {
     var dice = Dice(seed: 1, label: "ids")
     let ids = (0..<1_000).map { _ in RaftID(drawnFrom: &dice) }
     #expect(Set(ids).count == 1_000 && ids.allSatisfy { $0.raw >= 1 && $0.raw <= 1 << 63 })
@@ -164,7 +164,7 @@ import Testing
 
   // MARK: The ready loop
 
-  @Test("work is handed out once, and one piece at a time") func oneReadyAtATime() {
+  @Test("each batch of Raft work is returned once, and only one is outstanding at a time") func oneReadyAtATime() {
     var member = Lone(of: 3, term: 1)
     member.step(.campaign)
     #expect(member.node.hasReady)
@@ -178,7 +178,7 @@ import Testing
     #expect(member.node.status.role == .leader && member.node.hasReady)
   }
 
-  @Test("a new commit index alone need not be waited for; a term, a vote, an entry must") func syncing() {
+  @Test("a new term, vote or entry must be synced to disk, but a new commit index alone need not be") func syncing() {
     var member = Lone(of: 3, term: 1)
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1]), commit: 0)
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: append)))
@@ -194,7 +194,7 @@ import Testing
     #expect(newTerm?.mustSync == true)
   }
 
-  @Test("what is applied at a time is cut to a message's size") func applyInPieces() {
+  @Test("the entries applied in one batch are limited to the maximum message size") func applyInPieces() {
     var config = RaftConfig()
     config.maxBytesPerMessage = 100
     var member = Lone(of: 1, terms: Array(repeating: 1, count: 50), config: config)
@@ -209,7 +209,7 @@ import Testing
 
   // MARK: Snapshots
 
-  @Test("a snapshot is due after so many entries, and keeps the last 500 for slow followers") func compaction() throws {
+  @Test("a snapshot is due after the configured number of entries, and keeps the last 500 for slow followers") func compaction() throws {
     var member = Lone(of: 1, terms: Array(repeating: 1, count: 1_200))
     member.node.log.commitUp(to: 1_200)
     member.drain()
@@ -236,7 +236,7 @@ import Testing
     #expect(!whileItArrives && !afterwards && member.node.status.applied == 9 && member.node.log.snapshot?.index == 9)
   }
 
-  @Test("a snapshot goes out with the voters of now, and is refused by one who is not among them") func snapshotVoters()
+  @Test("a snapshot is sent with the current voters, and rejected by a member that is not among them") func snapshotVoters()
   {
     var member = Lone(of: 3, terms: [1], term: 1)
     let foreign = Snapshot(index: 5, term: 1, voters: [2, 3], membership: RaftMembership())

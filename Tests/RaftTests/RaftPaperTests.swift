@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test(
-    "a candidate wins with a majority, loses when none is left to win, and else waits",
+    "a candidate wins with a majority, loses when a majority is impossible, and otherwise waits",
     arguments: [
       Poll(size: 1, granted: 0, refused: 0, role: .leader), Poll(size: 2, granted: 0, refused: 0, role: .candidate),
       Poll(size: 2, granted: 1, refused: 0, role: .leader), Poll(size: 3, granted: 1, refused: 0, role: .leader),
@@ -106,7 +106,7 @@ import Testing
     #expect(member.node.status.role == poll.role && member.node.status.term == 2)
   }
 
-  @Test("an answer that comes twice counts once") func repeatedVote() {
+  @Test("a duplicate vote response counts once") func repeatedVote() {
     var member = Lone(of: 5, term: 1)
     member.step(.campaign)
     member.drain()
@@ -207,7 +207,7 @@ import Testing
   }
 
   @Test(
-    "a follower applies what it hears to be committed, in the order of the log", arguments: 0...3 as ClosedRange<UInt64>
+    "a follower applies committed entries in log order", arguments: 0...3 as ClosedRange<UInt64>
   )
   func followerApplies(commit: UInt64) {
     var member = Lone(of: 3, term: 1)
@@ -216,7 +216,7 @@ import Testing
   }
 
   @Test(
-    "an append is refused unless the log has the entry before it, with a hint where to try",
+    "an append is rejected unless the log has the entry before it, with a hint where to try",
     arguments: [
       (0, 0, "AppendReply index=0"), (1, 1, "AppendReply index=1"), (2, 2, "AppendReply index=2"),
       (1, 2, "AppendRejection index=1 hint=1/1"), (2, 1, "AppendRejection index=2 hint=1/1"),
@@ -284,7 +284,7 @@ import Testing
   }
 
   @Test(
-    "a vote is refused to a candidate whose log is less up to date (§5.4.1)",
+    "a vote is rejected to a candidate whose log is less up to date (§5.4.1)",
     arguments: [
       ([1], 1, 1, true), ([1], 2, 1, true), ([1, 1], 1, 1, false), ([1], 1, 2, true), ([1, 1], 1, 2, true),
       ([2], 1, 1, false), ([2], 9, 1, false), ([2, 2], 1, 2, false), ([1, 1], 1, 1, false),
@@ -310,7 +310,7 @@ import Testing
 
   // MARK: §5.5 Crashes
 
-  @Test("requests may come twice: the second changes nothing") func repeatedRequests() {
+  @Test("a duplicate Raft request changes nothing") func repeatedRequests() {
     var member = Lone(of: 3, term: 1)
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1]), commit: 1)
     #expect(member.hear(append, from: 2).map(\.gist) == ["AppendReply index=2 term=1"])
@@ -319,7 +319,7 @@ import Testing
     #expect(member.terms == [1, 1] && member.durable.entries.map(\.index) == [1, 2] && member.applied.count == 1)
   }
 
-  @Test("a late, shorter append does not take back what a later one brought") func lateAppend() {
+  @Test("a delayed, shorter append does not remove entries that a later append added") func lateAppend() {
     var member = Lone(of: 3, term: 1)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1, 1]), commit: 0), from: 2)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1]), commit: 0), from: 2)
@@ -328,7 +328,7 @@ import Testing
 
   // MARK: §6 Membership
 
-  @Test("who has heard from a leader within the least election timeout ignores requests for votes")
+  @Test("a member that heard from a leader within the minimum election timeout ignores vote requests")
   func votesAreIgnoredWithinTheLease() {
     var member = Lone(of: 3, term: 1)
     member.hear(.heartbeat(commit: 0), from: 2)
@@ -342,7 +342,7 @@ import Testing
 
   // MARK: §7 Compaction
 
-  @Test("a snapshot that says something new replaces the log; one that the log agrees with leaves what follows it")
+  @Test("a snapshot with new state replaces the log; one that matches the log keeps the later entries")
   func installSnapshot() {
     let list = RaftMembership<Note>(members: [])
     func snapshot(_ index: UInt64, _ term: UInt64) -> Message.Kind {

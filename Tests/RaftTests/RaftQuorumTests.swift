@@ -20,7 +20,7 @@ import Testing
     #expect(RaftQuorum.committedIndex([]) == nil)
   }
 
-  @Test("a vote is won or lost as soon as no answers to come can change it") func tally() {
+  @Test("a vote is decided as soon as the outstanding responses cannot change it") func tally() {
     for voters in 1...7 {
       for granted in 0...voters {
         for refused in 0...voters - granted {

@@ -19,7 +19,7 @@ import Testing
     "seed \(seed); again: SWARMLAB_STORM_SEED=\(seed) swift test --filter RaftStormTests"
   }
 
-  @Test("no storm breaks a law, and after it the members agree")
+  @Test("no storm violates a Raft invariant, and the members converge afterwards")
   func storms() {
     var counts = Storm.Counts()
     for seed in Self.seeds {
@@ -42,7 +42,7 @@ import Testing
   }
 
   @Test(
-    "a copy of a storm goes the way of the original, and so does the same seed", arguments: [3, 14, 15] as [UInt64])
+    "a copied storm, or one with the same seed, evolves identically to the original", arguments: [3, 14, 15] as [UInt64])
   func sameSeedSameStorm(seed: UInt64) {
     var storm = Storm(seed: seed)
     storm.run(until: .zero + .seconds(40))
@@ -55,7 +55,7 @@ import Testing
     #expect(Storm(seed: seed + 1).trace.hex != storm.trace.hex && storm.trace.count > 100)
   }
 
-  @Test("a planted bug does not survive the storms", arguments: RaftPlantedBug.allCases)
+  @Test("the storms detect each planted Raft bug", arguments: RaftPlantedBug.allCases)
   func plantedBug(bug: RaftPlantedBug) {
     for seed in UInt64(1)...200 {
       var storm = Storm(seed: seed, plantedBug: bug)

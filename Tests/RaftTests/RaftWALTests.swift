@@ -37,7 +37,7 @@ import Testing
     return durable
   }
 
-  @Test("a file says what was written to it") func roundTrip() throws {
+  @Test("a write-ahead log reads back what was written to it") func roundTrip() throws {
     let (durable, whole) = try RaftWAL.read(RaftWAL.file(Self.records), of: Note.self)
     #expect(whole == RaftWAL.file(Self.records).count)
     #expect(describe(durable) == describe(sum(Self.records[...])))
@@ -77,14 +77,14 @@ import Testing
     }
   }
 
-  @Test("the byte form of version 1 stays as it is") func goldenBytes() {
+  @Test("the version 1 binary format of the write-ahead log is unchanged") func goldenBytes() {
     let bytes = RaftWAL.file([Record.owner(7), .hardState(RaftHardState(term: 2, vote: 1, commit: 300))])
     let head = "5241465401" + "02000000fdffffff"
     #expect(hexText(bytes).hasPrefix(head) && hexText(bytes).hasSuffix("020201ac02") && bytes.count == 5 + 14 + 17)
     #expect(RaftEntry(4, 2, "a").archived() == [2, 4, 0, 2, 1, 1, 97])
   }
 
-  @Test("a file of another version, of other letters or with a gap is refused") func refusals() {
+  @Test("a write-ahead log with another version, wrong magic bytes or a gap is rejected") func refusals() {
     var bytes = RaftWAL.file(Self.records)
     bytes[4] = 2
     #expect(throws: RaftWAL.Damage.notAWAL) { try RaftWAL.read(bytes, of: Note.self) }
@@ -106,14 +106,14 @@ import Testing
     }
   }
 
-  @Test("a commit index beyond a torn log is not believed") func commitBeyondTheEnd() {
+  @Test("a commit index beyond the end of a torn log is not trusted") func commitBeyondTheEnd() {
     let durable = sum([.hardState(RaftHardState(term: 1, vote: nil, commit: 5)), .entry(Entry(1, 1))])
     #expect(durable.commit == 1)
     var dice = Dice(seed: 1, label: "x")
     #expect(Node(restarting: durable, at: .zero, dice: &dice).status.committed == 1)
   }
 
-  @Test("a new cluster is forced by removing the others and, where it is missing, adding the owner")
+  @Test("forcing a new cluster removes the other members and adds the local one if it is missing")
   func forceNewCluster() throws {
     let change = { (index: UInt64, action: RaftChange.Action, member: RaftID) in
       Record.entry(Entry(term: 1, index: index, kind: .change(RaftChange(action, member))))

@@ -5,7 +5,7 @@ import Transcripts
 ///
 /// `UPDATE_GOLDEN=1 swift test --filter TranscriptTests` rewrites them; a person then reads the difference.
 @Suite struct TranscriptTests {
-  @Test("every member says what the transcript says", arguments: Transcript.names())
+  @Test("every Raft member's output matches the transcript", arguments: Transcript.names())
   func transcript(name: String) throws {
     var lab = TextLab()
     let outcomes = try Transcript(name).play { lab.run($0) }
@@ -13,5 +13,5 @@ import Transcripts
     #expect(!outcomes.isEmpty)
   }
 
-  @Test("there are transcripts to read") func transcriptsExist() { #expect(Transcript.names().count >= 12) }
+  @Test("Raft transcript files are found") func transcriptsExist() { #expect(Transcript.names().count >= 12) }
 }

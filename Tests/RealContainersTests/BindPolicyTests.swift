@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test(
-    "what leads to an engine is refused whatever is shared, without advice to share it",
+    "a bind mount that exposes a Docker engine is always rejected, without advice to share it",
     arguments: [
       "/", "/var", "/run", "/var/run/", "/var/run/docker.sock", "//run/./docker.sock", "/run/containerd/x", "/srv",
       "/srv/engine", "/srv/engine/api", "/srv/labs/lab/manager1.sock", "/proc/1/root", "/home/far/docker.sock",
@@ -27,7 +27,7 @@ import Testing
     }
   }
 
-  @Test("links count by where they lead") func links() throws {
+  @Test("a symbolic link is judged by its target") func links() throws {
     let root = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
     defer { try? FileManager.default.removeItem(atPath: root) }
     for folder in ["share/data", "engine", "private"] {

@@ -23,14 +23,14 @@ import Workloads
     run = try #require(engine.realRun(of: id))
   }
 
-  @Test("a start that the real engine refuses leaves its words and Docker's code")
+  @Test("a start that the real engine rejects records its error message and Docker's exit code")
   mutating func refused() {
     engine.take(.failed(run, "executable file not found"), at: .zero, into: &out)
     #expect(state?.status == .created && state?.exitCode == 127 && state?.error == "executable file not found")
     #expect(!engine.hasRunningContainers)
   }
 
-  @Test("a reported end is the container's own")
+  @Test("an exit reported by the real engine becomes the container's exit")
   mutating func ended() {
     engine.take(.started(run), at: .zero, into: &out)
     engine.take(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)

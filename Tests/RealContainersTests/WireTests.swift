@@ -15,7 +15,7 @@ import Workloads
     return end
   }
 
-  @Test("a container is sent what its window holds, and again what it leaves unanswered")
+  @Test("data sent to a container respects its TCP window, and is retransmitted if unacknowledged")
   func window() {
     var end = opened(window: 2)
     end.hear(.received(.own(1), [1, 2, 3]))
@@ -29,7 +29,7 @@ import Workloads
     #expect(end.orders == [.finish(.own(1)), .close(.own(1))])
   }
 
-  @Test("the world hears each byte once and in order, also where the numbers wrap")
+  @Test("the simulation receives each byte once and in order, even when sequence numbers wrap")
   func order() {
     var end = opened(window: 9)
     let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
@@ -37,7 +37,7 @@ import Workloads
     #expect(end.orders == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
   }
 
-  @Test("a packet or a question that is cut short is passed over")
+  @Test("a truncated packet or DNS query is ignored")
   func short() {
     var orders: [NetOrder] = []
     let board = PacketRouter(toPlug: { _, _ in }, order: { orders.append($0) })
@@ -49,7 +49,7 @@ import Workloads
     #expect(orders == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameQuestion("db", .a))])
   }
 
-  @Test("every report comes back from the journal as it was")
+  @Test("every report from the real engine round-trips through the journal")
   func records() {
     let id = RealProcessID(hashOf: "one")
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)

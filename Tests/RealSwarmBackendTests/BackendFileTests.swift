@@ -26,7 +26,7 @@ import YAML
   }
 
   @Test(
-    "a mistake is named with its line",
+    "an error in the backend file is reported with its line number",
     arguments: [
       ("", "x.yml: it names no engine"), ("node:\n  a: b", "no such key; there are nodes"),
       ("nodes:\n  a: b.example", "x.yml:2: `nodes.a`: 'b.example' is no Docker host"),

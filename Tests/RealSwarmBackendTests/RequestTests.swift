@@ -9,7 +9,7 @@ import Testing
   }
 
   @Test(
-    "access to an engine's machine is seen in any spelling that the engine takes",
+    "a request for access to the engine's host is detected in every form that the engine accepts",
     arguments: [
       #"{"HostConfig":{"Privileged":true}}"#, #"{"hostconfig":{"BINDS":["/:/host"]}}"#,
       #"{"HostConfig":{"Bindſ":["/:/h"]}}"#,
@@ -20,7 +20,7 @@ import Testing
     ])
   func hostAccess(body: String) { #expect(ParsedRequest(post("/v1.51/containers/create", body)).hostAccess != nil) }
 
-  @Test("named volumes and labels are no such access")
+  @Test("named volumes and labels do not count as access to the host")
   func harmless() {
     let call = ParsedRequest(
       post("/containers/create", #"{"Labels":{"source":"a/b"},"HostConfig":{"Binds":["data:/d"],"CapAdd":null}}"#))
@@ -28,7 +28,7 @@ import Testing
     #expect(call.mountSources == ["data"])
   }
 
-  @Test("addresses are swapped whole and at once, and host names only where a node is meant")
+  @Test("addresses are replaced whole and in one pass, and host names only where they refer to a node")
   func translation() throws {
     let map = NameMap(hostnames: ["manager": "ip-7"], addresses: ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1"])
     let node: JSON = [

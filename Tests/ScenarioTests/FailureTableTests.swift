@@ -106,12 +106,12 @@ import Testing
     return LabRunner(document, file: "fault", on: try InProcessBackend(document, seed: 7)).run()
   }
 
-  @Test("a fault breaks what it breaks on a real swarm, and when", arguments: rows) func breaks(row: Row) throws {
+  @Test("each fault has the same effects and timing as on a real swarm", arguments: rows) func breaks(row: Row) throws {
     let report = try play([row.fault] + row.stages.flatMap { ["$ sleep \($0.wait)"] + $0.sights.map(\.lines) })
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("without connections for gossip, the first container on a network starts late and knows no older name")
+  @Test("with gossip blocked, the first container on a network starts late and cannot resolve existing names")
   func joinsWithoutTable() throws {
     let (manager, worker) = (Self.manager, Self.worker)
     let report = try play([

@@ -18,7 +18,7 @@ import Testing
       .filter { $0.hasSuffix(".md") }.sorted()
   }
 
-  @Test("there are transcripts") func some() { #expect(Self.transcripts.count >= 10) }
+  @Test("transcript files are found") func some() { #expect(Self.transcripts.count >= 10) }
 
   private static func run(_ path: String, seed: UInt64) throws -> LabReport {
     let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
@@ -32,7 +32,7 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("what users do end to end ends as it should", arguments: walkthroughs)
+  @Test("end-to-end user scenarios give the expected results", arguments: walkthroughs)
   func goesWell(name: String) throws {
     let report = try InProcessBackendTests.run("Tests/Walkthroughs/\(name)", seed: 7)
     #expect(report.steps.count > 10)
@@ -46,7 +46,7 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("the first lab holds on its own seed, command for command") func firstLab() throws {
+  @Test("the first lab passes with its own seed, command for command") func firstLab() throws {
     let report = try InProcessBackendTests.run("labs/001-a-swarm-in-your-laptop.lab.md", seed: 1)
     #expect(report.steps.count > 20)
     #expect(report.isPassed, "\(report.text)")
@@ -59,7 +59,7 @@ import Testing
     #expect(hashes[0].summary.traceHash != hashes[2].summary.traceHash)
   }
 
-  @Test("a quiet rotation prints nothing, and leaves another root") func quietRotation() throws {
+  @Test("a quiet CA rotation prints nothing, and replaces the root certificate") func quietRotation() throws {
     let document = try LabDocument(
       """
       nodes: {managers: 1, workers: 0}

@@ -93,7 +93,7 @@ import Testing
     try LabDocument("```console\n\(console)\n```\n").commands
   }
 
-  @Test("a backslash, an open quote and a here-document carry a command on")
+  @Test("a backslash, an open quote and a here-document continue a command on the next line")
   func continuations() throws {
     let joined = try commands(
       """
@@ -125,7 +125,7 @@ import Testing
     #expect(joined.map(\.line) == [2, 6, 10, 14])
   }
 
-  @Test("remarks at a command's end are heeded")
+  @Test("directives in a comment at the end of a command are applied")
   func remarks() throws {
     let found = try commands(
       "$ docker ps   # any order\n$ docker ps # always\n$ echo '# any order'\n$ docker ps  # any order, always")
@@ -152,7 +152,7 @@ import Testing
   }
 
   @Test(
-    "what is wrong with a lab is said with its line",
+    "a lab file's parse error gives its line number",
     arguments: [
       ("---\nnodes: many\n---\n", 2), ("---\ntitle: x\n", 1), ("---\nseed: x\n---\n", 2),
       ("text\n```console\n$ a\n", 2),

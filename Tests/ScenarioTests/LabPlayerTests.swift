@@ -36,7 +36,7 @@ import Testing
     #expect(try screen(typing: ["", "", "A=1", ""]).suffix(3) == ["set: Set A.", "set: done", "Last."])
   }
 
-  @Test("a line of one's own runs while the lab's command waits, and quit ends") func improvising() throws {
+  @Test("a command typed by the user runs while the lab's next command waits, and quit exits") func improvising() throws {
     #expect(try screen(typing: ["echo own", "quit"]) == ["First.", "laptop$ echo one", "own", "laptop$ echo one"])
   }
 }

@@ -70,7 +70,7 @@ import Testing
     for keys in ["a\n", right + right] { #expect(try show(keys).screen == [first, "1", "laptop$"]) }
   }
 
-  @Test("a line that fills several rows is taken back whole") func wrapped() throws {
+  @Test("an input line that wraps over several rows is erased completely") func wrapped() throws {
     #expect(try show("\t\u{7F}", columns: 10).written.includes("$N\u{1B}[2A\r\u{1B}[J"))
   }
 
@@ -79,7 +79,7 @@ import Testing
     #expect(try show(left).screen.first == "This is the first step.")
   }
 
-  @Test("what is improvised stays, until it derails the script") func recovery() throws {
+  @Test("improvised commands are kept until they make the scripted ones fail") func recovery() throws {
     #expect(try show("!A=kept\n\n!echo $A\n").screen.contains("kept"))
     #expect(
       try show("\n!N=7\n\n").screen.suffix(4) == [
@@ -87,7 +87,7 @@ import Testing
       ])
   }
 
-  @Test("a line of one's own may name its prompt, be recalled, and be dropped") func ownLine() throws {
+  @Test("an improvised command can choose its prompt, be recalled from history, and be discarded") func ownLine() throws {
     #expect(try show("!node1# echo $HOSTNAME\n!\u{1B}[A\n").screen.count { $0 == "node1" } == 2)
     for key in ["\u{3}", "\u{1B}"] { #expect(try show("!N=7\(key)\n").screen == [first, "1", "laptop$"]) }
     #expect(try show("\u{3}").ending == .interrupted)
@@ -100,13 +100,13 @@ import Testing
     for keys in ["\t\n", "N=9\nsolve\n\n"] { #expect(try show(keys, from: "five").screen.contains("five: done")) }
   }
 
-  @Test("the rehearsal says beforehand what will differ") func rehearsal() throws {
+  @Test("the rehearsal reports in advance which outputs will differ") func rehearsal() throws {
     #expect(try show("").written.hasPrefix("Rehearsed: all goes as the file says."))
     let stale = try show("", of: Self.lab.replacing("n=1", with: "n=2"))
     #expect(stale.written.hasPrefix("a.lab.md:4: laptop$ echo n=$N\n  - n=2\n  + n=1\nRehearsed: 1 of"))
   }
 
-  @Test("notes go to the prompter, and to the audience only when asked for") func notes() throws {
+  @Test("speaker notes go to the prompter, and to the audience only on request") func notes() throws {
     let quiet = try show("\n\t\n\n", from: "1")
     #expect(quiet.notes == ["== 1/1 Yours", "Smile."])
     #expect(!quiet.written.includes("Smile."))
@@ -122,7 +122,7 @@ import Testing
     #expect(!all.unicodeScalars.contains { [0x1B, 0x7, 0x9B].contains($0.value) })
   }
 
-  @Test("prose is filled to the screen, without its marks") func prose() throws {
+  @Test("prose is wrapped to the screen width, without its Markdown markup") func prose() throws {
     let text =
       "**Predict:** is\n`a*b` [far](x.md), 2 * 3?\n- one two three four five\n\n| A | B |\n|---|---|\n| 한글 | c |"
     #expect(
@@ -130,7 +130,7 @@ import Testing
         "Predict: is a*b far,\n2 * 3?\n- one two three four\n  five\n\nA      B\n한글   c\n"))
   }
 
-  @Test("on a running lab all is done once, and a failure names the way out") func live() throws {
+  @Test("presenting on a running lab runs each command once, and a failure suggests how to recover") func live() throws {
     let text = "```file a\nx\n```\n```console\n$ docker $(cat a)\ny\n```"
     let backend = ScriptedBackend(nodes: []) { _, _ in 1 }
     let live = LabRunner(try LabDocument(text), file: "a.lab.md", on: backend)

@@ -17,7 +17,7 @@ import Testing
     try run(console, on: host).steps.map(\.actual)
   }
 
-  @Test("a command costs 40 milliseconds, a sleep its time, and the lab's own verbs nothing but their wait")
+  @Test("a command takes 40 ms of simulated time, sleep its duration, and swarmlab commands only their own wait")
   func time() throws {
     let host = ScriptedBackend(nodes: ["node1"])
     _ = try run("$ echo a\n$ sleep 2\n$ swarmlab wait 5s\n$ swarmlab wait 1m30s", on: host)
@@ -33,7 +33,7 @@ import Testing
     #expect(found == [[], ["5", "/home/you/lab/d"], [], ["f2"], ["node1", "/root"]])
   }
 
-  @Test("a status that is not 0 is a line of its own")
+  @Test("a nonzero exit status is printed on its own line")
   func exits() throws {
     let host = ScriptedBackend(nodes: [])
     #expect(
@@ -55,7 +55,7 @@ import Testing
       ])
   }
 
-  @Test("a command without an answer is hung up on, and the rest of its line with it")
+  @Test("a command that never responds is aborted, along with the rest of its line")
   func noAnswer() throws {
     let host = ScriptedBackend(nodes: ["node1"]) { _, call in
       if call.words == ["docker", "hang"] {
@@ -71,7 +71,7 @@ import Testing
     #expect(host.now == .zero + .milliseconds(160) + .seconds(269))
   }
 
-  @Test("docker exec of a node runs the words there, over that node's files")
+  @Test("docker exec on a node runs the command there, with that node's files")
   func nodeExec() throws {
     let host = ScriptedBackend(nodes: ["manager"]) { _, call in call.print("\(call.place.name): \(call.words)\n")
     }
@@ -94,7 +94,7 @@ import Testing
       ])
   }
 
-  @Test("docker-machine ssh of a machine runs its words there, as one line for a shell")
+  @Test("docker-machine ssh runs its arguments on the machine as one shell command")
   func machineSSH() throws {
     let host = ScriptedBackend(nodes: ["myvm1"]) { _, call in call.print("\(call.place.name): \(call.words)\n") }
     let found = try actual(
@@ -122,7 +122,7 @@ import Testing
     #expect(found == [[], [], ["cat: can't open '/tmp/when': No such file or directory", "[exit 1]"], [], ["3040"]])
   }
 
-  @Test("a fence writes its file before the command after it")
+  @Test("a fenced file block is written before the command that follows it")
   func files() throws {
     let host = ScriptedBackend(nodes: ["node1"])
     let before = "```file stack/docker-compose.yml\nservices: {}\n```\n```file node1:/etc/site.conf\nlisten 80\n```\n"
@@ -132,7 +132,7 @@ import Testing
     #expect(report.failed == 0, "\(report.text)")
   }
 
-  @Test("the lab's own verbs reach the host; what they print counts only where the lab shows it")
+  @Test("swarmlab commands reach the host, and their output is compared only where the lab file shows it")
   func verbs() throws {
     let host = ScriptedBackend(nodes: ["node1"])
     let report = try run(
@@ -159,7 +159,7 @@ import Testing
     )
   }
 
-  @Test("blessing writes what was printed in place of what failed, and leaves the rest alone")
+  @Test("bless replaces mismatched expected output with the actual output, and changes nothing else")
   func bless() throws {
     let text = "# T\n```console\n$ docker ps\nold\nolder\n$ echo kept...\nkept...\n```\nend\n"
     let document = try LabDocument(text)

@@ -52,14 +52,14 @@ import Testing
     ```
     """
 
-  @Test("a lab whose checks fail before, pass after and see through what is wrong holds")
+  @Test("a lab is valid if its checks fail before the solution, pass after it and reject wrong solutions")
   func holds() throws {
     let trial = try trial(lab, seeds: [1, 2, 3])
     #expect(trial.isPassed, "\(trial.text)")
     #expect(trial.text == "2 passed, 0 failed; 0 faults in checks\ntrace 00000000deadbeef seed 1\n")
   }
 
-  @Test("a check that passes before its solution, or after a wrong one, is at fault")
+  @Test("a check that passes before its solution, or after a wrong one, is reported as an error")
   func vacuous() throws {
     let trial = try trial(lab.replacing("5\nelse", with: "...\nelse"))
     #expect(!trial.isPassed)
@@ -70,7 +70,7 @@ import Testing
       ])
   }
 
-  @Test("a solution that does not help after a wrong one gets a warning, and the lab holds")
+  @Test("a solution that fails after a wrong attempt gives a warning, but the lab is still valid")
   func helpless() throws {
     let solution = "docker get | grep -q 0 && docker set 5"
     let trial = try trial(lab.replacing("docker set 5\n```\n```wrong", with: solution + "\n```\n```wrong"))
@@ -81,7 +81,7 @@ import Testing
       ])
   }
 
-  @Test("a check that its solution does not reach says which goal, and shows why")
+  @Test("a check that still fails after its solution names the unmet goal and shows why")
   func unreached() throws {
     let trial = try trial(lab.replacing("docker set 5\n```\n```wrong", with: "docker set 4\n```\n```wrong"))
     let first = try #require(trial.faults.first)
@@ -89,7 +89,7 @@ import Testing
     #expect(first.includes("  - 5\n  + 4"))
   }
 
-  @Test("exercises that are said to be independent must be") func independence() throws {
+  @Test("exercises declared independent are verified to be independent") func independence() throws {
     let head = "---\nexercises: independent\n---\n"
     #expect(
       try trial(head + lab).faults.map { $0.prefix { $0 != "(" } } == [
@@ -102,13 +102,13 @@ import Testing
     #expect(try trial(text.replacing("0", with: "2")).isPassed)
   }
 
-  @Test("a check without a solution is at fault")
+  @Test("a check without a solution is reported as an error")
   func unsolved() throws {
     let trial = try trial("```check a\n$ docker get\n5\nelse: No.\n```\n")
     #expect(trial.faults == ["x.lab.md:1: check a has no solution"])
   }
 
-  @Test("over many seeds a line's agreement is measured, and required only where the author says so")
+  @Test("each output line's match rate is measured over many seeds, and enforced only where the author asks")
   func agreement() throws {
     let text = "```console\n$ docker seed   # REMARK\n1\n$ docker get\n0\n```\n"
     let measured = try trial(text, seeds: [1, 2, 3, 4])
@@ -122,7 +122,7 @@ import Testing
         "agrees on 2/4 seeds (always), not on 2, 3\nx.lab.md:2: laptop$ docker seed   # always\n  - 1\n  + 2\n"))
   }
 
-  @Test("a student reads the sentence of each goal that is not reached")
+  @Test("a student sees the message of each unmet goal")
   func findings() throws {
     let document = try LabDocument(
       "```check two\n$ docker get\n5\nelse: Five, please.\n$ docker seed\n1\nelse: Another seed.\n"
@@ -134,7 +134,7 @@ import Testing
     #expect(finding.text == "two: Five, please.\ntwo: Or seven.")
   }
 
-  @Test("what a check binds is forgotten, so that it can be asked again")
+  @Test("a check's variable bindings are discarded, so that it can run again")
   func asksAgain() throws {
     var ids = ["aaaaabbbbbcccccdddddeeee1", "aaaaabbbbbcccccdddddeeee2"]
     let host = ScriptedBackend(nodes: []) { _, call in call.print(ids.removeFirst() + "\n") }
@@ -144,7 +144,7 @@ import Testing
   }
 
   @Test(
-    "a check that asks nothing, or leaves a student without a sentence, is refused",
+    "a check with no goals, or with no message for the student, is rejected",
     arguments: [
       ("```check a\n```\n", 1), ("```check a\n$ docker get\n5\n```\n", 2),
       ("```check a\n$ docker get\n5\nelse:\n```\n", 4),

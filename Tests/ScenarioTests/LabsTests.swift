@@ -12,9 +12,9 @@ import Testing
   static let names: [String] =
     ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).filter { $0.hasSuffix(".lab.md") }.sorted()
 
-  @Test("there are labs") func some() { #expect(!LabsTests.names.isEmpty) }
+  @Test("lab files are found") func some() { #expect(!LabsTests.names.isEmpty) }
 
-  @Test("a lab reads as one: a title, a seed, commands that are whole, expectations", arguments: names)
+  @Test("every lab file parses, with a title, a seed, complete commands and expected output", arguments: names)
   func reads(name: String) throws {
     let lab = try LabDocument(String(contentsOfFile: LabsTests.folder + name, encoding: .utf8))
     #expect(!lab.title.isEmpty)

@@ -26,7 +26,7 @@ struct RecordedBodiesTests {
     "/containers/json?all=1&size=1", "/system/df",
   ]
 
-  @Test("every answer agrees in shape, and in value but for what each run draws")
+  @Test("every response body matches the recording in structure, and in values except the random ones")
   func agree() throws {
     let document = try LabDocument(Self.file("scenario.md"))
     let shelf = try PersonaShelf([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])

@@ -5,7 +5,7 @@ import Scenario
 import Testing
 
 @Suite struct SplitSwarmTests {
-  @Test("two swarms that a user has made of one, with --force-new-cluster, are not taken for a bug")
+  @Test("splitting a swarm in two with --force-new-cluster is not reported as an invariant violation")
   func forcedBesideAMajority() throws {
     let lab = try LabDocument(
       """

@@ -8,7 +8,7 @@ import World
 @testable import Scenario
 
 @Suite struct StormFileTests {
-  @Test("a failing storm's lab file tells what was found, and runs that very storm") func file() throws {
+  @Test("a failing storm's lab file describes the violation and replays the same storm") func file() throws {
     var plan = StormPlan(seed: 3)
     plan.only = [2, 5]
     var storm = try Storm(plan)

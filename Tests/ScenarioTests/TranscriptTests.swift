@@ -64,7 +64,7 @@ import Testing
     "ps -q": "cf4d245e65dd\n", "ps -q --filter name=web": "cf4d245e65dd\n",
   ]
 
-  @Test("a transcript passes against itself under other names", arguments: names)
+  @Test("a transcript matches a copy of itself with different generated names", arguments: names)
   func agreesUnderRenaming(name: String) throws {
     let document = try TranscriptTests.document(name)
     #expect(document.commands.count >= 20)

@@ -40,13 +40,13 @@ private final class Unification {
     ("docker.io/library/a1b2c3d4e5f6 a1b2c3d4e5f6-x a1b2c3d4e5f6.x", []), ("(a1b2c3d4e5f6)", ["a1b2c3d4e5f6"]),
   ]
 
-  @Test("drawn names are found, and nothing else", arguments: variables)
+  @Test("randomly generated names are recognised, and nothing else is", arguments: variables)
   func finds(line: String, found: [String]) {
     let names = Variables.pieces(of: line).compactMap { if case .variable(let name) = $0 { name } else { nil } }
     #expect(names == found)
   }
 
-  @Test("ages, times and gaps are equal to any others")
+  @Test("ages, timestamps and spacing match any other such value")
   func tidy() {
     #expect(agree("Running 5 seconds ago", "Running about a minute ago"))
     #expect(agree("Less than a second ago", "2 hours ago"))
@@ -70,7 +70,7 @@ private final class Unification {
     #expect(!unifier.agrees(expected: [], actual: ["verify: Service web converged"]))
   }
 
-  @Test("a name is bound at its first meeting, and every later one must agree")
+  @Test("a generated name is bound at its first occurrence, and later occurrences must match")
   func binds() {
     let unifier = Unification()
     let (one, other) = ("jigr3jrh19vidpiylgiu2pxs7", "aaaaabbbbbcccccdddddeeee1")
@@ -83,7 +83,7 @@ private final class Unification {
     #expect(!unifier.agrees(expected: ["o4nwwid3bimbnqtiptxo35dte too"], actual: ["\(other) too"]))
   }
 
-  @Test("a long ID must fit the short one that was met first")
+  @Test("a full ID must match the short ID that was seen first")
   func shortThenLong() {
     let unifier = Unification()
     #expect(unifier.agrees(expected: ["qklgop7xeefv   web"], actual: ["aaaaabbbbbc1   web"]))
@@ -91,7 +91,7 @@ private final class Unification {
     #expect(unifier.agrees(expected: ["id: qklgop7xeefvxf1an2fcustcq"], actual: ["id: aaaaabbbbbc1xf1an2fcustcz"]))
   }
 
-  @Test("a line that does not agree binds nothing")
+  @Test("a line that does not match binds no names")
   func noHalfBinding() {
     let unifier = Unification()
     #expect(!unifier.agrees(expected: ["jigr3jrh19vidpiylgiu2pxs7 a"], actual: ["aaaaabbbbbcccccdddddeeee1 b"]))
@@ -107,7 +107,7 @@ private final class Unification {
     #expect(!unifier.agrees(expected: ["a", "b"], actual: ["b", "a"]))
   }
 
-  @Test("dots stand for anything in a line, and alone for any lines")
+  @Test("an ellipsis matches any text within a line, and on its own any number of lines")
   func dots() {
     #expect(agree("ID ... node1 ... Ready", "ID 7 node1 in Ready"))
     #expect(agree("...end", "the end"))

@@ -85,7 +85,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
 
 /// Source: moby/swarmkit `manager/scheduler/filter.go`, `pipeline.go`, `scheduler_test.go`.
 @Suite struct FilterTests {
-  @Test("each filter explains itself, for one node and for several", arguments: FilterCase.all)
+  @Test("each scheduler filter has a failure message for one node and for several", arguments: FilterCase.all)
   func explains(filter: FilterCase) {
     #expect(Rig(filter.changes(nodes: 1)).error(1) == "no suitable node (\(filter.one))")
     let rig = Rig(filter.changes(nodes: 3))
@@ -119,7 +119,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
         == "no suitable node (1 node not available for new tasks; scheduling constraints not satisfied on 1 node)")
   }
 
-  @Test("without any node there is nothing to explain") func noNodes() {
+  @Test("with no nodes, the scheduler gives no filter explanation") func noNodes() {
     let web = service(1)
     #expect(Rig([.put(web), .put(task(1, of: web))]).error(1) == "no suitable node")
   }
@@ -148,7 +148,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.nodeOf(1) == 6)
   }
 
-  @Test("an architecture may go by either of its names, an empty field matches all, an unknown node none")
+  @Test("the platform filter accepts architecture aliases and empty fields, and rejects a node of unknown platform")
   func platforms() {
     let wanted = [
       ("x86_64", "linux", 1), ("amd64", "", 1), ("aarch64", "linux", 2), ("arm64", "linux", 2), ("", "windows", 3),
@@ -192,7 +192,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(pluginRig([[("Network", "weaver")]], attach).error(1) == "no suitable node (missing plugin on 1 node)")
   }
 
-  @Test("a log driver counts only where log plugins are told, and not if it is none or unnamed") func logPlugins() {
+  @Test("a log driver is checked only on nodes that report log plugins, and not if it is none or unnamed") func logPlugins() {
     let logging = { (name: String) in
       { (task: inout SwarmTask) in
         var spec = task.serviceSpec.value
@@ -208,13 +208,13 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(pluginRig([nodes[0]], logging("gelf")).error(1) == "no suitable node (missing plugin on 1 node)")
   }
 
-  @Test("a node that told nothing of itself has every plugin") func unknownPlugins() {
+  @Test("a node without a description passes the plugin filter") func unknownPlugins() {
     var changes = FilterCase(filter: .plugin, one: "", many: "").changes(nodes: 1)
     changes.append(.put(node(1) { $0.description = nil }))
     #expect(Rig(changes).nodeOf(1) == 1)
   }
 
-  @Test("constraints that cannot be read constrain nothing") func unreadable() {
+  @Test("constraints that cannot be parsed are ignored") func unreadable() {
     let web = service(1) {
       $0.task.placement = Placement()
       $0.task.placement?.constraints = ["node.role = manager"]
@@ -266,7 +266,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect((1...8).count { rig.nodeOf($0) == nil } == 1)
   }
 
-  @Test("each node's verdict on a task can be asked without changing anything", arguments: FilterCase.all)
+  @Test("each node's eligibility for a task can be queried without side effects", arguments: FilterCase.all)
   func verdicts(filter: FilterCase) throws {
     let rig = Rig(filter.changes(nodes: 2))
     let task = try #require(rig.task(1))

@@ -13,7 +13,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
 
 /// Source: moby/swarmkit `api/genericresource/resource_management_test.go`, `validate_test.go`.
 @Suite struct GenericResourceTests {
-  @Test("a number suffices up to itself, names up to their count, a missing kind never") func suffices() {
+  @Test("a generic resource request is met up to the available amount or name count, and never for a missing kind") func suffices() {
     let free = [discrete("apple", 5)] + named("gpu", "one", "two")
     #expect([4, 5, 6].map { free.suffice(for: discrete("apple", $0)) } == [true, true, false])
     #expect([2, 3].map { free.suffice(for: discrete("gpu", $0)) } == [true, false])
@@ -21,7 +21,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(!free.suffice(for: .named(kind: "gpu", value: "one")))
   }
 
-  @Test("a claim takes numbers, and the first free names; a kind used up goes") func claims() {
+  @Test("a claim subtracts discrete amounts and takes the first free names; an exhausted kind is removed") func claims() {
     var free = [discrete("apple", 3)] + named("gpu", "red", "blue", "green")
     #expect(
       free.claim([discrete("apple", 1), discrete("gpu", 2)]) == [discrete("apple", 1)] + named("gpu", "red", "blue"))
@@ -36,7 +36,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(free == [discrete("apple", 3)])
   }
 
-  @Test("what is given back is there again, numbers added up, names at the end") func reclaims() {
+  @Test("released generic resources are available again: amounts are added and names appended") func reclaims() {
     let all = [discrete("apple", 3)] + named("gpu", "red", "blue")
     var free = all
     let held = free.claim([discrete("apple", 3), discrete("gpu", 1)])
@@ -44,7 +44,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(free == named("gpu", "blue") + [discrete("apple", 3)] + named("gpu", "red"))
   }
 
-  @Test("what the node no longer has is not given back") func reclaimsLess() {
+  @Test("a generic resource that the node no longer has is not restored on release") func reclaimsLess() {
     var free = [discrete("apple", 4)]
     free.reclaim([discrete("apple", 2)], on: [discrete("apple", 5)])
     #expect(free == [discrete("apple", 5)])
@@ -56,7 +56,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(free.isEmpty)
   }
 
-  @Test("a kind that changed from names to a number, or back, is reset") func reclaimsOtherType() {
+  @Test("a generic resource that changes between named and discrete is reset") func reclaimsOtherType() {
     var free = named("gpu", "red", "blue")
     free.reclaim(named("gpu", "green"), on: [discrete("gpu", 4)])
     #expect(free == [discrete("gpu", 4)])

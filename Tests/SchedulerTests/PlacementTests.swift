@@ -176,7 +176,7 @@ import Testing
     #expect(rig.nodeOf(5) == 1, "after five minutes all is forgotten")
   }
 
-  @Test("an orderly end is no failure, nor is one on a node that the scheduler did not choose") func notFaulty() {
+  @Test("a clean exit is not counted as a node failure, nor is a failure of a preassigned task") func notFaulty() {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(node(2)), .put(web), .put(task(201, of: web, on: 2))])
     for n in 101...106 {

@@ -56,7 +56,7 @@ extension Rig<Scheduler> {
     #expect(placed.status.error.isEmpty)
   }
 
-  @Test("a task that is still NEW, or that nobody wanted when the leader came, is left alone") func ignores() {
+  @Test("the scheduler ignores a task that is still NEW, or was no longer desired when the leader took over") func ignores() {
     let web = service(1)
     let rig = Rig([
       .put(node(1)), .put(web), .put(task(1, of: web) { $0.status.state = .new }),
@@ -78,7 +78,7 @@ extension Rig<Scheduler> {
     #expect(rig.error(1) == "")
   }
 
-  @Test("an explanation that stays the same is not written again") func quiet() {
+  @Test("an unchanged scheduling error is not written again") func quiet() {
     let web = service(1)
     var rig = Rig([.put(web), .put(task(1, of: web))])
     #expect(rig.transactions == 1)
@@ -117,7 +117,7 @@ extension Rig<Scheduler> {
     #expect(rig.error(4) == "no suitable node (insufficient resources on 1 node)")
   }
 
-  @Test("a removed task gives its place back") func removal() {
+  @Test("a removed task releases its node's resources") func removal() {
     let web = service(1) {
       $0.task.resources = ResourceRequirements()
       $0.task.resources?.reservations = Resources()
@@ -129,7 +129,7 @@ extension Rig<Scheduler> {
     #expect(rig.nodeOf(2) == 1)
   }
 
-  @Test("a new leader reckons with what runs already, ended tasks take nothing") func election() {
+  @Test("a new leader accounts for running tasks' resources, and not for those of ended tasks") func election() {
     let web = service(1) {
       $0.task.resources = ResourceRequirements()
       $0.task.resources?.reservations = Resources()
@@ -146,7 +146,7 @@ extension Rig<Scheduler> {
 
   // MARK: Preset nodes
 
-  @Test("a task that came with its node is confirmed there, before the others get their places") func preassigned() {
+  @Test("a preassigned task is confirmed on its node before other tasks are scheduled") func preassigned() {
     let everywhere = service(2) {
       $0.mode = .global
       $0.task.resources = ResourceRequirements()
@@ -163,7 +163,7 @@ extension Rig<Scheduler> {
     #expect(rig.error(1) == "no suitable node (insufficient resources on 1 node)")
   }
 
-  @Test("a preset node that does not pass gives its reason alone, and is tried at each pass that follows a commit")
+  @Test("a task whose preassigned node fails a filter reports only that reason, and is retried after each commit")
   func preassignedFails() {
     let everywhere = service(1) { $0.mode = .global }
     var rig = Rig([
@@ -180,7 +180,7 @@ extension Rig<Scheduler> {
 
   // MARK: Old specs
 
-  @Test("a task of an older spec that finds no node keeps its error, and is shut down if nobody wants it")
+  @Test("an unschedulable task of an older spec keeps its error, and is shut down if it is no longer desired")
   func oldSpec() {
     let old = service(1, specVersion: 3)
     var rig = Rig([.put(old), .put(task(1, of: old)), .put(task(2, of: old))])
@@ -199,7 +199,7 @@ extension Rig<Scheduler> {
 
   // MARK: Timing
 
-  @Test("a pass comes 50 ms after the last commit") func debounce() {
+  @Test("a scheduler pass runs 50 ms after the last commit") func debounce() {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(web)])
     let begin = rig.now
@@ -215,7 +215,7 @@ extension Rig<Scheduler> {
     #expect(rig.nodeOf(2) == 1)
   }
 
-  @Test("steady commits put a pass off for a second; the first one after that is not waited for") func latency() {
+  @Test("continuous commits delay a scheduler pass by up to a second; the next commit then triggers it at once") func latency() {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(web)])
     rig.commit([.put(task(1, of: web))])
@@ -232,7 +232,7 @@ extension Rig<Scheduler> {
 
   // MARK: Writing
 
-  @Test("a pass is written in batches of 200") func batches() {
+  @Test("a scheduler pass commits its decisions in batches of 200") func batches() {
     let web = service(1)
     let rig = Rig([.put(node(1)), .put(web)] + (1...450).map { .put(task($0, of: web)) })
     #expect(rig.transactions == 3)
@@ -252,7 +252,7 @@ extension Rig<Scheduler> {
     #expect(rig.load(2) == [1, 1], "the removed task's place is free again")
   }
 
-  @Test("a node that goes while a pass is being written keeps what it was given, as the store's order says")
+  @Test("a node removed while a scheduler pass is being committed keeps the tasks assigned to it")
   func nodeGone() {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(web)])

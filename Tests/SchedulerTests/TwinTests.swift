@@ -8,7 +8,7 @@ import Testing
 
 /// Random swarms, scheduled twice.
 @Suite struct TwinTests {
-  @Test("it decides and explains as the plain reading of the rules does", arguments: 0..<16 as Range<UInt64>)
+  @Test("the scheduler's decisions and explanations match a simple reference model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var world = RandomWorld(seed: seed)
     for round in 0..<10 {

@@ -6,7 +6,7 @@ import Testing
 /// What people type who have bash: braces, double brackets, loops that count.
 @Suite struct BashTests {
   @Test(
-    "braces make several words of one, in bash",
+    "bash performs brace expansion",
     arguments: [
       ("echo {1..3}", "1 2 3"), ("echo a{b,c}d", "abd acd"), ("echo {a..e..2}", "a c e"),
       ("echo {08..11}", "08 09 10 11"),
@@ -18,7 +18,7 @@ import Testing
     #expect(ShellRunner.run("bash -c '\(script.replacing("'", with: "'\\''"))'").out.trimmed() == words)
   }
 
-  @Test("a plain shell leaves braces alone")
+  @Test("a POSIX shell does not expand braces")
   func plainBraces() { #expect(ShellRunner.run("echo {1..3} a{b,c}").out == "{1..3} a{b,c}\n") }
 
   @Test(
@@ -35,14 +35,14 @@ import Testing
     #expect(ShellRunner.run("mkdir -p /tmp; \(script)").status == (holds ? 0 : 1))
   }
 
-  @Test("a loop that counts goes on after continue and ends at break")
+  @Test("an arithmetic for loop supports continue and break")
   func counting() {
     let script =
       "for ((i = 1; i <= 9; i++)); do ((i == 2)) && continue; [[ $i == 5 ]] && break; echo -n $i; done; echo .$i"
     #expect(ShellRunner.run(script).out == "134.5\n")
   }
 
-  @Test("an if with double brackets, a loop until one holds, and two subshells side by side are read")
+  @Test("an if with double brackets, an until loop and two adjacent subshells are parsed")
   func inStatements() {
     let script =
       "n=0; until [[ $n -ge 2 ]]; do n=$((n+1)); done; if [[ $n == 2 ]]; then echo two; fi; ( (echo a); echo b )"

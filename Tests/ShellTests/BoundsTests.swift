@@ -18,7 +18,7 @@ import Testing
   }
 
   @Test(
-    "who fills the memory is killed, and its container's first process ends with 137",
+    "a process that exhausts memory is killed, and its container's first process exits with 137",
     arguments: [
       "tail /dev/zero", "sort /dev/zero", "tac /dev/zero", "yes | sort", "yes | tac", "yes | awk '{ a[NR] = $0 }'",
       "awk 'BEGIN { x = \"a\"; while (1) x = x x }'", "echo a | sed ':a; s/a/aa/g; ta'",
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test(
-    "so is who takes in a line that never ends, or all lines of an endless text",
+    "a process that reads an endless line, or buffers endless input, is killed for exhausting memory",
     arguments: ["yes | sed ':a; N; ba'", "yes | tr -d '\\n' | { read x; echo no; }"])
   func outOfMemorySlowly(script: String) {
     let runner = BoundsTests.runner(script, memory: 1 << 18)
@@ -45,7 +45,7 @@ import Testing
     #expect(runner.status == 137 && runner.out.isEmpty)
   }
 
-  @Test("braces that stand for more words than there is memory for kill the shell before they are made")
+  @Test("a brace expansion too large for memory kills the shell before it is expanded")
   func braces() {
     for script in ["echo {1..1000000000}", "echo {a,b}{1..99999}{1..99999}", "for i in {1..1000000000}; do :; done"] {
       let runner = BoundsTests.runner(script, isBash: true)
@@ -66,7 +66,7 @@ import Testing
   }
 
   @Test(
-    "who works on for ever takes turns with the others, and little memory",
+    "an endless computation yields to other processes and uses little memory",
     arguments: [
       "while :; do :; done", "yes > /dev/null", "cat /dev/zero > /dev/null", "yes | tail",
       "yes | tail -n +5 > /dev/null",
@@ -95,7 +95,7 @@ import Testing
     }
   }
 
-  @Test("what is cut into turns comes to the same end")
+  @Test("a computation split into time slices gives the same result")
   func sameEnd() {
     for script in [
       "seq 40000 | sort -rn | head -2", "seq 40000 | awk '{ s += $1 } END { print s, NR }'",
@@ -112,7 +112,7 @@ import Testing
     }
   }
 
-  @Test("functions that call themselves for ever end as a process whose stack is full")
+  @Test("infinite recursion in a shell function ends like a stack overflow")
   func stack() {
     let runner = BoundsTests.runner("f() { f; }; f; echo no")
     runner.advance(by: .seconds(5))
@@ -121,7 +121,7 @@ import Testing
     #expect(!isOutOfMemory)
   }
 
-  @Test("there are no more processes than a container may have")
+  @Test("the number of processes never exceeds the container's limit")
   func processes() {
     var configuration = ShellProcess.Configuration()
     configuration.processes = 5
@@ -133,7 +133,7 @@ import Testing
   }
 
   @Test(
-    "a full disk takes what fits, and whoever writes more is told so",
+    "a write to a full disk stores what fits and fails for the rest",
     arguments: [
       ("cat /dev/zero > /f", "cat"), ("yes > /f", "yes"), ("dd if=/dev/zero of=/f bs=1M", "dd"),
       ("seq 1000000000 > /f", "seq"), ("cat /dev/zero | tee /f > /dev/null", "tee"),
@@ -156,7 +156,7 @@ import Testing
     #expect(runner.err == "cat: \(full)seq: \(full)")
   }
 
-  @Test("room comes back when files go, and small files take some as well")
+  @Test("deleting files frees disk space, and small files use space too")
   func room() {
     let runner = BoundsTests.runner(
       "i=0; while touch /tmp/$i 2> /dev/null; do i=$((i + 1)); done; rm -r /tmp; mkdir /new && echo ok")

@@ -6,7 +6,7 @@ import Testing
 /// What the shell and its applets say when they refuse: the words of busybox.
 @Suite struct ComplaintTests {
   @Test(
-    "a refusal has busybox's words and status",
+    "a failing command has busybox's error message and exit status",
     arguments: [
       ("cat nofile", "cat: can't open 'nofile': No such file or directory\n", 1),
       ("cat < nofile", "sh: can't open nofile: no such file\n", 1),
@@ -59,7 +59,7 @@ import Testing
     #expect(run.both == "one\ntwo\nsh: syntax error: unexpected \"fi\"\n")
   }
 
-  @Test("set -e looks away where a status is asked for, and nowhere else")
+  @Test("set -e ignores a failure only where the exit status is being tested")
   func errexit() {
     #expect(
       ShellRunner.run(

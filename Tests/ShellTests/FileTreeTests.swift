@@ -41,7 +41,7 @@ import Testing
     #expect(throws: FileError.notDirectory) { try files.read("/a/b/f/g") }
   }
 
-  @Test("a refusal says why")
+  @Test("a failed file operation reports its cause")
   func refusals() throws {
     var files = try tree()
     #expect(throws: FileError.isDirectory) { try files.write("/a", [], at: .zero) }
@@ -76,7 +76,7 @@ import Testing
     #expect(files.entry("/a/b/f")?.modified == .zero + .seconds(9))
   }
 
-  @Test("nothing changes at or below what is mounted for reading only")
+  @Test("nothing can be changed at or below a read-only mount")
   func readOnly() throws {
     var files = try tree()
     files.readOnly = ["/a/b"]
@@ -91,7 +91,7 @@ import Testing
     #expect(try files.read("/a/b-1") == [1])
   }
 
-  @Test("a tree has a byte form, and nonsense has none")
+  @Test("a file tree round-trips through encoding, and invalid bytes are rejected")
   func archive() throws {
     var files = try tree()
     try files.link("/l", to: "a", at: .zero)

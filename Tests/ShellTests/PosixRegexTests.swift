@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(
-    "a basic expression keeps its operators behind backslashes",
+    "a basic regular expression needs backslashes before its operators",
     arguments: [
       ("a\\+", "caaat", "aaa"), ("a+", "aa+", "a+"), ("\\(a\\)\\1", "baa", "aa"), ("*a", "x*a", "*a"),
       ("a\\{2\\}", "aaa", "aa"),
@@ -32,12 +32,12 @@ import Testing
     #expect(String(decoding: Array(text.utf8)[match.range], as: UTF8.self) == found)
   }
 
-  @Test("an expression that is none is refused", arguments: ["(", "[a", "\\"])
+  @Test("an invalid regular expression is rejected", arguments: ["(", "[a", "\\"])
   func refused(pattern: String) {
     #expect(throws: PosixRegex.Failure.self) { try PosixRegex(pattern, isExtended: true) }
   }
 
-  @Test("an unlucky expression ends")
+  @Test("a pathological regular expression terminates")
   func bounded() throws {
     let regex = try PosixRegex("(a|aa)+$", isExtended: true)
     _ = regex.firstMatch(in: Array(String(repeating: "a", count: 60).utf8) + [98])

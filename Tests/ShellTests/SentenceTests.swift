@@ -32,9 +32,9 @@ import Testing
     }
   }()
 
-  @Test("the sentences are there") func present() { #expect(SentenceTests.all.count > 200) }
+  @Test("the recorded shell test cases are found") func present() { #expect(SentenceTests.all.count > 200) }
 
-  @Test("a sentence prints what a real shell prints")
+  @Test("each recorded shell command prints what a real shell prints")
   func sentences() {
     for sentence in SentenceTests.all {
       let run = ShellRunner.run(sentence.script)

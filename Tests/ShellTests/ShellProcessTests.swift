@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test(
-    "sleeps take the spans that they name",
+    "sleep lasts for the given duration",
     arguments: [
       ("sleep 2m", Int64(120_000)), ("sleep 0.25s", 250), ("sleep 1 2", 3_000), ("sleep 1h", 3_600_000),
       ("(sleep 2 & sleep 1; wait)", 2_000), ("sleep 1 | sleep 3", 3_000), ("x=$(sleep 1; echo)", 1_000),
@@ -33,7 +33,7 @@ import Testing
     #expect(runner.now == .zero + .milliseconds(milliseconds))
   }
 
-  @Test("a copy taken in mid-run goes on by itself, and comes to the same end")
+  @Test("a shell copied mid-run continues independently and gives the same result")
   func copies() {
     let script = "for i in 1 2 3 4 5 6; do (sleep $i; echo $i $((RANDOM % 1)) > f$i) | cat; done; cat f*; echo $x"
     let runner = ShellRunner(ShellProcess(script: script))
@@ -120,7 +120,7 @@ import Testing
 
   // MARK: Jobs
 
-  @Test("what a shell leaves in the background goes on after its end")
+  @Test("background jobs keep running after their shell exits")
   func background() {
     let runner = ShellRunner(ShellProcess(script: "(sleep 5; echo late) & echo now"))
     runner.send(.start)
@@ -154,7 +154,7 @@ import Testing
     #expect(runner.out == "20000\n3\n")
   }
 
-  @Test("ps would see the shell and what it runs")
+  @Test("the process list includes the shell and its commands")
   func processes() {
     let runner = ShellRunner(ShellProcess(script: "sleep 5 & sleep 9", .init(processID: 1)))
     runner.send(.start)
@@ -164,7 +164,7 @@ import Testing
 
   // MARK: Programs of the host
 
-  @Test("a program gets its words, its variables and its directory")
+  @Test("a program receives its arguments, environment and working directory")
   func externalCommand() {
     var seen: [ExternalCommand] = []
     let runner = ShellRunner.run("export A=1; B=2; cd /; C=3 docker ps --format '{{.ID}} x' \"$A\"; echo $?$C") {
@@ -204,14 +204,14 @@ import Testing
     #expect(ShellRunner.run("(sleep 2; echo late) | docker load -", program: program).out == "<late\n>\n")
   }
 
-  @Test("a program that nobody has is not found, by the name that it was called by")
+  @Test("a missing program is reported as not found, under the name that invoked it")
   func notFound() {
     #expect(ShellRunner.run("foo bar; echo $?").both == "sh: foo: not found\n127\n")
     #expect(ShellRunner.run("/usr/bin/foo; echo $?").both == "sh: /usr/bin/foo: not found\n127\n")
     #expect(ShellRunner.run("foo 2>/dev/null | cat; echo $?").both == "0\n")
   }
 
-  @Test("a program that still runs is told of the signal that ends its shell")
+  @Test("a running program receives the signal that terminates its shell")
   func externalSignal() {
     var shell = ShellProcess(script: "ping host | cat")
     var files = FileTree()
@@ -228,7 +228,7 @@ import Testing
     #expect(out.isEmpty)
   }
 
-  @Test("a program whose reader has gone is told by SIGPIPE at its next word")
+  @Test("a program whose reader has exited gets SIGPIPE at its next write")
   func externalBrokenPipe() {
     var shell = ShellProcess(script: "docker events | head -1; echo end")
     var files = FileTree()
@@ -247,7 +247,7 @@ import Testing
   // MARK: Ways to start
 
   @Test(
-    "a process starts with the words of a container's command",
+    "a process starts with the arguments of the container's command",
     arguments: [
       (["sh", "-c", "echo $0 $1", "name", "one"], "name one\n", 0), (["echo", "a  b"], "a  b\n", 0),
       (["/bin/sh", "-ec", "false; echo no"], "", 1), (["sh", "-c", "exit 5"], "", 5), (["false"], "", 1),
@@ -263,7 +263,7 @@ import Testing
     #expect(runner.status == status)
   }
 
-  @Test("a shell that starts a container is its first process: its traps count, its KILL ends all")
+  @Test("a container's initial shell is PID 1: its traps run, and killing it ends all processes")
   func firstProcess() {
     let words = ["sh", "-c", "trap 'echo bye; exit 0' TERM; echo up; sleep 1000 & wait"]
     let runner = ShellRunner(ShellProcess(command: words, .init(isFirstProcess: true)))
@@ -274,7 +274,7 @@ import Testing
     #expect(runner.status == 0)
   }
 
-  @Test("an interactive shell runs each line as it comes, prompts a person, and asks on while a line is open")
+  @Test("an interactive shell runs each line as it arrives, prompts, and asks for more after an incomplete line")
   func interactive() {
     let shell = ShellProcess(
       command: ["sh"], .init(environment: ["HOME": "/root"], directory: "/tmp", isTerminal: true))
@@ -309,7 +309,7 @@ import Testing
     #expect(runner.status == 6)
   }
 
-  @Test("a program that takes a shell's place does not run its traps")
+  @Test("a program that replaces the shell through exec does not run the shell's traps")
   func execDropsTraps() { #expect(ShellRunner.run("trap 'echo no' EXIT; exec echo yes").out == "yes\n") }
 
   @Test("a shell that reads its script from standard input leaves the rest to its commands")
@@ -340,7 +340,7 @@ import Testing
     #expect(runner.shell.directory == "/tmp")
   }
 
-  @Test("date shows the world's own time")
+  @Test("date shows the simulated time")
   func date() {
     let runner = ShellRunner.run("sleep 61; date; date +%s; date -u +%FT%TZ")
     #expect(runner.out == "Thu Jan  1 00:01:01 UTC 2026\n1767225661\n2026-01-01T00:01:01Z\n")

@@ -15,12 +15,12 @@ import Testing
     try owner.write("/data/log", Array("new".utf8), at: .zero)
   }
 
-  @Test("reading records nothing") mutating func reading() throws {
+  @Test("reading files adds nothing to the write log") mutating func reading() throws {
     _ = try view.read("/data/log")
     #expect(view.takeWrites().isEmpty)
   }
 
-  @Test("a new mode, owner or time leaves the owner's newer content, also after the journal's encoding")
+  @Test("replaying a change of mode, owner or time keeps the file's newer content, also after journal encoding")
   mutating func attributes() throws {
     try view.setMode("/data/log", 0o600)
     try view.setOwner("/data/log", user: 7, group: 8)
@@ -31,7 +31,7 @@ import Testing
     #expect(owner.entry("/data/log")?.user == 7)
   }
 
-  @Test("the recorded writes make the owner's files equal the view's") mutating func writes() throws {
+  @Test("replaying the write log makes the original file tree equal to the modified copy") mutating func writes() throws {
     try view.append("/data/log", Array("er".utf8), at: .zero)
     try view.move("/data", to: "/moved")
     try view.link("/link", to: "/moved", at: .zero)

@@ -15,7 +15,7 @@ import Testing
     return archive
   }
 
-  @Test("bytes that are shared are written as any others, whether few or many") func sharing() {
+  @Test("shared byte buffers are encoded like any other bytes, whatever their size") func sharing() {
     let lists = [few, many, [], many, few]
     let written = archive(of: lists).exactBytes
     var plain = Archive()
@@ -35,7 +35,7 @@ import Testing
     #expect(reading.isWhole && reading.isAtEnd)
   }
 
-  @Test("the pieces are the bytes, and many shared bytes are a piece of their own") func pieces() {
+  @Test("an archive's chunks concatenate to its bytes, and a large shared buffer is a separate chunk") func pieces() {
     let archive = archive(of: [few, many, few])
     #expect(archive.exactPieces.flatMap { $0 } == archive.exactBytes)
     #expect(archive.exactPieces.contains(many))
@@ -43,7 +43,7 @@ import Testing
     #expect(Archive().exactPieces.isEmpty)
   }
 
-  @Test("an archive added to another one stands there as it was") func appending() {
+  @Test("an archive appended to another keeps its bytes unchanged") func appending() {
     var whole = archive(of: [few])
     let more = archive(of: [many, few])
     for piece in more.exactPieces { whole.append(piece) }

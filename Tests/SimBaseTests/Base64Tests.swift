@@ -4,7 +4,7 @@ import Testing
 /// Source: RFC 4648 §10.
 @Suite struct Base64Tests {
   @Test(
-    "texts are those of the RFC, and read back",
+    "base64 matches the RFC's test vectors and round-trips",
     arguments: [
       ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="), ("fooba", "Zm9vYmE="),
       ("foobar", "Zm9vYmFy"),
@@ -15,11 +15,11 @@ import Testing
     #expect(Base64.bytes(String(text.prefix { $0 != "=" })) == Array(plain.utf8))
   }
 
-  @Test("what is not base64 reads as nil", arguments: ["a", "ab!c", "a=bc"])
+  @Test("invalid base64 decodes to nil", arguments: ["a", "ab!c", "a=bc"])
   func refusal(text: String) { #expect(Base64.bytes(text) == nil) }
 
   @Test(
-    "a strict reading names the place where Go's ends",
+    "strict base64 decoding reports the same error offset as Go",
     arguments: [
       ("not base64!", 3), ("wxyz-", 4), ("abc", 0), ("abcde", 4), ("I'm not base64 encoded", 1), ("Zg=", 3),
       ("Zg=a", 2),
@@ -31,8 +31,8 @@ import Testing
   }
 
   @Test(
-    "a strict reading passes over line breaks", arguments: [("Zm9v\nYg=\r\n=\n", "foob"), ("Zm9v", "foo"), ("", "")])
+    "strict base64 decoding skips line breaks", arguments: [("Zm9v\nYg=\r\n=\n", "foob"), ("Zm9v", "foo"), ("", "")])
   func strictReading(text: String, plain: String) throws { #expect(try Base64.strictBytes(text) == Array(plain.utf8)) }
 
-  @Test("both alphabets are read") func alphabets() { #expect(Base64.bytes("-_8=") == Base64.bytes("+/8=")) }
+  @Test("both the standard and the URL-safe base64 alphabets are decoded") func alphabets() { #expect(Base64.bytes("-_8=") == Base64.bytes("+/8=")) }
 }

@@ -12,7 +12,7 @@ import Testing
   ]
 
   @Test(
-    "every member is unpacked, within the limit, and damage is refused",
+    "every gzip member is decompressed within the size limit, and corrupt data is rejected",
     arguments: zip(CompressionFormat.allCases, samples))
   func members(format: CompressionFormat, sample: String) throws {
     let packed = try #require(Base64.bytes(sample))
@@ -26,7 +26,7 @@ import Testing
     }
   }
 
-  @Test("a large user number survives a tar archive")
+  @Test("a large user ID survives a tar archive")
   func owner() {
     var (archive, item) = (TarArchive(), TarArchive.Item(path: "a", kind: .file([1]), mode: 0o644))
     item.user = 1_234_567_890

@@ -4,7 +4,7 @@ import Testing
 @Suite struct IDTests {
   private enum Thing {}
 
-  @Test("the least ID of a prefix is where its scan begins") func leastWithPrefix() throws {
+  @Test("a prefix scan starts at the smallest ID with that prefix") func leastWithPrefix() throws {
     let low = try #require(ID<Thing>(leastWithPrefix: "abc"))
     #expect(low.description == "abc0000000000000000000000")
     #expect(try #require(ID<Thing>("abbzzzzzzzzzzzzzzzzzzzzz0")) < low)

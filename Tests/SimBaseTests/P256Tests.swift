@@ -45,7 +45,7 @@ import Testing
     #expect(!P256.isValid(r: r, s: s, ofDigest: digest, by: other.publicKey))
   }
 
-  @Test("zero and the order of the group are no private keys") func badKeys() {
+  @Test("zero and the group order are rejected as private keys") func badKeys() {
     #expect(P256.PrivateKey([UInt8](repeating: 0, count: 32)) == nil)
     let order = bytes("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551")
     #expect(P256.PrivateKey(order) == nil)

@@ -15,7 +15,7 @@ import Testing
     #expect(PathPattern(pattern).matches(path) == fits)
   }
 
-  @Test("an ignore file leaves out what its last matching line says") func ignoring() {
+  @Test("the last matching line of an ignore file decides whether a path is excluded") func ignoring() {
     let file = IgnoreFile("# no\nignored\n ./spaced \n!ignored/sub/kept\n*.md\n!README.md\n")
     #expect(file.excludes("ignored") && file.excludes("ignored/sub/other") && file.excludes("spaced"))
     #expect(!file.excludes("ignored/sub/kept") && !file.excludes("other"))
@@ -23,7 +23,7 @@ import Testing
     #expect(file.hasExceptions && !IgnoreFile("a\n").hasExceptions && IgnoreFile("#\n\n").isEmpty)
   }
 
-  @Test("what Windows writes keeps the same files out") func windows() {
+  @Test("an ignore file saved on Windows excludes the same files") func windows() {
     let text = "# no\nsecret\n*.log\n!b.log\n"
     let wide = SavedText(text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }).text
     for other in [

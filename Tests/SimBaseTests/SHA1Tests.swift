@@ -15,7 +15,7 @@ import Testing
     ])
   func vectors(text: String, digest: String) { #expect(hexText(SHA1.digest(Array(text.utf8))) == digest) }
 
-  @Test("the key of the RFC's handshake comes back as the RFC says") func handshake() {
+  @Test("the WebSocket handshake key gives the accept value in the RFC's example") func handshake() {
     let key = "dGhlIHNhbXBsZSBub25jZQ==258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
     #expect(Base64.text(SHA1.digest(Array(key.utf8))) == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
   }

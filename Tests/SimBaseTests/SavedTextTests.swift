@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct SavedTextTests {
   @Test(
-    "however a file is saved it reads alike, and keeps its bytes",
+    "a file decodes to the same text in every supported encoding, and re-encodes to its original bytes",
     arguments: [
       [0x61, 0x0A, 0xC3, 0xB6], [0x61, 0x0D, 0x0A, 0xC3, 0xB6], [0x61, 0x0D, 0xC3, 0xB6], [0x61, 0x0A, 0xF6],
       [0xEF, 0xBB, 0xBF, 0x61, 0x0A, 0xC3, 0xB6], [0xFF, 0xFE, 0x61, 0, 0x0D, 0, 0x0A, 0, 0xF6, 0],
@@ -14,18 +14,18 @@ import Testing
     #expect(SavedText(bytes).bytes == bytes)
   }
 
-  @Test("no beginning of a file loses a byte, wherever it is cut off") func cutOff() {
+  @Test("a file truncated at any offset round-trips without losing a byte") func cutOff() {
     let bytes: [UInt8] = [0xFF, 0xFE, 0x3D, 0xD8, 0, 0xDE, 0x0D, 0, 0x0A, 0, 0x0A, 0x0A]
     for count in 0...bytes.count { #expect(SavedText(Array(bytes[..<count])).bytes == Array(bytes[..<count])) }
   }
 
-  @Test("a line in Latin-1 is told, and spoils no other") func guessing() {
+  @Test("a Latin-1 line is reported, and does not affect other lines") func guessing() {
     let saved = SavedText(Array("ö\n".utf8) + [0x80, 0xF6])
     #expect(saved.text == "ö\n€ö")
     #expect(saved.firstGuessedLine == 2)
   }
 
-  @Test("new lines are saved like the one before them, or not at all") func replacing() {
+  @Test("inserted lines use the encoding of the preceding line, or are not saved") func replacing() {
     var saved = SavedText([0xE9, 0x0D, 0x0A, 0x61, 0x0A, 0x62])
     let results = [saved.replace(1..<2, with: ["…"]), saved.replace(1..<2, with: ["✔"])]
     #expect(results == [true, false])

@@ -6,14 +6,14 @@ import Testing
   private let key = [UInt8](1...32)
   private let words = Array("what only who holds the key may read, and more than one block of it".utf8)
 
-  @Test("what was sealed is opened by its key, whatever its length") func roundTrip() {
+  @Test("sealed data of any length decrypts with its key") func roundTrip() {
     for count in [0, 1, 31, 32, 33, 1_000] {
       let bytes = (0..<count).map { UInt8(truncatingIfNeeded: $0 * 7) }
       #expect(SealedBox.open(SealedBox.seal(bytes, key: key), key: key) == bytes)
     }
   }
 
-  @Test("another key opens nothing, and neither does the right one once a byte has changed") func refusals() {
+  @Test("decryption fails with a wrong key, or after a byte has changed") func refusals() {
     let sealed = SealedBox.seal(words, key: key)
     #expect(SealedBox.open(sealed, key: key.reversed()) == nil)
     for place in sealed.indices {
@@ -25,7 +25,7 @@ import Testing
     #expect(SealedBox.open([], key: key) == nil)
   }
 
-  @Test("nothing of the bytes stands in the box, and other bytes or another key make another box") func hides() {
+  @Test("ciphertext does not contain the plaintext, and differs for other data or another key") func hides() {
     let sealed = SealedBox.seal(words, key: key)
     let shown = (0..<sealed.count - 8).contains { start in
       (0..<words.count - 8).contains { words[$0..<$0 + 8].elementsEqual(sealed[start..<start + 8]) }

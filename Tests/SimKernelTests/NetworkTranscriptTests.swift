@@ -5,7 +5,7 @@ import Transcripts
 ///
 /// `UPDATE_GOLDEN=1 swift test --filter NetworkTranscriptTests` rewrites them; a person then reads the difference.
 @Suite struct NetworkTranscriptTests {
-  @Test("every host hears what the transcript says, at that instant", arguments: Transcript.names())
+  @Test("every host receives the network events in the transcript, at the stated times", arguments: Transcript.names())
   func transcript(name: String) throws {
     var lab = TextNetwork()
     let outcomes = try Transcript(name).play { lab.run($0) }
@@ -13,5 +13,5 @@ import Transcripts
     #expect(!outcomes.isEmpty)
   }
 
-  @Test("there are transcripts to read") func transcriptsExist() { #expect(Transcript.names().count >= 9) }
+  @Test("network transcript files are found") func transcriptsExist() { #expect(Transcript.names().count >= 9) }
 }

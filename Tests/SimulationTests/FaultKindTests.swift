@@ -47,7 +47,7 @@ import World
       as: UTF8.self)
   }
 
-  @Test("a node that stops in good order removes its tasks' containers") func stop() throws {
+  @Test("a node that shuts down gracefully removes its tasks' containers") func stop() throws {
     var lab = try swarm()
     try chaos("stop worker1 --for 4s", &lab, then: 3)
     #expect(!lab.world[worker].isUp && lab.world[worker].engine.containerCount == 0)
@@ -104,7 +104,7 @@ import World
     #expect(lab.world[HostID(2)].localState == .inactive && curl(&lab) == 7)
   }
 
-  @Test("a narrow link passes small packets only") func mtu() throws {
+  @Test("a link with a small MTU passes only small packets") func mtu() throws {
     var lab = try swarm()
     try chaos("mtu worker1 1350", &lab)
     #expect(curl(&lab) == 0)
@@ -156,7 +156,7 @@ import World
   }
 
   @Test(
-    "a pull fails in the words of what is in its way",
+    "a failed pull has the error message of the fault that blocks it",
     arguments: [
       ("registry-down", "503"), ("registry-limit", "toomanyrequests"), ("cut worker1", "network is unreachable"),
     ])
@@ -167,7 +167,7 @@ import World
     #expect(try pull("ghcr.io/a/b", at: manager, &lab).includes("Downloaded newer image"))
   }
 
-  @Test("a remedy finds the nodes that the same word chose for the fault") func selectors() throws {
+  @Test("healing with a selector targets the nodes that the same selector chose for the fault") func selectors() throws {
     var lab = try swarm(managers: 3)
     for (fault, remedy) in [("kill", "restart"), ("cut", "heal"), ("freeze", "thaw")] {
       for word in ["leader", "workers", "node-of(web.1)", "one(followers)"] {
@@ -208,7 +208,7 @@ import World
     #expect(lab.now - healed > .seconds(30))
   }
 
-  @Test("every kind of fault reads back from its bytes") func stored() throws {
+  @Test("every kind of fault round-trips through binary encoding") func stored() throws {
     var lab = try swarm()
     let lines = [
       "hang web", "registry-limit ghcr.io", "mtu worker1 900", "skew worker2 -1h", "fill-disk worker2",

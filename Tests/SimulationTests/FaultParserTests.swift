@@ -21,7 +21,7 @@ import Testing
     try FaultParser.orders(text.split(separator: " ").map(String.init), in: world).map(\.fault)
   }
 
-  @Test("words are the fault that they say, on the nodes that they name")
+  @Test("fault arguments parse to the specified fault and target nodes")
   func words() throws {
     #expect(try faults("kill worker1") == [.kill(HostID(1))])
     #expect(try faults("power-cut manager1 worker2") == [.powerCut(HostID(0)), .powerCut(HostID(2))])
@@ -46,7 +46,7 @@ import Testing
   }
 
   @Test(
-    "what is no fault is refused with what would be one",
+    "an invalid fault is rejected with the valid alternatives",
     arguments: [
       ("", "which fault? kill"), ("dance node1", "there is no fault 'dance': kill"), ("kill", "takes a node"),
       ("kill web", "there is no node web: the lab has manager1, worker1, worker2"), ("cut x*", "matches x*"),
@@ -63,7 +63,7 @@ import Testing
     #expect(trouble?.reason.includes(words) == true)
   }
 
-  @Test("targets compose: counts, shares, majorities and minorities of what other words mean") func composed() throws {
+  @Test("target selectors compose: counts, percentages, majorities and minorities of other selectors") func composed() throws {
     var targets = FaultTargets(world)
     #expect(try targets.hosts("all").count == 3)
     #expect(try targets.hosts("one(all)").count == 1)
@@ -86,7 +86,7 @@ import Testing
     }
   }
 
-  @Test("what two faults cut stays cut until both are mended") func layers() throws {
+  @Test("a link cut by two faults stays down until both are healed") func layers() throws {
     var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3)
     let (manager, worker) = (HostID(0), HostID(1))
     try apply("cut worker1", to: &lab)
@@ -98,7 +98,7 @@ import Testing
     #expect(lab.world.canReach(manager, worker) && lab.world.faults.active.isEmpty)
   }
 
-  @Test("a fault with a time is mended by itself, and not sooner") func timed() throws {
+  @Test("a fault with a duration heals automatically, and not before it expires") func timed() throws {
     var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
     try apply("cut worker1 --for 5s", to: &lab)
     try apply("kill manager1 --for 8s", to: &lab)
@@ -111,7 +111,7 @@ import Testing
     #expect(lab.world.faults.active.isEmpty && lab.world[HostID(0)].isUp)
   }
 
-  @Test("a frozen worker is down after its heartbeats are missed, and Ready again with the same tasks when it goes on")
+  @Test("a frozen worker is down after its heartbeats are missed, and Ready again with the same tasks when it resumes")
   func frozen() throws {
     var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
     let worker = try #require(lab.world[HostID(1)].nodeID)
@@ -139,7 +139,7 @@ import Testing
     #expect(lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.word) == ["ready", "ready", "ready"])
   }
 
-  @Test("a slow cable makes each way longer, a lossy one now and then, and both are as before once mended")
+  @Test("a slow link delays traffic both ways, a lossy one only sometimes, and both recover when healed")
   func badCables() throws {
     var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
     try apply("slow worker1 300ms", to: &lab)
@@ -161,7 +161,7 @@ import Testing
     #expect(lab.world[HostID(0)].store?.nodes[worker]?.value.status.state == .ready)
   }
 
-  @Test("roles and places are those of the moment: leader, followers, workers, the node of a task") func roles() throws
+  @Test("the leader, followers, workers and task selectors resolve against the current state") func roles() throws
   {
     var lab = try Simulation.formed(managers: 3, workers: 1, seed: 3)
     var targets = FaultTargets(lab.world)

@@ -13,7 +13,7 @@ import World
     return (answer.json.array ?? []).map { "\($0["Names"][0].string ?? "") \($0["State"].string ?? "")" }.sorted()
   }
 
-  @Test("a lab's nodes are containers on the laptop that have run since it began, and nobody is disturbed by that")
+  @Test("a lab's nodes appear as laptop containers running since the lab started, without affecting the swarm")
   func adopted() throws {
     var lab = try Simulation.formed(managers: 1, workers: 2, seed: 7)
     #expect(!lab.world.hasLaptop)
@@ -25,7 +25,7 @@ import World
     #expect(lab.violations == [])
   }
 
-  @Test("what befalls a machine befalls its container, and the other way round")
+  @Test("a machine's state changes are mirrored in its container, and vice versa")
   func bothWays() throws {
     var lab = try Simulation.formed(managers: 1, workers: 1, seed: 7)
     lab.apply(.kill(HostID(1)))

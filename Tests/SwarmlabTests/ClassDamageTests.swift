@@ -52,7 +52,7 @@ import Testing
     #expect(found == ["2", "samplejoin", "1"])
   }
 
-  @Test("a class without its record is refused, and an old record gives nobody an earlier lab") func record() throws {
+  @Test("a class without its record file is rejected, and an outdated record gives no access to an earlier lab") func record() throws {
     let found = try lines(
       of: """
         start; cp $C/class.json backup; enter Ada; work; stop
@@ -62,7 +62,7 @@ import Testing
     #expect(found == ["damaged or missing", "given to nobody", "fresh"])
   }
 
-  @Test("a changed number in a record of format 1 is refused") func format1() throws {
+  @Test("a changed number in a record of format 1 is rejected") func format1() throws {
     let found = try lines(
       of: """
         sample format-1; change 's/"number":1/"number":2/' $C/class.json; start || grep -o 'damaged or missing' said
@@ -80,7 +80,7 @@ import Testing
     #expect(found == ["used", "1", "its lesson", "used"])
   }
 
-  @Test("losses are named to the student and the teacher, until the lesson is restarted") func losses() throws {
+  @Test("data loss is reported to the student and the teacher until the lesson is restarted") func losses() throws {
     let found = try lines(
       of: """
         start; enter Ada; work; stop; start; told .; work; stop
@@ -94,7 +94,7 @@ import Testing
     #expect(found == ["nothing", "disks", "desk", "begins anew", "nothing", "results are lost", "1"])
   }
 
-  @Test("a student's key opens no lab whose sockets or folder took the place of that student's") func strangers() throws
+  @Test("a student's key does not open another lab that has replaced that student's sockets or folder") func strangers() throws
   {
     let found = try lines(
       of: """

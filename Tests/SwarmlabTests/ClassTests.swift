@@ -6,7 +6,7 @@ import Testing
 
   init() throws { command = try Command() }
 
-  @Test("bad options are refused with a remedy, and leave no class behind") func refusals() throws {
+  @Test("invalid class options are rejected with a suggested fix, and create no class") func refusals() throws {
     let found = try command.script(
       """
       printf '# Big\\nnodes: 13\\n```console\\n$ true\\n```\\n' >big.lab.md; echo no >no.pem

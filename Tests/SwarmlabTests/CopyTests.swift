@@ -54,7 +54,7 @@ import Testing
   // MARK: Whole or refused
 
   @Test(
-    "a killed copy is no lab, and its files go with the next command that makes or removes one",
+    "an interrupted copy is not listed as a lab, and the next command that creates or removes a lab cleans it up",
     .enabled(if: canLimitFiles))
   func killedCopy()
     throws
@@ -70,7 +70,7 @@ import Testing
     #expect(found == ["XFSZ", "2", "XFSZ", "c lab", "lab", "XFSZ", "configs kept"])
   }
 
-  @Test("a killed save leaves the earlier file, and the next one leaves nothing else", .enabled(if: canLimitFiles))
+  @Test("an interrupted save keeps the previous file, and the next save leaves no temporary files", .enabled(if: canLimitFiles))
   func killedSave() throws {
     let found = try lines(
       """
@@ -83,7 +83,7 @@ import Testing
     #expect(found == ["XFSZ", "a a.new link", "mine", "a", "configs kept"])
   }
 
-  @Test("a saved lab with one changed byte is refused, wherever the byte is") func alteredFile() throws {
+  @Test("a saved lab with one changed byte is rejected, wherever the byte is") func alteredFile() throws {
     _ = try lines(up: "--lab a.lab.md", "quiet swarmlab lab goto Two; quiet swarmlab save a.swarmlab")
     let good = try Data(contentsOf: URL(fileURLWithPath: command.home + "/a.swarmlab"))
     let promptFile = try #require(good.range(of: Data("the note of the prompt".utf8), options: .backwards))
@@ -97,7 +97,7 @@ import Testing
     }
   }
 
-  @Test("another kind of file is refused by its first bytes, whatever its size") func foreignFile() throws {
+  @Test("another kind of file is rejected by its first bytes, whatever its size") func foreignFile() throws {
     let found = try lines(
       """
       dd if=/dev/null of=film bs=1048576 seek=3000 2>/dev/null
@@ -182,7 +182,7 @@ import Testing
 
   // MARK: Commands
 
-  @Test("what has changed nothing is no command") func noCommand() throws {
+  @Test("an operation that changed nothing is not recorded as a command") func noCommand() throws {
     let found = try lines(
       """
       echo x | quiet docker config create mistake -

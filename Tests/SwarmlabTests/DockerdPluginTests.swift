@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test(
-    "a daemon finds a plugin by its spec file, tells it of its volumes' life, and keeps it out of a swarm's networks")
+    "dockerd finds a plugin by its spec file, sends it volume lifecycle calls, and excludes it from swarm networks")
   func legacyPlugin() throws {
     let (command, plugin) = (try Command(), Plugin())
     let server = try ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)

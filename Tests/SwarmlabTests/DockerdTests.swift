@@ -10,7 +10,7 @@ struct DockerdTests {
   let command: Command
   init() throws { command = try Command() }
 
-  @Test("called dockerd, the binary reads dockerd's arguments")
+  @Test("invoked as dockerd, the binary parses dockerd's arguments")
   func calledByName() throws {
     let link = command.home + "/dockerd"
     try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: Command.binary)
@@ -19,7 +19,7 @@ struct DockerdTests {
     #expect(refused.code == 1 && refused.error == "unknown flag: --nope\nSee 'dockerd --help'.\n")
   }
 
-  @Test("a daemon has its files while it runs, reloads on SIGHUP, and ends with 0 and its world on SIGTERM")
+  @Test("dockerd keeps its runtime files while running, reloads on SIGHUP, and exits 0 with its simulation on SIGTERM")
   func life() throws {
     let (pidfile, config) = (command.home + "/pid", command.home + "/daemon.json")
     try #"{"labels": ["zone=a"]}"#.write(toFile: config, atomically: true, encoding: .utf8)
@@ -72,7 +72,7 @@ struct DockerdTests {
     try eventually("it has a task again") { worker.containers.count == 1 }
   }
 
-  @Test("a locked manager comes back locked in a new world, with its secrets; without its folder swarm it is in none")
+  @Test("a locked manager restarts locked and keeps its secrets; without its swarm directory it is in no swarm")
   func autolock() throws {
     let daemon = try Daemon(command, "m")
     try daemon.found(locking: true)
@@ -118,7 +118,7 @@ struct DockerdTests {
     #expect(other.credential("swarm-node.key").isEmpty)
   }
 
-  @Test("a manager's port is really taken, for daemons of another world too, until it leaves")
+  @Test("a manager holds its real port, even against daemons of another simulation, until it leaves")
   func takenPort() throws {
     let (first, second) = (try Daemon(command, "a"), try Daemon(Command(), "b"))
     try first.found()

@@ -118,7 +118,7 @@ import Testing
   }
 
   @Test(
-    "a proxy whose configuration is not at hand runs, and is only connected to",
+    "a proxy whose configuration is unavailable still runs, and is checked only by connecting",
     arguments: [
       ("nginx", "configs: [{source: site, target: /etc/nginx/conf.d/default.conf}]"),
       ("nginx", "volumes: ['/opt/sites:/etc/nginx/conf.d']"),
@@ -168,14 +168,14 @@ import Testing
     #expect(lines == ["1", "1", "1"])
   }
 
-  @Test("outside servers are assumed, and what has no effect is listed") func outsideServers() throws {
+  @Test("external servers are assumed to exist, and settings with no effect are listed") func outsideServers() throws {
     let logging = "    logging: {driver: fluentd, options: {fluentd-address: 'logs.test:24225'}}\n    deploy:"
     let found = try report(Self.sound.replacing("    deploy:", with: logging), "--seeds 1 --fault 'kill-task s_web.1'")
     #expect(found.assumed.contains("the server logs.test:24225 is outside the lab, and always answers"))
     #expect(found.notCovered.contains("s_web: its log is kept for `docker logs`, and not sent by fluentd"))
   }
 
-  @Test("what a production stack expects is supplied, and listed") func assumptions() throws {
+  @Test("the external resources that a production stack needs are supplied and listed") func assumptions() throws {
     let stack = """
       services:
         web:
@@ -222,7 +222,7 @@ import Testing
   }
 
   @Test(
-    "a wrong experiment file is refused with its line",
+    "a wrong experiment file is rejected with its line",
     arguments: [
       ("clustre: {}", "e.yml:2: `clustre`: there is no such key"),
       ("probes: [81]", "e.yml:2: no service publishes port 81"),
@@ -236,7 +236,7 @@ import Testing
   }
 
   @Test(
-    "the examples show what they are about",
+    "each example experiment demonstrates the behaviour that it describes",
     arguments: [
       ("managers", #"three managers: two leaders die", seed"#, #"lost its quorum"#),
       ("update-order", "start-first: update the API +all +0.0 s", "stop-first: update the API +s_api:3000/health +1"),
@@ -248,7 +248,7 @@ import Testing
     )
   }
 
-  @Test("a scenario's name stays text in CSV, JUnit and HTML") func formats() throws {
+  @Test("a scenario's name is escaped in CSV, JUnit and HTML") func formats() throws {
     try "stacks: stack.yml\nscenarios: [{name: '=1+<b>\"x\"', steps: [kill-task s_web.1]}]".write(
       toFile: command.home + "/e.yml", atomically: true, encoding: .utf8)
     #expect(
@@ -261,7 +261,7 @@ import Testing
     #expect(try !text("r.html").contains("<b>"))
   }
 
-  @Test("load tells the outage, and fails on a threshold") func load() throws {
+  @Test("load reports an outage, and fails when a threshold is exceeded") func load() throws {
     let lines = try command.script(
       """
       swarmlab up --workers 0 --speed 100 >/dev/null

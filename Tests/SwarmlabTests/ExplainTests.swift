@@ -104,7 +104,7 @@ import Testing
     #expect(found[2].hasPrefix("1\n") && found[2].contains(#""healthy":true"#), "\(found[2])")
   }
 
-  @Test("explain offers nothing that has not helped, and leaves the lab as it is") func honest() throws {
+  @Test("explain suggests only fixes that worked in a trial, and leaves the lab unchanged") func honest() throws {
     let found = try Command().script(
       Self.prelude() + """
         web alpine false >&2; docker service create -d --name ok nginx >&2; pass 40s

@@ -5,7 +5,7 @@ import Testing
   let command: Command
   init() throws { command = try Command() }
 
-  @Test("inside a lab's shell every verb means that lab, and swarmlab is found after down")
+  @Test("inside a lab's shell every subcommand targets that lab, and swarmlab is still found after down")
   func shell() throws {
     let result = try command.script(
       """
@@ -72,7 +72,7 @@ import Testing
     #expect(result.error.contains("no manager has a quorum"))
   }
 
-  @Test("Ctrl+C in docker run reaches the container, whose last words and status come back")
+  @Test("Ctrl+C in docker run reaches the container, whose final output and exit status are returned")
   func interrupt() throws {
     let result = try command.script(
       """

@@ -28,7 +28,7 @@ import Testing
   }
 
   @Test(
-    "a folder that the lab's file `sockets` names, and that the lab has not made, stays as it is",
+    "a directory listed in the lab's `sockets` file is left untouched unless the lab created it",
     arguments: ["up", "down"])
   func foreignFolder(verb: String) throws {
     #expect(try up().code == 0)
@@ -41,7 +41,7 @@ import Testing
     #expect(verb == "up" || result.error.contains(path("precious") + " stays"))
   }
 
-  @Test("what people put into the lab's folders outlives the lab, and down names it")
+  @Test("user files in a lab's folders survive the lab's removal, and down lists them")
   func strangers() throws {
     #expect(try up().code == 0)
     try write("mine", to: "labs/lab/notes.txt")
@@ -56,7 +56,7 @@ import Testing
     #expect(try command.run("env", "node1").out.contains(path("run/swarmlab/lab/node1.sock")))
   }
 
-  @Test("a copy of a running lab's folder is a lab of its own: it runs beside the original, and goes without it")
+  @Test("a copy of a running lab's folder is an independent lab that runs and is removed separately")
   func copied() throws {
     #expect(try up().code == 0)
     try docker("volume", "create", "kept")
@@ -100,7 +100,7 @@ import Testing
     #expect(try docker("volume", "ls").code == 0)
   }
 
-  @Test("a lab whose loopback addresses somebody has taken comes back on others, says so, and has all that it had")
+  @Test("a lab whose loopback addresses are taken restarts on other addresses, reports it, and keeps its state")
   func addressTaken() throws {
     #expect(try up("a").code == 0)
     #expect(try up("b").code == 0)
@@ -125,7 +125,7 @@ import Testing
     #expect(try up().code == 0)
   }
 
-  @Test("a lab for which there is no room on the disk is refused with the reason, and leaves nothing")
+  @Test("a lab for which there is no room on the disk is rejected with the reason, and leaves nothing")
   func noRoom() throws {
     // A limit on the size of files stands for the full disk: the plan of these nodes is larger than a block.
     let nodes = (1...40).flatMap { ["--node", "node\($0)"] }
@@ -137,7 +137,7 @@ import Testing
     #expect(try names("labs") == [".lock"])
   }
 
-  @Test("a file where the folder of labs should be is named, and stays", arguments: ["ls", "up", "down"])
+  @Test("a file at the path of the labs directory is reported and left untouched", arguments: ["ls", "up", "down"])
   func fileInTheWay(verb: String) throws {
     try write("mine", to: "labs")
     let result = try command.run(verb)
@@ -159,7 +159,7 @@ import Testing
     #expect(try FileManager.default.contentsOfDirectory(atPath: command.home + "/run/swarmlab") == [])
   }
 
-  @Test("of two ups of a new lab at once one makes it, and the other says that it is running already")
+  @Test("of two concurrent up commands for a new lab, one creates it and the other reports it already running")
   func twoUps() throws {
     for _ in 0..<5 {
       let ups = try [0, 1].map { _ in try command.start(MeetingTests.make) }.map { $0.wait() }
@@ -173,7 +173,7 @@ import Testing
   }
 
   @Test(
-    "whatever verbs meet, the lab is there whole or not at all, and down clears it",
+    "concurrent commands leave a lab either complete or absent, and down removes it",
     arguments: [["up", "down"], ["down", "down"], ["stop", "up"], ["up", "stop", "down"]])
   func meeting(verbs: [String]) throws {
     for isRunning in [true, false] {

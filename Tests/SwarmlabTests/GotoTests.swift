@@ -76,7 +76,7 @@ import Testing
     #expect(try succeed("exec", "node1", "docker", "config", "inspect", "--pretty", "greeting").contains("hello"))
   }
 
-  @Test("goto builds on what the student has done by hand, and waits for a node that he has killed") func byHand()
+  @Test("goto keeps the student's manual changes, and waits for a node that the student has killed") func byHand()
     throws
   {
     try up()
@@ -91,7 +91,7 @@ import Testing
     #expect(try succeed("lab", "goto", "end") == "two: done\nLab lab is at: end\n")
   }
 
-  @Test("goto goes back by a rewind; only --fresh goes to other machines, and the dashboard stays where it was")
+  @Test("goto rewinds to reach an earlier step; only --fresh creates new machines, and the dashboard keeps its address")
   func fresh() throws {
     try GotoTests.lesson.write(toFile: file, atomically: true, encoding: .utf8)
     try succeed("up", "--workers", "0")

@@ -23,7 +23,7 @@ import Testing
     #expect(rows.filter { !$0.hasPrefix("  ") } == [])
   }
 
-  @Test("a terminal gets times as people read them, and a pipe the exact instant", .enabled(if: Command.has("python3")))
+  @Test("times are human-readable on a terminal, and exact in a pipe", .enabled(if: Command.has("python3")))
   func readableTimes() throws {
     let found = try command.script(
       """

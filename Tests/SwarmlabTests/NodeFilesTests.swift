@@ -21,7 +21,7 @@ import Testing
   }
 
   @Test(
-    "looking at a manager before and after a restart loses nothing at the next one",
+    "inspecting a manager's files before and after a restart loses no data at the next restart",
     arguments: [(1, "reboot"), (1, "crash manager1"), (3, "crash manager1")])
   func looking(managers: Int, restart: String) throws {
     let found = try lines(

@@ -65,7 +65,7 @@ import Testing
     #expect(found == ["1", "kept", "64"])
   }
 
-  @Test("status says what was accepted without its effect, and nothing of a plain service") func unmodelled() throws {
+  @Test("status lists settings that were accepted but have no effect, and none for a plain service") func unmodelled() throws {
     let found = try lines(
       up: "--workers 0 --dockerd '*=--label a=b --storage-driver overlay2'",
       """
@@ -82,7 +82,7 @@ import Testing
       ])
   }
 
-  @Test("a misspelt engine flag is refused, and an unknown tool names the lab's") func refusals() throws {
+  @Test("a misspelt engine flag is rejected, and the error for an unknown tool lists the lab's tools") func refusals() throws {
     let found = try lines(
       up: "--workers 0",
       """

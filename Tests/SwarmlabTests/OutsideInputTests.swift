@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite struct OutsideInputTests {
-  @Test("durations that mean never are taken, and the lab lives")
+  @Test("durations that mean never are accepted and do not crash the lab")
   func durations() throws {
     let result = try Command().script(
       """
@@ -14,7 +14,7 @@ import Testing
     #expect(result.lines == ["Ready", "Ready"])
   }
 
-  @Test("input beyond a limit is refused with that limit")
+  @Test("input beyond a limit is rejected with that limit")
   func limits() throws {
     let command = try Command()
     try command.run("up", "--workers", "0", "--speed", "10")

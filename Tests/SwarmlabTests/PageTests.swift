@@ -9,7 +9,7 @@ import Testing
   let command: Command
   init() throws { command = try Command() }
 
-  @Test("up names the page, and its feed, its history and the report tell of a kill")
+  @Test("up prints the dashboard's address, and its feed, its history and the report show a kill")
   func feed() throws {
     let watchdog = Watchdog()
     defer { withExtendedLifetime(watchdog) {} }
@@ -64,7 +64,7 @@ import Testing
       ).code == 0)
   }
 
-  @Test("a report overwrites nothing but a page")
+  @Test("a report overwrites only an existing HTML page")
   func refusals() throws {
     let notes = try command.run("report", command.home + "/notes.md")
     #expect(notes.code == 64 && notes.error.contains("does not end in .html"))

@@ -17,7 +17,7 @@ import Testing
   }
 
   @Test(
-    "a command that waits for a paused clock says so once, and ends after the command that it names",
+    "a command blocked by a paused clock prints one notice, and finishes after the suggested command is run",
     arguments: [
       "swarmlab exec --name b manager1 cat /etc/hostname", "swarmlab docker --name b service create -d nginx",
       "swarmlab load --name b http://manager1:1/ --for 1s",
@@ -28,7 +28,7 @@ import Testing
     #expect(result.lines == [Self.notice])
   }
 
-  @Test("a command that waits already says so when the clock is paused")
+  @Test("a command that is already waiting prints a notice when the clock is paused")
   func pausedMeanwhile() throws {
     let result = try run(
       """
@@ -60,7 +60,7 @@ import Testing
     #expect(result.error == "")
   }
 
-  @Test("wait and a growing up are refused, and a shell warns, with the command that resumes that lab")
+  @Test("on a paused lab, wait and adding nodes are rejected and shell warns, each showing the resume command")
   func refusals() throws {
     let result = try run(
       """

@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct RealContainerTests {
   @Test(
-    "a lab that cannot have its real containers is not made, and says why",
+    "a lab is not created if real containers are unavailable, and the error says why",
     arguments: [
       ("--containers real", "real"), ("--containers real --speed 2", "real time"),
       ("--share /srv", "add --containers real"),

@@ -52,7 +52,7 @@ struct RealDockerTests {
     """
 
   @Test(
-    "the same output, the same errors, the same exit status", .enabled(if: docker != nil || Command.requiresClients))
+    "the built-in CLI gives the same output, errors and exit status as the real docker", .enabled(if: docker != nil || Command.requiresClients))
   func agree() throws {
     let docker = try #require(Self.docker)
     let command = try Command()

@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(
-    "a missing or short file is named, and costs no service",
+    "a missing or truncated lab file is reported, and no service is lost",
     arguments: [
       ("formed", "rm $F/formed"), ("lab.json", "rm $F/lab.json"), ("journal", ": >$F/journal"),
       ("disks", "rm $F/disks"),
@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test(
-    "a damaged byte in a blob is corrected, and a missing blob costs the one file that is named",
+    "a corrupt byte in a blob is corrected, and a missing blob loses only one file, which is reported",
     arguments: [
       ("printf x | dd of=$blob bs=1 seek=70 conv=notrunc", "1", "nothing is lost"),
       ("rm $blob", "0", "/numbers in container box on manager1"),
@@ -58,7 +58,7 @@ import Testing
     #expect(result.lines == ["web"] && result.error.contains("has been repaired"))
   }
 
-  @Test("a crash is in the log with its input, which is kept aside; after a second one the last change is undone")
+  @Test("a crash is logged and its input quarantined; after a second crash the last change is undone")
   func crash() throws {
     let result = try run(
       """

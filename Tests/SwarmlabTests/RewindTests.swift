@@ -20,7 +20,7 @@ import Testing
     ).lines
   }
 
-  @Test("a removed service is back with its IDs and its port, streams end, and the rewind can be undone") func service()
+  @Test("a rewind restores a removed service with its IDs and port, ends open streams, and can be undone") func service()
     throws
   {
     let port = try freePort()
@@ -44,7 +44,7 @@ import Testing
       found == ["000", "swarmlab: the lab was rewound", "DELETE /services/web.", "200", "0", "000", "200", "0"])
   }
 
-  @Test("an instant is reached exactly, however old the lab is") func exact() throws {
+  @Test("a rewind reaches the exact instant, however old the lab is") func exact() throws {
     let found = try lines(
       """
       hash() { swarmlab status "$@" | grep -E '^(trace|virtual)' | cut -d'(' -f1; }
@@ -62,7 +62,7 @@ import Testing
     #expect(found == ["history reaches back", "not come yet", "3"])
   }
 
-  @Test("added machines and nodes' files follow") func machines() throws {
+  @Test("a rewind also applies to added machines and to nodes' files") func machines() throws {
     let found = try lines(
       """
       nodes() { swarmlab status | awk '/\\.sock/ {print $1}' | xargs; }
@@ -79,7 +79,7 @@ import Testing
       found == ["old", extra, first, "inactive", first + " other", extra, "inactive", extra, "no command has changed"])
   }
 
-  @Test("a fork goes its own way, and diff shows how") func fork() throws {
+  @Test("a forked lab diverges independently, and diff shows how") func fork() throws {
     let found = try lines(
       up: "--managers 3 --workers 0",
       """
@@ -116,7 +116,7 @@ import Testing
     #expect(found == ["1", "Labs lab and b have the same", "big", "old", "0", "add --force", "mine"])
   }
 
-  @Test("a file that is damaged, later or reaches outside its lab is refused, and leaves nothing") func refused() throws
+  @Test("a saved lab that is corrupt, too new or has paths outside the lab is rejected, and leaves nothing behind") func refused() throws
   {
     let found = try lines(
       """
@@ -141,7 +141,7 @@ import Testing
       ])
   }
 
-  @Test("a file of each format opens", arguments: [1, 2]) func sample(format: Int) throws {
+  @Test("a saved lab of each format version opens", arguments: [1, 2]) func sample(format: Int) throws {
     let found = try command.script(
       """
       gzip -dc \(Command.repository)/Tests/SavedLabs/format-\(format).swarmlab.gz >saved

@@ -71,7 +71,7 @@ import Testing
     #expect(try docker("run", "app", "sh", "-c", "echo $C $(ls -A /app)").out == "Köln .env link\n")
   }
 
-  @Test("a context that is removed leaves nothing for the user's own docker to stumble over") func contexts() throws {
+  @Test("removing a context leaves nothing that breaks the user's real docker CLI") func contexts() throws {
     try #require(try command.run("up", "--workers", "0").code == 0)
     #expect(try docker("context", "create", "foo").code == 0)
     let settings = try save(#"{"psFormat":"x"}"#, as: "dotfiles/docker.json")

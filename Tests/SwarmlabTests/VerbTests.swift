@@ -49,7 +49,7 @@ import Testing
     #expect(shell.code == 0 && shell.out.contains("/lab/host.sock\n") && shell.out.contains("SWARMLAB_LAB=lab\n"))
   }
 
-  @Test("a start file that points docker elsewhere does not lead out of a lab's shell")
+  @Test("a shell startup file that points docker elsewhere does not override a lab shell's target")
   func shellKeepsItsEngine() throws {
     _ = try upBare()
     let start =
@@ -140,7 +140,7 @@ import Testing
     #expect(result.error.contains(words), "\(result.error)")
   }
 
-  @Test("an unknown node or lab is named, with those that there are")
+  @Test("an unknown node or lab is reported with the list of existing ones")
   func unknown() throws {
     _ = try upBare()
     let node = try command.run("env", "web")
@@ -150,7 +150,7 @@ import Testing
     #expect(lab.error.contains("--name picks one of those that there are: lab"))
   }
 
-  @Test("a runtime folder with too long a path is refused with the remedy, and nothing is left of the lab")
+  @Test("a runtime folder with too long a path is rejected with the remedy, and nothing is left of the lab")
   func longPath() throws {
     let long = command.home + "/" + String(repeating: "x", count: 80)
     try FileManager.default.createDirectory(atPath: long, withIntermediateDirectories: true)
@@ -160,7 +160,7 @@ import Testing
     #expect(try command.run("ls").lines.count == 1)
   }
 
-  @Test("a lab is found, and goes, from a session with another runtime folder; up moves its sockets there")
+  @Test("a lab can be found and removed from a session with another runtime directory; up moves its sockets there")
   func otherSession() throws {
     _ = try upBare()
     let other = command.home + "/other"
@@ -229,7 +229,7 @@ import Testing
     #expect(try command.run("replay", command.home).code == 1)
   }
 
-  @Test("called as docker, the program is docker")
+  @Test("invoked as docker, the binary acts as the docker CLI")
   func calledAsDocker() throws {
     _ = try command.run("up", "--workers", "1")
     try FileManager.default.createSymbolicLink(atPath: command.home + "/docker", withDestinationPath: Command.binary)
@@ -237,7 +237,7 @@ import Testing
     #expect(nodes.lines.count == 2, "\(nodes.error)")
   }
 
-  @Test("a fault that names no node is refused with the nodes there are, and one that does takes effect")
+  @Test("a fault on an unknown node is rejected with the list of nodes, and a valid one takes effect")
   func faults() throws {
     _ = try command.run("up", "--workers", "1", "--speed", "100")
     let wrong = try command.run("chaos", "kill", "web")
@@ -254,7 +254,7 @@ import Testing
     #expect(nodes.lines == ["manager1 Ready", "worker1 Down"])
   }
 
-  @Test("a lab file runs in process, and what differs from what it shows is an exit code and a difference")
+  @Test("a lab file runs in process, and unexpected output gives a failing exit code and a diff")
   func labFile() throws {
     let file = command.home + "/first.lab.md"
     let text = """
@@ -309,7 +309,7 @@ import Testing
     #expect(result.lines.dropFirst(2).prefix(2).map { String($0.prefix { $0 != " " }) } == ["manager", "worker01"])
   }
 
-  @Test("a service that depends on an undefined one is refused in compose's own words")
+  @Test("a service that depends on an undefined one is rejected with compose's error message")
   func undefinedService() throws {
     let result = try up("services:\n  manager:\n    image: docker:dind\n    depends_on:\n      - registry\n")
     #expect(result.code == 1)
@@ -317,7 +317,7 @@ import Testing
     #expect(result.error.contains(sentence) && result.error.contains("docker compose says the same"))
   }
 
-  @Test("the repository's compose file makes a manager and three workers, bare")
+  @Test("the repository's compose file creates a manager and three workers, not yet in a swarm")
   func ownFile() throws {
     let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().path
@@ -327,7 +327,7 @@ import Testing
   }
 
   @Test(
-    "a file without nodes, or that is no compose file, is refused",
+    "a compose file that is invalid or has no nodes is rejected",
     arguments: ["services: {a: {image: x}}", "hello", ""])
   func noNodes(text: String) throws { #expect(try up(text).code == 1) }
 }

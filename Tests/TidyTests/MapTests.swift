@@ -29,13 +29,13 @@ struct WalkStep: Sendable, CustomStringConvertible {
 }
 
 @Suite struct MapTests {
-  @Test("the walk through the sources has its steps, and each names files")
+  @Test("the documented source tour has all its steps, and each names files")
   func steps() {
     #expect(WalkStep.all.count > 10, "the section was not found")
     for step in WalkStep.all { #expect(!step.files.isEmpty && !step.names.isEmpty, "\(step)") }
   }
 
-  @Test("what a step of the walk names is in the files that it names", arguments: WalkStep.all)
+  @Test("every symbol in a step of the source tour exists in the files that the step names", arguments: WalkStep.all)
   func names(step: WalkStep) {
     var code = ""
     for file in step.files {

@@ -39,7 +39,7 @@ enum Modules {
     #expect(Modules.layerOf.keys.filter { !map.contains("`\($0)`") } == [])
   }
 
-  @Test("a module imports what it declares, and of ours only what that leads to")
+  @Test("a module imports its declared dependencies, and no project module outside their transitive closure")
   func imports() {
     for (module, declared) in Modules.dependencies {
       let used = Set(Repository.swift.filter { $0.module == module }.flatMap(\.imports))

@@ -49,7 +49,7 @@ struct Ban: Sendable, CustomStringConvertible {
 }
 
 @Suite struct NameTests {
-  @Test("simulated modules use no name that a seed does not decide", arguments: Ban.inSimulatedModules)
+  @Test("simulated modules use no nondeterministic API", arguments: Ban.inSimulatedModules)
   func bans(ban: Ban) throws {
     let isFound = try ban.finder()
     for file in Repository.swift where file.isSimulated {
@@ -59,7 +59,7 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
-  @Test("simulated modules walk no Dictionary or Set, whose order changes from process to process")
+  @Test("simulated modules iterate over no Dictionary or Set, whose order changes from process to process")
   func unorderedWalks() throws {
     for file in Repository.swift where file.isSimulated {
       for finding in try UnorderedWalks.find(in: file) {
@@ -69,7 +69,7 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
-  @Test("every ban finds what it is for, and lets comments, texts and its replacement pass")
+  @Test("each banned-API rule matches its target, and ignores comments, strings and the recommended replacement")
   func bansBite() throws {
     let bad = [
       "import Foundation", "let d = Date()", "let u = UUID()", "var g = SystemRandomNumberGenerator()",
@@ -87,7 +87,7 @@ struct Ban: Sendable, CustomStringConvertible {
   }
 
   @Test(
-    "a walk over an unordered collection is seen where it is declared in the same file",
+    "iteration over an unordered collection is detected if it is declared in the same file",
     arguments: [
       ("var a: [String: Int] = [:]\nfor (k, v) in a { }", 1), ("let s: Set<Int> = []\nfor x in s where x > 1 {}", 1),
       ("var a = [String: Int]()\n_ = a.map { $0 }", 1), ("var a: [Int: Int]\nfor k in self.a.keys { }", 1),

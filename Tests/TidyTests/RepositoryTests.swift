@@ -7,7 +7,7 @@ import Testing
     + ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "Makefile", "Package.swift", "swarmlab"]
     .compactMap { path in Repository.text(path).map { SourceFile(path, $0) } }
 
-  @Test("no file names a place outside of the repository that only one machine has")
+  @Test("no file refers to a machine-specific path outside the repository")
   func outsidePaths() {
     // Put together here, so that this file does not name them.
     let places = ["/" + "work/", ".." + "/shared"]
@@ -25,7 +25,7 @@ import Testing
     #expect(RepositoryTests.everything.count > 20, "the files were not found")
   }
 
-  @Test("links between the documents lead somewhere")
+  @Test("links between the documents resolve")
   func links() {
     for file in RepositoryTests.everything where file.path.hasSuffix(".md") {
       let folder = (file.path as NSString).deletingLastPathComponent
@@ -49,7 +49,7 @@ import Testing
     }
   }
 
-  @Test("the changelog opens with what is unreleased")
+  @Test("the changelog starts with the Unreleased section")
   func changelog() throws {
     let headings = try #require(Repository.text("CHANGELOG.md")).split(separator: "\n").filter { $0.hasPrefix("## ") }
     #expect(headings.first == "## Unreleased")

@@ -11,7 +11,7 @@ import World
   ]
 
   @Test(
-    "through drawn faults the frames add up to what a newcomer sees, and watching changes nothing", arguments: 1...4)
+    "under random faults, the incremental frames add up to a fresh snapshot, and observing changes nothing", arguments: 1...4)
   func frames(seed: Int) throws {
     var lab = try Onlooker(seed: UInt64(seed))
     var dice = Dice(seed: UInt64(seed), label: "faults")
@@ -44,7 +44,7 @@ import World
     #expect(lab.rows(.beliefs).isEmpty)
   }
 
-  @Test("who comes when all managers are dead sees the swarm that they left")
+  @Test("a viewer that connects after all managers have died sees the swarm's last state")
   func deadManagers() throws {
     var lab = try Onlooker()
     // A log that is too long to be applied in one piece.
@@ -65,7 +65,7 @@ import World
     #expect(lab.frames.count == count && lab.chronicler.eventsUntilNews(in: lab.world) == nil)
   }
 
-  @Test("a full film joins quiet frames first, loses its beginning last, and always ends in the same scene")
+  @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")
   func film() throws {
     var lab = try Onlooker()
     try lab.deploy(replicas: 3)

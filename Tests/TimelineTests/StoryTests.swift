@@ -5,7 +5,7 @@ import Testing
 @testable import Timeline
 
 @Suite struct StoryTests {
-  @Test("a task that moves off a cut worker names the cut, and no fault that had no part in it")
+  @Test("a task moved off a partitioned worker is attributed to that partition, not to unrelated faults")
   func cut() throws {
     var lab = try Onlooker()
     try lab.deploy(constraints: ["node.hostname==worker1"])
@@ -26,7 +26,7 @@ import Testing
       ])
   }
 
-  @Test("an election goes back to what befell the last leader", arguments: ["kill", "power-cut", "freeze", "cut"])
+  @Test("an election is attributed to the fault that hit the previous leader", arguments: ["kill", "power-cut", "freeze", "cut"])
   func election(fault: String) throws {
     var lab = try Onlooker()
     try lab.chaos("\(fault) manager1")
@@ -47,7 +47,7 @@ import Testing
     #expect(try lab.story(of: "is to stop").first == "Service web is scaled from 5 to 4.")
   }
 
-  @Test("a rollback goes back to the task that failed, with its last words")
+  @Test("a rollback is attributed to the failed task, with its last log output")
   func rollback() throws {
     var lab = try Onlooker()
     try lab.deploy(constraints: ["node.hostname==worker1"])
@@ -60,7 +60,7 @@ import Testing
       ])
   }
 
-  @Test("a task that is found dead after a quick restart names the kill")
+  @Test("a task found dead after a quick node restart is attributed to the kill")
   func quickRestart() throws {
     var lab = try Onlooker()
     try lab.deploy(constraints: ["node.hostname==worker1"])
@@ -69,7 +69,7 @@ import Testing
     #expect(try lab.story(of: "makes a new").first == "worker1 is killed, and its containers with it.")
   }
 
-  @Test("a leader that steps down among wiped managers names their lost disks")
+  @Test("a leader stepping down after other managers were wiped is attributed to their lost disks")
   func wiped() throws {
     var lab = try Onlooker()
     try lab.chaos("wipe followers --for 1s")
@@ -77,14 +77,14 @@ import Testing
     #expect(try lab.story(of: "steps down").dropLast() == (2...3).map { "manager\($0) dies and loses its disk." })
   }
 
-  @Test("a worker that leaves is Down for that reason")
+  @Test("a worker's Down status is attributed to its leaving the swarm")
   func leaving() throws {
     var lab = try Onlooker()
     lab.post("/swarm/leave", [:], at: 3)
     #expect(try lab.story(of: "marks worker1 Down").first == "worker1 leaves the swarm.")
   }
 
-  @Test("every request is counted once, and those that fail are laid to the port that is blocked")
+  @Test("every request is counted once, and those that fail are attributed to the blocked port")
   func requests() throws {
     var lab = try Onlooker()
     try lab.deploy(replicas: 5)
@@ -99,7 +99,7 @@ import Testing
       ])
   }
 
-  @Test("requests that are answered again are told of once, and only when none fails any more")
+  @Test("the recovery of requests is reported once, and only when none fails any more")
   func recovery() throws {
     var lab = try Onlooker()
     try lab.deploy(replicas: 5)

@@ -30,7 +30,7 @@ import Testing
 
   // MARK: One task
 
-  @Test("a task goes from state to state, and where it stays a while is reported, once and in order") func life() {
+  @Test("a task advances through its states, and each lasting state is reported once and in order") func life() {
     var worker = Worker()
     worker.assign(1)
     #expect(
@@ -50,7 +50,7 @@ import Testing
     #expect(worker.state(1) == "running")
   }
 
-  @Test("a desired state does not go back: what comes late changes nothing") func backwards() {
+  @Test("a task's desired state never moves backwards, so a late update is ignored") func backwards() {
     var worker = Worker()
     worker.assign(1, .running)
     worker.assign(1, .ready)
@@ -69,7 +69,7 @@ import Testing
     #expect(worker.engine.containers.isEmpty)
   }
 
-  @Test("a container's end is the task's: complete at zero, failed otherwise") func ends() {
+  @Test("a container's exit makes its task complete on code zero, and failed otherwise") func ends() {
     for (code, words, error) in [
       (0, "complete", nil), (7, "failed", "task: non-zero exit (7)"),
     ] as [(Int, String, String?)] {
@@ -80,7 +80,7 @@ import Testing
     }
   }
 
-  @Test("what cannot be described is rejected, what cannot be started fails") func refusals() {
+  @Test("a task with an invalid container spec is rejected, and one that cannot start fails") func refusals() {
     var worker = Worker()
     worker.assign(1, image: "")
     worker.assign(2) { $0.secrets = [Self.reference(1)] }
@@ -96,7 +96,7 @@ import Testing
 
   // MARK: Assignments
 
-  @Test("a message with all assignments ends the tasks that it does not list, one with changes leaves them") func sets()
+  @Test("a complete assignment message stops unlisted tasks, and an incremental one keeps them") func sets()
   {
     var worker = Worker()
     worker.assign([.task(Worker.task(1)), .task(Worker.task(2))], isComplete: true)
@@ -111,7 +111,7 @@ import Testing
     #expect(worker.engine.containers.isEmpty && worker.agent.taskCount == 0)
   }
 
-  @Test("of a task whose assignment is gone nothing more is reported, not even its end") func unassigned() {
+  @Test("an unassigned task sends no more status updates, not even its exit") func unassigned() {
     var worker = Worker()
     worker.assign(1)
     let before = worker.reports.count
@@ -120,7 +120,7 @@ import Testing
     #expect(worker.reports.count == before)
   }
 
-  @Test("a message with all assignments also says all secrets; a removal drops one") func secrets() {
+  @Test("a complete assignment message replaces all secrets, and a removal drops one") func secrets() {
     var worker = Worker()
     let (first, second) = (Self.secret(1), Self.secret(2))
     worker.assign([.secret(first), .secret(second)], isComplete: true)
@@ -133,7 +133,7 @@ import Testing
     #expect(worker.state(1) == "running", "\(worker.errors)")
   }
 
-  @Test("a message that does not follow the one before is not taken, and all is asked for again") func gap() {
+  @Test("an out-of-sequence assignment message is discarded, and the full set is requested again") func gap() {
     var worker = Worker()
     worker.assign(1)
     let asked = worker.listings
@@ -144,7 +144,7 @@ import Testing
 
   // MARK: Sessions and restarts
 
-  @Test("an agent without a manager runs its tasks on, and reports how they stand to the next manager") func noManager()
+  @Test("an agent without a manager keeps its tasks running, and reports their status to the next manager") func noManager()
   {
     var worker = Worker()
     worker.assign(1)
@@ -160,7 +160,7 @@ import Testing
     #expect(worker.reports.suffix(from: told) == ["1 running", "2 failed"])
   }
 
-  @Test("an agent that begins again finds its containers, and misses those that have died meanwhile") func restarts()
+  @Test("a restarted agent finds its containers, and detects those that died meanwhile") func restarts()
     throws
   {
     var worker = Worker()

@@ -8,7 +8,7 @@ import Testing
   }
 
   @Test(
-    "a counter's page is read from its source",
+    "a hit counter app's response is extracted from its source code",
     arguments: [
       (#"return 'Hi! {} times.\n'.format(n)"#, "Hi! {visits} times.\n"),
       (#"return f"It's 안녕 {n}""#, "It's 안녕 {visits}"),
@@ -23,11 +23,11 @@ import Testing
     #expect([counter.page, counter.key, counter.host] == [page, "seen", "db"])
   }
 
-  @Test("its redis may be named by a variable") func host() {
+  @Test("a hit counter app's Redis host may come from an environment variable") func host() {
     #expect(CounterSource(source("return f'{n}'", redis: "host=os.getenv('KV', 'kv')"))?.host == "{env:KV|kv}")
   }
 
-  @Test("a program with more routes or more values is no counter") func others() {
+  @Test("a program with extra routes or values is not recognised as a hit counter app") func others() {
     #expect(CounterSource(source("return f'{n}'\n@app.route('/health')")) == nil)
     #expect(CounterSource(source("return f'{n} of {total}'")) == nil)
   }

@@ -28,7 +28,7 @@ struct MadeImageTests {
   }
 
   @Test(
-    "a command that is known says what the image does, whatever its name",
+    "a recognised command determines a built image's behaviour, whatever the image's name",
     arguments: [
       ("nginx", ["nginx", "-g", "daemon off;"], "nginx"), ("redis", ["redis-server"], "redis-server"),
       ("python", ["python", "-m", "http.server", "9000"], "python -m http.server"),
@@ -49,7 +49,7 @@ struct MadeImageTests {
     }
   }
 
-  @Test("what a package manager has installed serves as in an image of its own")
+  @Test("a server installed by a package manager behaves as it does in its own image")
   func package() throws {
     var persona = try library.persona(for: ImageReference("alpine"))
     persona.install(by: "/bin/sh -c apk add --no-cache redis")
@@ -85,7 +85,7 @@ struct MadeImageTests {
   }
 
   @Test(
-    "a tutorial's name does the same where nothing else is known",
+    "an otherwise unrecognised image with a tutorial image's name behaves like that image",
     arguments: [
       ("127.0.0.1:5000/stackdemo", "stackdemo"), ("friendlyhello", "get-started"),
       ("me/get-started:part2", "get-started"),
@@ -98,7 +98,7 @@ struct MadeImageTests {
     #expect(!made.persona.services.isEmpty)
   }
 
-  @Test("a persona of the user's own counts more than the program")
+  @Test("a user's persona takes precedence over the detected program")
   func own() throws {
     var persona = Persona("web", layers: [])
     persona.services = [PersonaService(9, .redis)]
@@ -114,7 +114,7 @@ struct MadeImageTests {
     #expect(made.services == persona.services)
   }
 
-  @Test("an image of which nothing is known says that it started, and answers on the ports that it exposes")
+  @Test("an unrecognised image logs that it started, and responds on its exposed ports")
   func generic() throws {
     let made = try made(
       on: "python", ["python", "main.py"], named: ["me/shop"], [("/main.py", "print('hello')")], exposing: [5_000])

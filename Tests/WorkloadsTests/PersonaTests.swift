@@ -33,13 +33,13 @@ import Workloads
     #expect(try persona("hashcorp/http-echo:latest").name == "hashicorp/http-echo")
   }
 
-  @Test("in lab/ only what is built in exists") func labNames() throws {
+  @Test("only built-in images exist under lab/") func labNames() throws {
     #expect(throws: PersonaLibrary.Refusal.denied(repository: "lab/nosuch")) { try persona("lab/nosuch") }
     #expect(throws: PersonaLibrary.Refusal.noSuchHost("reg.invalid:5000")) { try persona("reg.invalid:5000/nginx") }
     #expect(throws: PersonaLibrary.Refusal.self) { try persona("lab/crash:slow") }
   }
 
-  @Test("an official image has the tags that there may be, and no other") func officialTags() throws {
+  @Test("an official image accepts only plausible tags") func officialTags() throws {
     for name in [
       "nginx", "nginx:1", "nginx:1.27.3-alpine3.20-slim", "nginx:stable-perl", "redis:3.0.7", "alpine:20240923",
       "docker:28.5-dind-rootless", "debian:bookworm-slim", "ubuntu:24.04", "me/nginx:broken",
@@ -68,7 +68,7 @@ import Workloads
     #expect(try PersonaLibrary(own: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
   }
 
-  @Test("commands are found by name and by path, and others are refused in runc's words") func launching() throws {
+  @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching() throws {
     let alpine = try persona("alpine")
     #expect(
       try alpine.launch(["sleep", "5"])
@@ -86,7 +86,7 @@ import Workloads
     return Stepper(process: Process(launch, setting, at: .zero))
   }
 
-  @Test("a program's first words come at once, its stop after its delay, and nothing after its end")
+  @Test("a program prints its startup output immediately, stops after its delay, and prints nothing after exiting")
   func program() throws {
     let program = Program(prologue: [.print("hello {hostname}")], onStop: .exits(4, after: .seconds(2)))
     var stepper = try process(.program(Shared(program)))
@@ -99,7 +99,7 @@ import Workloads
     #expect(stepper.step(.signal(.kill), at: .seconds(3)) == [])
   }
 
-  @Test("only a container's first process is deaf to a signal that it does not handle") func deafness() throws {
+  @Test("only a container's first process ignores a signal that it does not handle") func deafness() throws {
     for launch in [
       Launch.program(Shared(Program(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
     ] {
@@ -113,7 +113,7 @@ import Workloads
     }
   }
 
-  @Test("a script runs in the shell, and a frozen one goes on where it stood") func script() throws {
+  @Test("a script runs in the shell, and resumes where it was after being frozen") func script() throws {
     var stepper = try process(.command(["sh", "-c", "echo a; sleep 2; echo b; exit 3"]))
     #expect(stepper.step(.wake) == [.write(.output, Array("a\n".utf8))])
     #expect(stepper.process.nextDeadline == .zero + .seconds(2))
@@ -137,7 +137,7 @@ import Workloads
     #expect(stepper.step(.endOfInput) == [.exit(0)])
   }
 
-  @Test("a command that reaches beyond the process is ordered, and its answer goes on in the shell")
+  @Test("a command that needs the outside world is emitted as an action, and the shell resumes with its result")
   func external() throws {
     var stepper = try process(.command(["sh", "-c", "ping -c1 web && echo fine"]))
     guard case .run(let id, let command)? = stepper.step(.wake).first else {
@@ -149,7 +149,7 @@ import Workloads
     #expect(stepper.step(.ended(id, 0)) == [.write(.output, Array("fine\n".utf8)), .exit(0)])
   }
 
-  @Test("a terminal echoes, mends lines, and turns ^C and ^D into what they mean") func terminal() {
+  @Test("a terminal echoes input, supports line editing, and handles ^C and ^D") func terminal() {
     var terminal = Terminal()
     let typed = terminal.type(Array("lx\u{7F}s\r".utf8))
     #expect(typed == [.echo(Array("lx\u{8} \u{8}s\r\n".utf8)), .input(Array("ls\n".utf8))])
@@ -159,7 +159,7 @@ import Workloads
   }
 
   @Test(
-    "a server listens on the port that its words, its configuration or its variables say",
+    "a server listens on the port given by its arguments, configuration or environment",
     arguments: [
       ("hashicorp/http-echo", "/http-echo -listen=:8080", 8_080), ("hashicorp/http-echo", "/http-echo", 5_678),
       ("nginx", "nginx -g x", 80), ("redis", "redis-server --port 7000", 7_000),
@@ -179,7 +179,7 @@ import Workloads
   }
 
   @Test(
-    "an entry point puts the image's program before a command that is meant for it",
+    "an entrypoint prepends the image's program to arguments that are meant for it",
     arguments: [
       ("redis", "--appendonly yes"), ("redis:7-alpine", "/etc/redis.conf"), ("postgres:16", "-c max_connections=50"),
       ("mysql:8", "--max-connections=50"), ("mariadb", "--log-bin"), ("mongo", "--replSet rs0"), ("memcached", "-m 64"),
@@ -193,7 +193,7 @@ import Workloads
     #expect(try persona.launch(words) == .program(#require(persona.binaries.first).program))
   }
 
-  @Test("curl's image fetches what it is given, and runs what it has") func curlImage() throws {
+  @Test("the curl image fetches a given URL, and runs the commands that it contains") func curlImage() throws {
     let curl = try persona("curlimages/curl")
     #expect(try curl.launch(["/entrypoint.sh", "-s", "http://web/"]) == .command(["curl", "-s", "http://web/"]))
     #expect(try curl.launch(["/entrypoint.sh", "http://web/"]) == .command(["curl", "http://web/"]))
@@ -201,7 +201,7 @@ import Workloads
   }
 
   @Test(
-    "a program that is asked something answers and ends",
+    "a program run with a one-shot query prints its answer and exits",
     arguments: [
       ("nginx:1.27", "nginx -v", "nginx version: nginx/1.27.0"),
       ("python:3.9-slim", "python --version", "Python 3.9.0"),
@@ -224,7 +224,7 @@ import Workloads
     #expect(said.hasPrefix(text))
   }
 
-  @Test("of an unknown image's programs its own serves, at the end of a script too, and every other ends")
+  @Test("in an unknown image the main program acts as a server, even at the end of a script, and others exit")
   func unknownPrograms() throws {
     let image = "example/app"
     for words in [
@@ -243,7 +243,7 @@ import Workloads
   }
 
   @Test(
-    "words that start a server are known in whatever image",
+    "a command that starts a server is recognised in any image",
     arguments: [
       ("python -m http.server", 8_000, "/srv"), ("python3 -m http.server 80 -d /www", 80, "/www"),
       ("httpd -f -p 8080 -h pages", 8_080, "/srv/pages"), ("php -S 0.0.0.0:8001 -t public", 8_001, "/srv/public"),
@@ -263,7 +263,7 @@ import Workloads
     arguments: [("SIGTERM", 15), ("term", 15), ("9", 9), ("SIGRTMIN+3", 37), ("CHLD", 17)])
   func signals(text: String, number: UInt8) { #expect(Signal(text)?.number == number) }
 
-  @Test("what is no signal is refused", arguments: ["0", "65", "FOO", "SIGRTMIN+16", ""])
+  @Test("an invalid signal is rejected", arguments: ["0", "65", "FOO", "SIGRTMIN+16", ""])
   func noSignals(text: String) { #expect(Signal(text) == nil) }
 }
 

@@ -28,7 +28,7 @@ private func read(_ text: String) -> String { read(Array(text.utf8)).joined(sepa
 @Suite("YAML")
 struct YAMLTests {
   @Test(
-    "blocks, brackets and texts in all their forms",
+    "block collections, flow collections and all scalar styles are parsed",
     arguments: [
       ("a:\n- 1\n- b: c\n  d: e\n-\n  - f\n- - g\n  - h\n", #"{"a":["1" {"b":"c" "d":"e"} ["f"] ["g" "h"]]}"#),
       ("a: {b: 1, c: [2, 3,], d, 'e':f}  # why\n", #"{"a":{"b":"1" "c":["2" "3"] "d":"" "e":"f"}}"#),
@@ -43,7 +43,7 @@ struct YAMLTests {
   func forms(text: String, shown: String) { #expect(read(text) == shown) }
 
   @Test(
-    "several documents, names, merged keys and tags",
+    "multiple documents, anchors, merge keys and tags are parsed",
     arguments: [
       ("--- a\n--- \n...\n---\n- b\n", #""a"; ""; ["b"]"#), ("# nothing\n", ""),
       ("%TAG !e! tag:e.org,1:\n---\n!e!x a", #""a""#),
@@ -56,7 +56,7 @@ struct YAMLTests {
   func documents(text: String, shown: String) { #expect(read(text) == shown) }
 
   @Test(
-    "a fault is told in the words and with the lines of go-yaml",
+    "a syntax error has go-yaml's message and line number",
     arguments: [
       ("a: b\n\tc: d\n", "yaml: line 2: found a tab character that violates indentation"),
       ("a:\n\tc: d\n", "yaml: line 2: found character that cannot start any token"),
@@ -84,7 +84,7 @@ struct YAMLTests {
     ])
   func faults(text: String, message: String) { #expect(read(text) == message) }
 
-  @Test("files as editors save them: with a mark of their encoding, and in UTF-16; other bytes are named")
+  @Test("files with a byte order mark or in UTF-16 are parsed, and invalid bytes are reported")
   func encodings() {
     let text = "a: \u{E9}\u{1F600}\r\n"
     let shown = ["{\"a\":\"\u{E9}\u{1F600}\"}"]
@@ -94,7 +94,7 @@ struct YAMLTests {
     #expect(read([0x61, 0x3A, 0x20, 0xE9, 0x0A]) == ["yaml: incomplete UTF-8 octet sequence"])
   }
 
-  @Test("what would fill any memory or stack is refused")
+  @Test("YAML that would exhaust memory or the stack is rejected")
   func bounds() {
     #expect(read(String(repeating: "[", count: 100_000)) == "yaml: exceeded max depth of 100")
     let laughs = (1..<12).map { "a\($0): &a\($0) [\(String(repeating: "*a\($0 - 1),", count: 9))]\n" }.joined()
@@ -102,7 +102,7 @@ struct YAMLTests {
   }
 
   @Test(
-    "a text without quotes is what go-yaml takes it for",
+    "an unquoted scalar resolves to the same type as in go-yaml",
     arguments: [
       ("", .null), ("~", .null), ("True", .bool(true)), ("yes", .text("yes")), ("0440", .int(288)), ("0o17", .int(15)),
       ("08", .double(8)), ("-0x1F", .int(-31)), ("1_000", .int(1000)), ("1.10", .double(1.1)), ("0.3", .double(0.3)),
@@ -115,7 +115,7 @@ struct YAMLTests {
     ] as [(String, YAMLScalar)])
   func scalars(text: String, value: YAMLScalar) { #expect(YAMLScalar(plain: text) == value) }
 
-  @Test("a tag says what a text is")
+  @Test("an explicit tag sets a scalar's type")
   func tags() throws {
     func scalar(_ text: String) throws -> YAMLScalar? { try YAMLStream.first(in: Array(text.utf8))?.scalar() }
     #expect(try scalar("!!str 12") == .text("12"))
