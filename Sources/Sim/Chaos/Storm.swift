@@ -141,7 +141,7 @@ public struct Storm: Sendable {
     case 0, 1:
       guard let host = dice.pick(up) else { return }
       let losesPower = dice.chance(1, in: 2)
-      kill(host, losesPower ? .powerCut(host) : .kill(host), losesPower ? "power-cut" : "kill")
+      kill(host, losesPower ? .powerCut(host) : .kill(host), (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
       kill(leader, .kill(leader), "kill leader")
@@ -191,7 +191,7 @@ public struct Storm: Sendable {
       let span = dice.duration(in: .seconds(20)..<Duration.seconds(200))
       write("let \(span) pass")
       lab.advance(by: span)
-    default: if maySpare(host) { kill(host, .wipe(host), "wipe") }
+    default: if maySpare(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
     }
   }
 

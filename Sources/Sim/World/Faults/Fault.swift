@@ -84,12 +84,7 @@ public enum Fault: Sendable, Equatable {
   }
 
   /// Whether this is a remedy, which ends other faults and breaks nothing.
-  public var isRemedy: Bool {
-    switch self {
-    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: true
-    default: false
-    }
-  }
+  public var isRemedy: Bool { verb?.isRemedy ?? false }
 
   /// Returns whether this is a remedy that ends the given active fault.
   public func ends(_ lasting: ActiveFault) -> Bool {

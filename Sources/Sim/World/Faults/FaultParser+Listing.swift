@@ -30,35 +30,22 @@ extension FaultParser {
   /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
   public static func words(for fault: Fault, in world: any FaultContext) -> String {
     func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
-    func port(_ host: HostID, _ number: UInt16, _ transport: Transport?) -> String {
-      "\(names([host])) \(number)\(transport.map { "/" + $0.name } ?? "")"
+    let arguments: String
+    switch fault {
+    case .kill, .powerCut, .stop, .restart, .freeze, .thaw, .wipe, .cut, .heal, .block, .blockOneWay, .unblock,
+      .fullDisk:
+      arguments = names(fault.hosts)
+    case .partition(let some, let others): arguments = "\(names(some)) | \(names(others))"
+    case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport),
+      .unblockPort(let host, let port, let transport):
+      arguments = "\(names([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
+    case .narrowMTU(let host, let size): arguments = "\(names([host])) \(size)"
+    case .slow(let host, let amount), .skew(let host, let amount): arguments = "\(names([host])) \(amount)"
+    case .lossy(let host, let percent): arguments = "\(names([host])) \(percent)%"
+    case .task(_, _, _, let name), .registry(let name, _): arguments = name
+    case .mend(let id): arguments = id.description
+    case .firewall(let host, let tool): return "\(tool.rawValue) on \(names([host]))"
     }
-    return switch fault {
-    case .kill(let host): "kill \(names([host]))"
-    case .powerCut(let host): "power-cut \(names([host]))"
-    case .restart(let host): "restart \(names([host]))"
-    case .freeze(let host): "freeze \(names([host]))"
-    case .thaw(let host): "thaw \(names([host]))"
-    case .cut(let host): "cut \(names([host]))"
-    case .heal(let host): "heal \(names([host]))"
-    case .block(let a, let b): "block \(names([a, b]))"
-    case .unblock(let a, let b): "unblock \(names([a, b]))"
-    case .partition(let some, let others): "partition \(names(some)) | \(names(others))"
-    case .blockPort(let host, let number, let transport): "block-port " + port(host, number, transport)
-    case .rejectPort(let host, let number, let transport): "reject-port " + port(host, number, transport)
-    case .unblockPort(let host, let number, let transport): "unblock-port " + port(host, number, transport)
-    case .stop(let host): "stop \(names([host]))"
-    case .blockOneWay(let a, let b): "block-one-way \(names([a, b]))"
-    case .narrowMTU(let host, let size): "mtu \(names([host])) \(size)"
-    case .firewall(let host, let tool): "\(tool.rawValue) on \(names([host]))"
-    case .fullDisk(let host): "fill-disk \(names([host]))"
-    case .skew(let host, let span): "skew \(names([host])) \(span)"
-    case .task(let fault, _, _, let name): "\(fault.rawValue) \(name)"
-    case .registry(let name, let failure): "\(failure.rawValue) \(name)"
-    case .slow(let host, let delay): "slow \(names([host])) \(delay)"
-    case .lossy(let host, let percent): "lossy \(names([host])) \(percent)%"
-    case .wipe(let host): "wipe \(names([host]))"
-    case .mend(let id): "heal \(id)"
-    }
+    return "\(fault.verb?.word ?? "") \(arguments)"
   }
 }

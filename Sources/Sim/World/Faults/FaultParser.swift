@@ -16,46 +16,8 @@ public enum FaultParser {
     public init(reason: String, isUsage: Bool = false) { (self.reason, self.isUsage) = (reason, isUsage) }
   }
 
-  /// A verb of the table.
-  public struct Verb: Sendable {
-    /// The word.
-    public let word: String
-    /// What it takes.
-    public let usage: String
-    /// What it does.
-    public let sentence: String
-  }
-
-  /// The verbs.
-  public static let verbs: [Verb] = [
-    Verb(word: "kill", usage: "NODES", sentence: "kill all processes; disks stay"),
-    Verb(word: "power-cut", usage: "NODES", sentence: "kill silently, and lose unsynced writes"),
-    Verb(word: "stop", usage: "NODES", sentence: "shut down gracefully"),
-    Verb(word: "restart", usage: "NODES", sentence: "start the nodes again"),
-    Verb(word: "freeze", usage: "NODES", sentence: "suspend all processes; connections stay"),
-    Verb(word: "thaw", usage: "NODES", sentence: "resume frozen nodes"),
-    Verb(word: "wipe", usage: "NODES", sentence: "kill, and erase the disks"),
-    Verb(word: "cut", usage: "NODES", sentence: "disconnect from the network"),
-    Verb(word: "block", usage: "NODES NODES", sentence: "drop all traffic between the two sets"),
-    Verb(word: "block-one-way", usage: "NODES NODES", sentence: "stop the first connecting to the second"),
-    Verb(word: "unblock", usage: "NODES NODES", sentence: "undo block or block-one-way"),
-    Verb(word: "partition", usage: "NODES | NODES", sentence: "split the network into two sides"),
-    Verb(word: "block-port", usage: "NODES PORT[/udp]", sentence: "drop traffic to a port"),
-    Verb(word: "reject-port", usage: "NODES PORT[/udp]", sentence: "reject traffic to a port at once"),
-    Verb(word: "unblock-port", usage: "NODES PORT[/udp]", sentence: "undo block-port or reject-port"),
-    Verb(word: "slow", usage: "NODES DURATION", sentence: "add latency in each direction"),
-    Verb(word: "lossy", usage: "NODES PERCENT", sentence: "lose this share of the packets"),
-    Verb(word: "mtu", usage: "NODES BYTES", sentence: "silently drop larger packets"),
-    Verb(word: "fill-disk", usage: "NODES", sentence: "make the disks full"),
-    Verb(word: "skew", usage: "NODES DURATION", sentence: "set the clocks ahead; -2h sets them back"),
-    Verb(word: "kill-task", usage: "TASKS", sentence: "send SIGKILL to the tasks' programs"),
-    Verb(word: "oom", usage: "TASKS", sentence: "kill the tasks as out of memory"),
-    Verb(word: "hang", usage: "TASKS", sentence: "accept connections, but never answer"),
-    Verb(word: "unhealthy", usage: "TASKS", sentence: "fail the tasks' health checks"),
-    Verb(word: "registry-down", usage: "[ADDRESS | all]", sentence: "a registry answers 503; default Docker Hub"),
-    Verb(word: "registry-limit", usage: "[ADDRESS | all]", sentence: "a registry refuses pulls by rate limit"),
-    Verb(word: "heal", usage: "ID | NODES | all", sentence: "end one fault, those of some nodes, or all"),
-  ]
+  /// All fault verbs, in the order of the help text.
+  public static let verbs: [FaultVerb] = FaultVerb.allCases
 
   /// A fault or remedy to apply, with its optional duration.
   public struct Order: Sendable, Equatable {
@@ -69,91 +31,114 @@ public enum FaultParser {
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
   public static func orders(_ words: [String], in world: any FaultContext) throws(ParseError) -> [Order] {
     var (words, span) = try takeSpan(from: words)
-    guard let verb = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
+    guard let word = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     words.removeFirst()
-    let isRemedy = ["restart", "start", "thaw", "unblock", "unblock-port", "heal"].contains(verb)
-    if span != nil && (isRemedy || ContainerFault(rawValue: verb)?.lasts == false) {
-      throw ParseError(reason: "chaos \(verb) does not last, so it takes no --for", isUsage: true)
+    guard let verb = FaultVerb(word: word) else {
+      throw ParseError(reason: "there is no fault '\(word)': \(list)", isUsage: true)
     }
-    var targets = FaultTargets(world, forRemedy: isRemedy)
-    return try faults(verb, words, &targets, in: world).map { fault in
+    if span != nil && !verb.lasts {
+      throw ParseError(reason: "chaos \(word) does not last, so it takes no --for", isUsage: true)
+    }
+    var targets = FaultTargets(world, forRemedy: verb.isRemedy)
+    return try faults(verb, typedAs: word, words, &targets, in: world).map { fault in
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
       return Order(fault: fault, span: span, selectors: selectors)
     }
   }
 
+  /// Parses a verb's arguments. `word` is the verb as typed, which may be an alias, for error messages.
   private static func faults(
-    _ verb: String, _ words: [String], _ targets: inout FaultTargets, in world: any FaultContext
-  ) throws(ParseError)
-    -> [Fault]
-  {
-    if let fault = ContainerFault(rawValue: verb) { return try taskFaults(fault, words, &targets) }
-    if let failure = Fault.RegistryFailure(rawValue: verb) {
-      if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw misused(verb) }
-      return [.registry(words.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io", failure)]
-    }
+    _ verb: FaultVerb, typedAs word: String, _ words: [String], _ targets: inout FaultTargets,
+    in world: any FaultContext
+  ) throws(ParseError) -> [Fault] {
     switch verb {
-    case "kill": return try each(words, verb, &targets).map(Fault.kill)
-    case "power-cut": return try each(words, verb, &targets).map(Fault.powerCut)
-    case "stop": return try each(words, verb, &targets).map(Fault.stop)
-    case "fill-disk": return try each(words, verb, &targets).map(Fault.fullDisk)
-    case "mtu":
+    case .kill: return try each(words, word, &targets).map(Fault.kill)
+    case .powerCut: return try each(words, word, &targets).map(Fault.powerCut)
+    case .stop: return try each(words, word, &targets).map(Fault.stop)
+    case .fillDisk: return try each(words, word, &targets).map(Fault.fullDisk)
+    case .mtu:
       guard words.count >= 2, let size = words.last.flatMap({ Int($0) }), (68..<1500).contains(size) else {
         throw misused(verb)
       }
-      return try each(words.dropLast(), verb, &targets).map { .narrowMTU($0, size) }
-    case "skew":
+      return try each(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
+    case .skew:
       let text = words.last ?? ""
       guard words.count >= 2, let span = Duration(span: String(text.drop { "+-".contains($0) })), span > .zero,
         span <= InputLimits.virtualTime
       else { throw misused(verb) }
-      return try each(words.dropLast(), verb, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - span : span) }
-    case "restart", "start": return try each(words, verb, &targets).map(Fault.restart)
-    case "freeze": return try each(words, verb, &targets).map(Fault.freeze)
-    case "thaw": return try each(words, verb, &targets).map(Fault.thaw)
-    case "wipe": return try each(words, verb, &targets).map(Fault.wipe)
-    case "slow":
+      return try each(words.dropLast(), word, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - span : span) }
+    case .restart: return try each(words, word, &targets).map(Fault.restart)
+    case .freeze: return try each(words, word, &targets).map(Fault.freeze)
+    case .thaw: return try each(words, word, &targets).map(Fault.thaw)
+    case .wipe: return try each(words, word, &targets).map(Fault.wipe)
+    case .slow:
       guard words.count >= 2, let delay = words.last.flatMap({ Duration(span: $0) }), delay > .zero else {
         throw misused(verb)
       }
-      return try each(words.dropLast(), verb, &targets).map { .slow($0, delay) }
-    case "lossy":
+      return try each(words.dropLast(), word, &targets).map { .slow($0, delay) }
+    case .lossy:
       let percent = words.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
       guard words.count >= 2, let percent, (1...99).contains(percent) else { throw misused(verb) }
-      return try each(words.dropLast(), verb, &targets).map { .lossy($0, percent: percent) }
-    case "cut": return try each(words, verb, &targets).map(Fault.cut)
-    case "block", "block-one-way", "unblock":
-      guard words.count == 2 else { throw misused(verb) }
-      let (some, others) = (try targets.hosts(words[0]), try targets.hosts(words[1]))
-      let make = verb == "block" ? Fault.block : verb == "unblock" ? Fault.unblock : Fault.blockOneWay
-      let faults = some.flatMap { a in others.filter { $0 != a }.map { make(a, $0) } }
-      if faults.isEmpty { throw ParseError(reason: "\(words[0]) and \(words[1]) are the same node: name two") }
-      return faults
-    case "partition":
+      return try each(words.dropLast(), word, &targets).map { .lossy($0, percent: percent) }
+    case .cut: return try each(words, word, &targets).map(Fault.cut)
+    case .block: return try pairs(verb, words, &targets).map { .block($0.0, $0.1) }
+    case .blockOneWay: return try pairs(verb, words, &targets).map { .blockOneWay($0.0, $0.1) }
+    case .unblock: return try pairs(verb, words, &targets).map { .unblock($0.0, $0.1) }
+    case .partition:
       let sides = words.split(separator: "|", omittingEmptySubsequences: false)
       guard sides.count == 2 else { throw misused(verb) }
-      let (some, others) = (try each(Array(sides[0]), verb, &targets), try each(Array(sides[1]), verb, &targets))
+      let (some, others) = (try each(Array(sides[0]), word, &targets), try each(Array(sides[1]), word, &targets))
       if let both = some.first(where: others.contains) {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
-    case "block-port", "reject-port", "unblock-port":
-      let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-      let transport = parts.count == 2 ? Transport(name: parts[1]) : nil
-      guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
-        throw misused(verb)
-      }
-      let make = verb == "block-port" ? Fault.blockPort : verb == "reject-port" ? Fault.rejectPort : Fault.unblockPort
-      return try each(words.dropLast(), verb, &targets).map { make($0, port, transport) }
-    case "heal": return try healing(words, world, &targets)
-    default: throw ParseError(reason: "there is no fault '\(verb)': \(list)", isUsage: true)
+    case .blockPort: return try portFaults(verb, words, &targets, make: Fault.blockPort)
+    case .rejectPort: return try portFaults(verb, words, &targets, make: Fault.rejectPort)
+    case .unblockPort: return try portFaults(verb, words, &targets, make: Fault.unblockPort)
+    case .killTask: return try taskFaults(.kill, verb, words, &targets)
+    case .oom: return try taskFaults(.outOfMemory, verb, words, &targets)
+    case .hang: return try taskFaults(.hang, verb, words, &targets)
+    case .unhealthy: return try taskFaults(.unhealthy, verb, words, &targets)
+    case .registryDown: return [.registry(try registryAddress(verb, words), .down)]
+    case .registryLimit: return [.registry(try registryAddress(verb, words), .rateLimited)]
+    case .heal: return try healing(words, world, &targets)
     }
   }
 
-  private static func taskFaults(
-    _ fault: ContainerFault, _ words: [String], _ targets: inout FaultTargets
+  /// Parses two selectors, and returns every pair of distinct nodes with one node from each.
+  private static func pairs(
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets
+  ) throws(ParseError) -> [(HostID, HostID)] {
+    guard words.count == 2 else { throw misused(verb) }
+    let some = try targets.hosts(words[0])
+    let others = try targets.hosts(words[1])
+    let pairs = some.flatMap { a in others.filter { $0 != a }.map { (a, $0) } }
+    if pairs.isEmpty { throw ParseError(reason: "\(words[0]) and \(words[1]) are the same node: name two") }
+    return pairs
+  }
+
+  /// Parses `NODES PORT[/udp]`, and returns one fault per node.
+  private static func portFaults(
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets, make: (HostID, UInt16, Transport?) -> Fault
   ) throws(ParseError) -> [Fault] {
-    if words.isEmpty { throw misused(fault.rawValue) }
+    let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    let transport = parts.count == 2 ? Transport(name: parts[1]) : nil
+    guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
+      throw misused(verb)
+    }
+    return try each(words.dropLast(), verb.word, &targets).map { make($0, port, transport) }
+  }
+
+  /// Parses the optional address of a registry fault. The default, also written `hub`, is Docker Hub.
+  private static func registryAddress(_ verb: FaultVerb, _ words: [String]) throws(ParseError) -> String {
+    if words.count > 1 || words.contains(where: { $0.contains("/") || $0.isEmpty }) { throw misused(verb) }
+    return words.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io"
+  }
+
+  private static func taskFaults(
+    _ fault: ContainerFault, _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets
+  ) throws(ParseError) -> [Fault] {
+    if words.isEmpty { throw misused(verb) }
     var faults: [Fault] = []
     for word in words {
       for (name, task) in try targets.tasks(word) {
@@ -194,7 +179,7 @@ public enum FaultParser {
       throw ParseError(reason: "no fault \(gone) lasts now: `chaos ls` lists those that do")
     }
     if !others.isEmpty || words.isEmpty {
-      let hosts = try each(others, "heal", &targets)
+      let hosts = try each(others, FaultVerb.heal.word, &targets)
       for fault in world.lastingFaults where fault.fault.hosts.contains(where: hosts.contains) {
         ids.append(fault.id)
       }
@@ -204,21 +189,11 @@ public enum FaultParser {
 
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
-  private static func misused(_ verb: String) -> ParseError {
-    let usage = verbs.first { $0.word == verb }?.usage ?? ""
-    let example =
-      switch verb {
-      case "partition": "'leader | followers'` (quote it: a shell takes | for its own)"
-      case "block-port", "reject-port", "unblock-port": "leader 2377`"
-      case "mtu": "worker1 1350`"
-      case "skew": "worker1 -2h`"
-      case "kill-task", "oom", "hang", "unhealthy": "web.1`"
-      case "registry-down", "registry-limit": "ghcr.io`"
-      case "slow": "worker1 200ms`"
-      case "lossy": "worker1 20%`"
-      default: "leader worker1`"
-      }
-    return ParseError(reason: "chaos \(verb) takes \(usage): `chaos \(verb) \(example)", isUsage: true)
+  /// Returns the error for invalid arguments, with the verb's usage and an example.
+  private static func misused(_ verb: FaultVerb) -> ParseError {
+    let hint = verb.example.contains("|") ? " (quote it: a shell takes | for its own)" : ""
+    return ParseError(
+      reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
   private static func takeSpan(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {

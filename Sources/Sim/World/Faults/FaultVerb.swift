@@ -1,0 +1,132 @@
+import Engine
+
+/// A verb of `swarmlab chaos` that injects or heals a fault. The raw value is the word that users type, and the order
+/// of the cases is the order in the help text.
+public enum FaultVerb: String, CaseIterable, Sendable {
+  case kill
+  case powerCut = "power-cut"
+  case stop
+  case restart
+  case freeze
+  case thaw
+  case wipe
+  case cut
+  case block
+  case blockOneWay = "block-one-way"
+  case unblock
+  case partition
+  case blockPort = "block-port"
+  case rejectPort = "reject-port"
+  case unblockPort = "unblock-port"
+  case slow
+  case lossy
+  case mtu
+  case fillDisk = "fill-disk"
+  case skew
+  case killTask = "kill-task"
+  case oom
+  case hang
+  case unhealthy
+  case registryDown = "registry-down"
+  case registryLimit = "registry-limit"
+  case heal
+
+  /// Looks up a verb by its word. `start` is an alias of `restart`.
+  public init?(word: String) { self.init(rawValue: word == "start" ? FaultVerb.restart.rawValue : word) }
+
+  /// The word that users type, such as `power-cut`.
+  public var word: String { rawValue }
+  /// The verb's arguments as the help text shows them, such as `NODES DURATION`.
+  public var usage: String { definition.usage }
+  /// The verb's description in the help text.
+  public var sentence: String { definition.summary }
+  /// Whether the verb ends faults instead of injecting one.
+  public var isRemedy: Bool { definition.isRemedy }
+  /// Whether the verb's fault stays active until it is healed. Only such a verb accepts `--for`.
+  public var lasts: Bool { !isRemedy && ContainerFault(rawValue: rawValue)?.lasts != false }
+  /// Sample arguments, for the message of a usage error.
+  var example: String { definition.example }
+
+  private struct Definition {
+    let usage: String
+    let summary: String
+    let example: String
+    let isRemedy: Bool
+
+    init(_ usage: String, _ summary: String, example: String = "leader worker1", isRemedy: Bool = false) {
+      self.usage = usage
+      self.summary = summary
+      self.example = example
+      self.isRemedy = isRemedy
+    }
+  }
+
+  private var definition: Definition {
+    switch self {
+    case .kill: Definition("NODES", "kill all processes; disks stay")
+    case .powerCut: Definition("NODES", "kill silently, and lose unsynced writes")
+    case .stop: Definition("NODES", "shut down gracefully")
+    case .restart: Definition("NODES", "start the nodes again", isRemedy: true)
+    case .freeze: Definition("NODES", "suspend all processes; connections stay")
+    case .thaw: Definition("NODES", "resume frozen nodes", isRemedy: true)
+    case .wipe: Definition("NODES", "kill, and erase the disks")
+    case .cut: Definition("NODES", "disconnect from the network")
+    case .block: Definition("NODES NODES", "drop all traffic between the two sets")
+    case .blockOneWay: Definition("NODES NODES", "stop the first connecting to the second")
+    case .unblock: Definition("NODES NODES", "undo block or block-one-way", isRemedy: true)
+    case .partition: Definition("NODES | NODES", "split the network into two sides", example: "'leader | followers'")
+    case .blockPort: Definition("NODES PORT[/udp]", "drop traffic to a port", example: "leader 2377")
+    case .rejectPort: Definition("NODES PORT[/udp]", "reject traffic to a port at once", example: "leader 2377")
+    case .unblockPort:
+      Definition("NODES PORT[/udp]", "undo block-port or reject-port", example: "leader 2377", isRemedy: true)
+    case .slow: Definition("NODES DURATION", "add latency in each direction", example: "worker1 200ms")
+    case .lossy: Definition("NODES PERCENT", "lose this share of the packets", example: "worker1 20%")
+    case .mtu: Definition("NODES BYTES", "silently drop larger packets", example: "worker1 1350")
+    case .fillDisk: Definition("NODES", "make the disks full")
+    case .skew: Definition("NODES DURATION", "set the clocks ahead; -2h sets them back", example: "worker1 -2h")
+    case .killTask: Definition("TASKS", "send SIGKILL to the tasks' programs", example: "web.1")
+    case .oom: Definition("TASKS", "kill the tasks as out of memory", example: "web.1")
+    case .hang: Definition("TASKS", "accept connections, but never answer", example: "web.1")
+    case .unhealthy: Definition("TASKS", "fail the tasks' health checks", example: "web.1")
+    case .registryDown: Definition("[ADDRESS | all]", "a registry answers 503; default Docker Hub", example: "ghcr.io")
+    case .registryLimit: Definition("[ADDRESS | all]", "a registry refuses pulls by rate limit", example: "ghcr.io")
+    case .heal: Definition("ID | NODES | all", "end one fault, those of some nodes, or all", isRemedy: true)
+    }
+  }
+}
+
+extension Fault {
+  /// The verb that produces this fault; nil for a firewall, which is enabled by a command on the node.
+  public var verb: FaultVerb? {
+    switch self {
+    case .kill: .kill
+    case .powerCut: .powerCut
+    case .stop: .stop
+    case .restart: .restart
+    case .freeze: .freeze
+    case .thaw: .thaw
+    case .wipe: .wipe
+    case .cut: .cut
+    case .block: .block
+    case .blockOneWay: .blockOneWay
+    case .unblock: .unblock
+    case .partition: .partition
+    case .blockPort: .blockPort
+    case .rejectPort: .rejectPort
+    case .unblockPort: .unblockPort
+    case .slow: .slow
+    case .lossy: .lossy
+    case .narrowMTU: .mtu
+    case .fullDisk: .fillDisk
+    case .skew: .skew
+    case .task(.kill, _, _, _): .killTask
+    case .task(.outOfMemory, _, _, _): .oom
+    case .task(.hang, _, _, _): .hang
+    case .task(.unhealthy, _, _, _): .unhealthy
+    case .registry(_, .down): .registryDown
+    case .registry(_, .rateLimited): .registryLimit
+    case .heal, .mend: .heal
+    case .firewall: nil
+    }
+  }
+}
