@@ -2,7 +2,7 @@ import SimBase
 
 /// Converts the dates in a request to seconds of virtual time, so that the journal holds no wall-clock dates.
 ///
-/// `since` and `until` are Unix seconds in a query, `1795231401.25`; in a `filters` value also RFC 3339 or a duration such as
+/// `since` and `until` are Unix seconds in a query, `1795231401.25`; in `filters` also RFC 3339 or a duration such as
 /// `24h`, which already counts from the engine's now and stays as it is.
 ///
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
