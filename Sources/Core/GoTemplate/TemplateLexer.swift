@@ -217,14 +217,14 @@ struct TemplateLexer: Sendable {
     return emit(.number)
   }
 
-  private mutating func quoted(_ quote: UInt8, _ kind: TemplateToken.Kind, _ trouble: String) -> TemplateToken {
+  private mutating func quoted(_ quote: UInt8, _ kind: TemplateToken.Kind, _ message: String) -> TemplateToken {
     while offset < bytes.count, bytes[offset] != quote, bytes[offset] != UInt8(ascii: "\n") {
       if bytes[offset] == UInt8(ascii: "\\"), offset + 1 < bytes.count, bytes[offset + 1] != UInt8(ascii: "\n") {
         offset += 1
       }
       offset += 1
     }
-    guard offset < bytes.count, bytes[offset] == quote else { return failure(trouble) }
+    guard offset < bytes.count, bytes[offset] == quote else { return failure(message) }
     offset += 1
     return emit(kind)
   }
