@@ -1,7 +1,7 @@
 extension Archive {
   /// Archives a Boolean, followed by fields that a later format version added.
   ///
-  /// A second bit next to the Boolean says whether the added fields follow, which they do only if they differ from their
+  /// A second bit next to the Boolean says whether the added fields follow. They do only if they differ from their
   /// defaults. Data in the earlier format therefore still decodes.
   public mutating func field<T: Archivable & Equatable>(_ truth: inout Bool, adding additions: inout T) {
     var bits: UInt64 = (truth ? 1 : 0) | (additions == T() ? 0 : 2)
