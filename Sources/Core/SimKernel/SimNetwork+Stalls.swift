@@ -3,7 +3,7 @@ import SimBase
 /// Models why managers reconnect slowly after a long partition.
 ///
 /// Their real connections have no keep-alive. They survive the partition and resume at TCP's next retransmission, which
-/// backs off as the partition lasts. Here such a connection times out, and the hosts' next connection is delayed instead.
+/// backs off as the partition lasts. Here such a connection times out, and the next connection is delayed instead.
 ///
 /// Source: Linux `TCP_RTO_MIN`; TCP gives up after a quarter of an hour (`tcp_retries2`).
 extension SimNetwork {

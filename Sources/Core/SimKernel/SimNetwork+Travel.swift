@@ -22,7 +22,7 @@ extension SimNetwork {
   /// Returns the packet loss percentage of a host's link.
   public func lossPercent(at host: HostID) -> Int { Int(wires.badCables[host]?.lossPercent ?? 0) }
 
-  /// Returns the one-way delay between two hosts, including retransmissions. It uses the caller's RNG so that the timing
+  /// Returns the one-way delay between two hosts, with retransmissions. It uses the caller's RNG so that the timing
   /// of Swarm's control messages is unaffected.
   public mutating func travelTime(from a: HostID, to b: HostID, dice: inout Dice) -> Duration {
     swap(&wires.dice, &dice)

@@ -2,7 +2,7 @@ import SimBase
 
 /// The simulated network: hosts, links with latency, and ordered connections over them.
 ///
-/// Connections behave like TCP: messages arrive in order and once, or not at all after a reset. Messages sent over a cut
+/// Connections behave like TCP: messages arrive in order and once, or not at all after a reset. Messages on a cut
 /// link wait until it heals, unless the connection times out first (20 s without progress: gRPC's keep-alive). A
 /// process crash resets its connections at once; a power loss does not. At most `window` messages are in flight in each
 /// direction, and the rest wait at the sender (`backlog`). Latency is base ± jitter per message, drawn from the
