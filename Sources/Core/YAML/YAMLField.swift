@@ -39,7 +39,7 @@ package struct YAMLField {
 
   /// Returns the scalar as a string. A number or Boolean is returned as written.
   package func text() throws(YAMLFileError) -> String {
-    guard let text = node.text else { throw trouble("a text belongs here.") }
+    guard let text = node.text else { throw trouble("expected a string.") }
     return text
   }
 
@@ -61,7 +61,7 @@ package struct YAMLField {
   package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
     let text = try text()
     guard let number = Int(text), range.contains(number) else {
-      throw trouble("'\(text)' is no whole number from \(range.lowerBound) to \(range.upperBound).")
+      throw trouble("'\(text)' is not an integer from \(range.lowerBound) to \(range.upperBound).")
     }
     return number
   }
@@ -102,7 +102,7 @@ package struct YAMLField {
       elements.enumerated().map { YAMLField(node: $0.element, path: "\(path)[\($0.offset)]", file: file) }
         .filter { $0.node.content != .scalar("", isPlain: true) }
     case .scalar: isNothing ? [] : [self]
-    default: throw trouble("a list belongs here.")
+    default: throw trouble("expected a list.")
     }
   }
 
@@ -122,10 +122,10 @@ package struct YAMLField {
   /// The keys and values of a mapping, in order.
   package func pairs() throws(YAMLFileError) -> [(key: String, value: YAMLField)] {
     if isNothing { return [] }
-    guard case .mapping(let mapping) = node.content else { throw trouble("keys with values belong here.") }
+    guard case .mapping(let mapping) = node.content else { throw trouble("expected a mapping of keys to values.") }
     var pairs: [(key: String, value: YAMLField)] = []
     for pair in mapping {
-      guard let key = pair.key.text else { throw trouble("a key is a word.") }
+      guard let key = pair.key.text else { throw trouble("a key must be a string.") }
       pairs.append((key, YAMLField(node: pair.value, path: path.isEmpty ? key : "\(path).\(key)", file: file)))
     }
     return pairs
