@@ -396,7 +396,7 @@ package final class HTTPConnection: ChannelInboundHandler {
       note(isBehind: output.isBehind)
       listen()
     } catch {
-      service.log("a client was hung up on in the middle of \(head.method) \(head.uri): \(error)")
+      service.log("a client was disconnected during \(head.method) \(head.uri): \(error)")
       context?.close(promise: nil)
     }
   }

@@ -2,7 +2,7 @@ import NIOCore
 
 /// A handler in front of an HTTP decoder, for hijacks and tunnels, where raw bytes may follow a message's head.
 ///
-/// It feeds the decoder line by line, so that nothing after the head is in the decoder when `bypass` is set. The decoder
+/// It feeds the decoder line by line, so that it holds nothing past the head when `bypass` is set. The decoder
 /// would drop such bytes if the peer closed right after them.
 package final class HeadGate: ChannelInboundHandler {
   package typealias InboundIn = ByteBuffer

@@ -4,7 +4,7 @@ import NIOCore
 package struct ListenerPolicy: Sendable {
   /// The number of the node that the listener serves; nil for the control socket.
   package let node: Int?
-  /// Blocks requests from web pages. Nil for a node's Unix socket: browsers cannot reach it, and clients send any `Host`.
+  /// Blocks requests from web pages. Nil for a node's Unix socket: browsers cannot reach it, and `Host` is arbitrary.
   package let pages: OriginGuard?
   /// The directory in which output for slow clients is buffered.
   package let folder: String

@@ -7,7 +7,7 @@ import OSSupport
 /// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
 /// `LabServer.unreadLimit` there is disconnected.
 package final class OutputQueue {
-  /// Above this many buffered bytes, reading from the client pauses, because an echoing program such as `cat` would only
+  /// Above this many buffered bytes, reading from the client pauses: an echoing program such as `cat` would only
   /// add more.
   private static let patience = 16 << 20
   private static let piece = 256 << 10
@@ -39,7 +39,7 @@ package final class OutputQueue {
     if rest.isEmpty { return }
     if waiting == nil { waiting = try SpillFile(in: folder, limit: limit) }
     if try waiting?.append(rest) == false {
-      throw .refused("it has left \(limit >> 20) MiB unread, and more is not kept for one client")
+      throw .refused("it has left \(limit >> 20) MiB unread, which is the limit for one client")
     }
   }
 
