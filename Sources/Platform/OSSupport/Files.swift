@@ -28,7 +28,7 @@ public enum Files {
     }
   }
 
-  /// Replaces a file atomically: despite a concurrent reader, a crash or a full disk, it has the old or the new contents.
+  /// Replaces a file atomically: even after a crash or on a full disk, readers see the old or the new contents.
   public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600)
     throws(LabError)
   {

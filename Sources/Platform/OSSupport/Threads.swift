@@ -35,7 +35,7 @@ package func startThread(_ body: @escaping () -> Void) {
       free(spare.ss_sp)
       return nil
     }, box)
-  precondition(failure == 0, "no thread can be had for a command: \(failure)")
+  precondition(failure == 0, "cannot start a thread for a command: \(failure)")
   pthread_attr_destroy(&attributes)
 }
 
