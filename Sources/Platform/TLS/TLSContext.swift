@@ -21,7 +21,7 @@ package final class TLSContext {
     library = try OpenSSL.opened()
     self.role = role
     guard let handle = library.newContext(library.anyMethod()) else {
-      throw TLSError(reason: "OpenSSL gives no context")
+      throw TLSError(reason: "OpenSSL could not create a context")
     }
     self.handle = handle
     _ = library.controlContext(handle, 123, 0x0303, nil)  // SSL_CTRL_SET_MIN_PROTO_VERSION: TLS 1.2

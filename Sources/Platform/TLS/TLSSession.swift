@@ -31,7 +31,7 @@ package final class TLSSession {
     library = context.library
     guard let handle = library.newConnection(context.handle), let incoming = library.newPipe(library.memory()),
       let outgoing = library.newPipe(library.memory())
-    else { throw TLSError(reason: "OpenSSL gives no connection") }
+    else { throw TLSError(reason: "OpenSSL could not create a connection") }
     (self.handle, self.incoming, self.outgoing) = (handle, incoming, outgoing)
     library.setPipes(handle, incoming, outgoing)
     switch context.role {
