@@ -9,7 +9,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// Where a class is kept: its record, and a folder of labs that the other verbs do not see.
+/// A class's storage: its record, and a folder of student labs that is hidden from other `swarmlab` commands.
 package struct ClassFolder: Sendable {
   /// Holds the server's lock and log, as a lab's folder does.
   package let server: LabFolder
@@ -21,22 +21,22 @@ package struct ClassFolder: Sendable {
   }
 
   var recordFile: MirroredFile { MirroredFile(path: server.address + "/class.json") }
-  /// Whether there is a class, be it one that has lost its record.
+  /// Whether the class exists, even if its record has been lost.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
-  /// The numbers of the students of whom there is a lab or results.
+  /// The numbers of the students who have a lab or results on disk.
   var storedNumbers: Set<Int> {
     let names = Files.names(in: labs.state).filter { $0.hasPrefix("student") }
     return Set(names.compactMap { Int($0.dropFirst("student".count).prefix { $0 != "." }) })
   }
 
-  /// The names of all classes beside this one.
+  /// The names of all classes in the same state folder.
   package var knownNames: [String] { Files.names(in: server.folders.state) }
 
   package func lab(of number: Int) -> LabFolder { labs.lab("student\(number)") }
 
-  /// Repairs what has a copy, brings it to this build's format, and returns what the teacher should know of that.
-  /// The caller holds the class.
+  /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
+  /// The caller must hold the class's lock.
   package func repair(_ record: ClassRecord) throws(LabError) -> [String] {
     let files = [recordFile] + record.students.map { StudentResults.file(of: lab(of: $0.number)) }
     var damagedPaths: [String] = []
@@ -52,7 +52,7 @@ package struct ClassFolder: Sendable {
     return damagedPaths.map { "\($0) was damaged or missing, and has been repaired." }
   }
 
-  /// Ends the server and all labs, also those that a killed server has left running.
+  /// Stops the class server and all labs, including those that a killed server left running.
   package func stop() throws(LabError) {
     try server.stopIfRunning()
     try stopLabs()
@@ -60,12 +60,12 @@ package struct ClassFolder: Sendable {
 
   func stopLabs() throws(LabError) {
     let running = labs.labs.filter { $0.holder != nil }
-    // All are told first, so that they write their state at the same time.
+    // Signal all labs first, so that they persist their state in parallel.
     for lab in running { lab.send(SIGTERM) }
     for lab in running { try lab.stopIfRunning() }
   }
 
-  /// Ends the class, and removes all that it has.
+  /// Stops the class and deletes all of its data.
   package func clear() throws(LabError) {
     try server.stopIfRunning()
     for lab in labs.labs {

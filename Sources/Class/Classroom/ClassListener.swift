@@ -12,7 +12,7 @@ import TLS
   import Glibc
 #endif
 
-/// The class's port, with or without TLS.
+/// Accepts connections on the class's TCP port, with or without TLS.
 final class ClassListener {
   let classroom: Classroom
   private let gateway: Gateway
@@ -23,7 +23,7 @@ final class ClassListener {
 
   init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
     (self.classroom, gateway) = (classroom, Gateway(classroom))
-    // A client may need a second file, for its lab.
+    // Each client may need a second file descriptor, for the connection to its lab.
     limiter = ConnectionLimiter(fileLimit: ProcessFacts.descriptorLimit / 2, log: ProcessFacts.log)
     do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(.webServer, own) } } catch
     {
@@ -31,7 +31,7 @@ final class ClassListener {
     }
   }
 
-  /// Binds the port, and stores it so that the links outlive a restart.
+  /// Binds the port and persists its number, so that the links stay valid after a restart.
   func open() -> EventLoopFuture<Void> {
     let (address, own) = (classroom.record.listen, NIOLoopBound(self, eventLoop: classroom.loop))
     let bootstrap = ServerBootstrap(group: classroom.loop)
@@ -60,7 +60,7 @@ final class ClassListener {
       }.nonisolated()
   }
 
-  /// Hangs up on everybody, and succeeds when no lab is being started any more.
+  /// Closes all connections. The future succeeds once no lab is being started.
   func close() -> EventLoopFuture<Void> {
     socket?.close(promise: nil)
     classroom.restoreRecord()
@@ -70,7 +70,7 @@ final class ClassListener {
 
   private func accept(_ channel: any Channel) throws {
     let (peer, id) = (channel.remoteAddress?.ipAddress ?? "", ObjectIdentifier(channel))
-    // Enough for the whole class behind one address, and too few to use up this process's files.
+    // The limit admits a whole class behind one IP address without exhausting this process's file descriptors.
     if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats { throw Refusal(429, "too many connections") }
     clients[peer, default: [:]][id] = channel
     channel.closeFuture.assumeIsolated().whenComplete { [self] _ in

@@ -12,7 +12,7 @@ import TLS
   import Glibc
 #endif
 
-/// The process that serves a class, until it is told to stop.
+/// The process that serves a class until it receives SIGTERM or SIGINT.
 package struct ClassProcess {
   private let folder: ClassFolder
   private let lessons: [ClassLesson]
@@ -22,7 +22,7 @@ package struct ClassProcess {
     (self.folder, self.lessons, self.credentials) = (folder, lessons, credentials)
   }
 
-  /// Blocks the calling thread, which must be the process's only one so far. `ready` is called once students can come.
+  /// Runs the server, blocking the process's only thread so far. Calls `ready` once students can connect.
   package func run(_ hold: LabLock, ready: () throws -> Void) throws {
     let record = try ClassRecord(reading: folder)
     try folder.labs.prepare()
@@ -39,7 +39,7 @@ package struct ClassProcess {
     }.wait()
     try loop.flatSubmit { listener.value.open() }.wait()
     loop.scheduleRepeatedAsyncTask(initialDelay: .seconds(3), delay: .seconds(3)) { [folder] _ in
-      // The folder was removed by hand, and no verb finds this process any more.
+      // Exit if the class's folder was deleted, because no command could find this process any more.
       if hold.isAbandoned { kill(getpid(), SIGTERM) }
       listener.value.classroom.restoreRecord()
       return loop.offload { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
@@ -54,11 +54,11 @@ package struct ClassProcess {
     try folder.stopLabs()
   }
 
-  /// The labs' servers are this program, and find their folders by the environment.
+  /// Sets up the environment and signals for the lab servers, which are child processes of this executable.
   private func prepareForChildren() {
     setenv("SWARMLAB_HOME", folder.labs.state, 1)
     unsetenv("SWARMLAB_LAB")
-    // Nobody waits for a lab that ends.
+    // Ignoring SIGCHLD makes the kernel reap exited lab servers.
     signal(SIGCHLD, SIG_IGN)
     signal(SIGPIPE, SIG_IGN)
     ProcessFacts.raiseDescriptorLimit()

@@ -9,19 +9,19 @@ import SimBase
 /// A class's settings, keys and students: the file `class.json`.
 package struct ClassRecord: Sendable {
   package struct Student: Sendable {
-    /// Never used again, so a removed student's files cannot become another's.
+    /// The student's number. It is never reused, so a removed student's files cannot become another's.
     package var number: Int
     package var name: String
     var key: String
 
-    /// Opens only the student's published ports. The pages there can read their own address.
+    /// A key that gives access only to the student's published ports, because pages served there can read their URL.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
 
   package var listen: ListenAddress = ListenAddress()
-  /// Where students reach the class, if that is not where it listens. It ends in a slash.
+  /// The class's public URL, if it differs from the listen address. It ends in a slash.
   package var url: String?
-  /// The paths of PEM files.
+  /// The paths of the PEM certificate and key files.
   package var tls: (certificate: String, key: String)?
   package var seats: Int = 30
   /// The files of `--lab`, which are offered before the built-in lessons.
@@ -31,19 +31,19 @@ package struct ClassRecord: Sendable {
   package var isOpen: Bool = true
   package var students: [Student] = []
   private var lastNumber: Int = 0
-  /// Short, because it is typed from a projector.
+  /// The key in the join link. It is short because students type it from a projector.
   private(set) var joinKey: String = ClassRecord.newKey(length: 10)
   private(set) var teacherKey: String = ClassRecord.newKey(length: 28)
 
   package init() {}
 
-  /// Without the characters that are mistaken for others.
+  /// Generates a random key, avoiding characters that look alike.
   private static func newKey(length: Int) -> String {
     let alphabet = Array("abcdefghjkmnpqrstuvwxyz23456789")
     return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
   }
 
-  /// A number of which the folder has no files, even if this record was put back from an old backup.
+  /// Returns an unused student number. It also checks the folder, in case this record came from an old backup.
   func nextNumber(in folder: ClassFolder) -> Int {
     let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0
     return max(lastNumber, highest) + 1

@@ -3,7 +3,7 @@ import LabStore
 import LiveBackend
 import OSSupport
 
-/// How far the students are. It is read from the files, so it needs no server.
+/// A report of the students' progress. It is read from the files, so it needs no running server.
 package struct ClassReport: Sendable {
   package let rows: [(student: ClassRecord.Student, results: StudentResults)]
   private let record: ClassRecord
@@ -15,7 +15,7 @@ package struct ClassReport: Sendable {
     rows = record.students.map { ($0, StudentResults(of: folder.lab(of: $0.number))) }
   }
 
-  /// Losses and damage, a line each, for the teacher's terminal.
+  /// One line for each lost or damaged file, for the teacher's terminal.
   package var problems: [String] {
     let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
     let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.lab(of:))
@@ -27,7 +27,7 @@ package struct ClassReport: Sendable {
     return ofRecord + ofStudents + ownerless
   }
 
-  /// `extra` gives more fields for a student, and `startFailure` why that student's lab does not run.
+  /// Encodes the report. `extra` adds fields for a student; `startFailure` says why a student's lab did not start.
   package func json(
     extra: (ClassRecord.Student) -> JSON = { _ in [:] }, startFailure: (ClassRecord.Student) -> String? = { _ in nil }
   ) -> JSON {
@@ -42,7 +42,7 @@ package struct ClassReport: Sendable {
     ]
   }
 
-  /// A line for each exercise of each student. Spreadsheets know UTF-8 by the byte order mark.
+  /// The results as CSV, with one row per student and exercise. The byte order mark tells spreadsheets it is UTF-8.
   package var csv: String {
     var lines = ["\u{FEFF}student,lesson,exercise,result,checks,used_solution,last_failure"]
     for (student, results) in rows {
@@ -72,6 +72,6 @@ extension StudentResults {
 }
 
 extension JSON {
-  /// One object with the fields of several.
+  /// Merges the fields of several JSON objects into one.
   package static func merging(_ objects: JSON...) -> JSON { .object(objects.flatMap { $0.fields ?? [] }) }
 }

@@ -6,26 +6,26 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// A running class: its record and its students' labs. It lives on one event loop.
+/// A running class: its record and its students' labs. It is confined to one event loop.
 final class Classroom {
   let folder: ClassFolder
   let lessons: [ClassLesson]
   let loop: any EventLoop
   private(set) var record: ClassRecord
   private(set) var labs: [Int: StudentLab] = [:]
-  /// By the digests of the keys, so that the time of a lookup tells nothing about them.
+  /// Labs indexed by the SHA-256 of their key, so that lookup timing reveals nothing about the keys.
   private var byKey: [[UInt8]: StudentLab] = [:]
   private var bySiteKey: [[UInt8]: StudentLab] = [:]
 
   private static let longestName: Int = 60
 
-  /// There is at least one lesson.
+  /// Creates the classroom. `lessons` must not be empty.
   init(_ record: ClassRecord, in folder: ClassFolder, lessons: [ClassLesson], loop: any EventLoop) {
     (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
     for student in record.students { add(student) }
   }
 
-  /// A change counts once it is on the disk.
+  /// Changes the class record. The change takes effect only after it has been written to disk.
   @discardableResult
   func update<Result>(_ change: (inout ClassRecord) -> Result) throws(Refusal) -> Result {
     var changed = record
@@ -107,12 +107,12 @@ final class Classroom {
 
   func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
 
-  /// The one that a student has, or else the class's.
+  /// Returns the student's current lesson, or else the class's.
   func presentLesson(of lab: StudentLab) -> ClassLesson {
     lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
   }
 
-  /// The one after the class's, in the same language if there is one.
+  /// The lesson after the class's current one, in the same language if possible.
   var nextLesson: ClassLesson? {
     let rest = lessons.drop { $0.lesson.id != record.lesson }
     guard let present = rest.first?.lesson else { return nil }

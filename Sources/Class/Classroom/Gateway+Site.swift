@@ -4,10 +4,10 @@ import LabStore
 import NIOCore
 import SimBase
 
-/// A student's published ports, through the lab's own proxy, which leads only to its nodes.
+/// Serves a student's published ports through the lab's proxy, which can reach only that lab's nodes.
 ///
-/// The student decides what they serve, and the teacher may open it. So every answer is sandboxed: it has no origin, no
-/// storage and no cookies, and loads nothing from elsewhere.
+/// The student controls the content and the teacher may open it, so every response is sandboxed: it has no origin,
+/// storage or cookies, and loads nothing from other sites.
 extension Gateway {
   private static let sandboxHeaders: [HTTPHeader] = [
     HTTPHeader(
@@ -18,7 +18,7 @@ extension Gateway {
     HTTPHeader("Cache-Control", "no-store"),
   ]
 
-  /// `path` is `NODE/PORT/…`.
+  /// Proxies a request to a published port. `path` is `NODE/PORT/…`.
   func serveSite(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
     throws(Refusal)
   {
@@ -45,12 +45,12 @@ extension Gateway {
     }
   }
 
-  /// The service believes that it is at `/`. Its links and redirects are made to begin at `root`.
+  /// Forwards a service's response, rewriting its links and redirects from `/` to `root`.
   private static func pass(_ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection) {
     let type = answer.header("Content-Type") ?? "text/plain"
     var (headers, body) = (sandboxHeaders + [HTTPHeader("Content-Type", type)], answer.body)
     if let location = answer.header("Location") {
-      // A server knows only the port inside its container.
+      // Compare only the host, because a server knows only the port inside its container.
       let isOwn = location.urlParts.host.split(separator: ":").first == host.split(separator: ":").first
       let path = isOwn ? location.urlParts.path : location
       // Anything else could lead the browser to the teacher's own machine.

@@ -5,7 +5,7 @@ import LabStore
 import LiveBackend
 import NIOCore
 
-/// A student's routes: those of the lab's dashboard, and two that work when the lab does not.
+/// A student's routes: those of the lab's dashboard, plus two that work even when the lab is down.
 extension Gateway {
   private static let mostRequests: Int = 24
   private static let mostPages: Int = 4
@@ -26,7 +26,7 @@ extension Gateway {
       ])
     case ("POST", "lesson"):
       let lesson = try request.object["id"].isNull ? classroom.presentLesson(of: lab) : lesson(in: request)
-      if !lab.renewalLimit.take() { throw Refusal(429, "This lab was made anew too often. Try again in 20 seconds.") }
+      if !lab.renewalLimit.take() { throw Refusal(429, "This lab was reset too often. Try again in 20 seconds.") }
       client.answer(after: lab.renew(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
@@ -77,7 +77,7 @@ extension Gateway {
 }
 
 extension HTTPConnection {
-  /// Answers with `{}` once the work is done, or with its error.
+  /// Responds with `{}` when the work succeeds, or with its error.
   func answer(after work: EventLoopFuture<Void>) {
     work.assumeIsolated().whenComplete { [self] result in
       if case .failure(let error) = result { refuse(error) } else { answer(json: [:]) }

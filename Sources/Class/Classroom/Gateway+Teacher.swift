@@ -59,7 +59,7 @@ extension Gateway {
       ])
   }
 
-  /// Students who have that lesson already keep their labs.
+  /// Assigns a lesson to every student. Students who already have it keep their labs.
   private func giveToAll(_ lesson: ClassLesson, _ client: HTTPConnection) throws(Refusal) {
     try classroom.update { $0.lesson = lesson.lesson.id }
     forAll(client) { [classroom] lab in
@@ -82,7 +82,7 @@ extension Gateway {
     }
   }
 
-  /// Answers with the number of labs in which the work was `done`, and the students who were `skipped`, with the reason.
+  /// Runs `work` on every lab. Responds with the number `done`, and the students `skipped` with the reason for each.
   private func forAll(
     _ client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {

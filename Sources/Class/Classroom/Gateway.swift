@@ -7,7 +7,7 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// The class's one listener: it checks each request's key and origin, and passes it on.
+/// The class's HTTP service, which checks each request's key and origin and then routes it.
 ///
 /// | Path | For |
 /// |---|---|
@@ -19,7 +19,7 @@ import SimBase
 /// There are no cookies, and all links are relative, so that a reverse proxy may put a path before these.
 final class Gateway: HTTPService {
   let classroom: Classroom
-  /// What is being passed on for each client.
+  /// The request being relayed for each client connection.
   var relays: [ObjectIdentifier: (call: LabCall, lab: StudentLab)] = [:]
   private var joinLimits: [String: RateLimit] = [:]
 
@@ -36,7 +36,7 @@ final class Gateway: HTTPService {
     try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
     let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
     func show(_ page: [UInt8]) {
-      // `dashboard` is where a page moves once it has stored its key. The document holds nothing of the class.
+      // A page switches its URL to `dashboard` after storing its key. The HTML contains no class data.
       if rest != nil || key == "dashboard" { return client.answer(html: page) }
       client.redirect(to: key + "/")
     }
@@ -55,7 +55,7 @@ final class Gateway: HTTPService {
     }
   }
 
-  /// Without the query, and without the path of `--url` if the reverse proxy has left that on.
+  /// Returns the request path without the query, and without the `--url` prefix if the reverse proxy left it on.
   private func localPath(of request: EngineRequest) -> Substring {
     let path = request.target.prefix { $0 != "?" }
     guard let prefix = classroom.record.url?.urlParts.path, path.hasPrefix(prefix) else { return path }
@@ -64,8 +64,8 @@ final class Gateway: HTTPService {
     return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
   }
 
-  /// Refuses what a page of another site sends, but not a link that leads here. A service's pages are sandboxed, so
-  /// theirs is no origin at all.
+  /// Rejects cross-site requests other than link navigations. A service's pages are sandboxed, so their origin is
+  /// `null`.
   private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(Refusal) {
     let site = request.header("Sec-Fetch-Site")
     let isAllowed: Bool
@@ -86,7 +86,7 @@ final class Gateway: HTTPService {
     if request.method == "GET" { return client.answer(html: DashboardPage.join) }
     if request.method != "POST" { throw .notFound }
     joinLimits = joinLimits.filter { !$0.value.isFull }
-    // A whole room may share one address, and its pages try again by themselves.
+    // The limit allows for a whole classroom behind one IP address; the join page retries automatically.
     if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].take() {
       throw Refusal(429, "Many are joining at once. Try again in a moment.")
     }
@@ -118,7 +118,7 @@ extension StringProtocol {
 }
 
 extension String {
-  /// Of `scheme://host/path`. The host has its port.
+  /// The host (including the port) and path of a `scheme://host/path` URL.
   package var urlParts: (host: String, path: String) {
     let rest = firstRange(of: "://").map { self[$0.upperBound...] } ?? ""
     return (String(rest.prefix { $0 != "/" }), String(rest.drop { $0 != "/" }))

@@ -11,7 +11,7 @@ final class LabCall: ChannelInboundHandler {
   private var onBytes: ([UInt8]) -> Void = { _ in }
   private var onEnd: ((_ isWhole: Bool) -> Void)?
 
-  /// Nothing of an answer that is read whole may be larger, or later.
+  /// The size and time limits for a response read by `fetch`.
   private static let largestBody: Int = 2 << 20
   private static let patience: TimeAmount = .seconds(20)
 
@@ -31,7 +31,7 @@ final class LabCall: ChannelInboundHandler {
     onEnd?(isWhole)
   }
 
-  /// Sends a request, and reads the whole answer.
+  /// Sends a request and reads the complete response.
   func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
     let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
     var (answer, failure) = (EngineResponse(status: 0), Refusal(502, "the lab closed the connection"))
@@ -54,8 +54,8 @@ final class LabCall: ChannelInboundHandler {
     return promise.futureResult
   }
 
-  /// Sends a request, and passes the answer on as it comes: a document, a stream or a web socket. `done` is called
-  /// before the client's connection goes on to its next request.
+  /// Sends a request and relays the response as it arrives: a document, stream or WebSocket. Calls `done` before the
+  /// client's connection moves on to its next request.
   func relay(_ request: EngineRequest, to client: HTTPConnection, done: @escaping () -> Void) {
     http.onHead = { head in
       var head = head
@@ -76,7 +76,7 @@ final class LabCall: ChannelInboundHandler {
     if channel.isActive { http.send(request, host: "localhost") } else { end(isWhole: false) }
   }
 
-  /// Sends bytes of a web socket. False if the lab has stopped reading.
+  /// Sends WebSocket bytes. Returns false if the lab has stopped reading.
   func write(_ bytes: [UInt8]) -> Bool {
     channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
     return channel.isWritable

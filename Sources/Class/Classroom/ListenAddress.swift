@@ -1,12 +1,12 @@
 import NIOCore
 
-/// Where a class listens.
+/// The IP address and port on which a class listens.
 package struct ListenAddress: Sendable, CustomStringConvertible {
   package private(set) var host: String = "127.0.0.1"
-  /// 0 until a free one was chosen.
+  /// The port; 0 until a free one has been chosen.
   package var port: Int = 0
 
-  /// Tried first if no port is given.
+  /// The port that is tried first if none is given.
   static let usualPort: Int = 8700
 
   package init() {}
@@ -28,7 +28,7 @@ package struct ListenAddress: Sendable, CustomStringConvertible {
   package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
   package var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" }
 
-  /// The address for links. In place of all addresses it has this machine's on its network.
+  /// The address to use in links. A wildcard address is replaced by this machine's LAN address.
   var reachable: String {
     guard ["0.0.0.0", "::"].contains(host) else { return description }
     let virtualDevices = ["lo", "docker", "br-", "bridge", "veth", "virbr", "vmnet", "vboxnet", "utun", "tun"]

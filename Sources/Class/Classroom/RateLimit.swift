@@ -13,10 +13,10 @@ struct RateLimit {
     min(burst, tokens + Double((now - updatedAt).nanoseconds) / 1e9 * perSecond)
   }
 
-  /// Whether it is as if nothing had been taken.
+  /// Whether the bucket has refilled completely.
   var isFull: Bool { tokens(at: .now()) >= burst }
 
-  /// Takes tokens if there are enough.
+  /// Consumes tokens if enough are available, and returns whether it did.
   mutating func take(_ count: Int = 1) -> Bool {
     let now = NIODeadline.now()
     (tokens, updatedAt) = (tokens(at: now), now)

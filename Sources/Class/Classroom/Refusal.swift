@@ -1,6 +1,6 @@
 import HTTP
 
-/// A request that is not carried out: the status, and the sentence that the page shows.
+/// A rejected request: its HTTP status and the message that the page shows.
 struct Refusal: Error, CustomStringConvertible {
   let status: Int
   let description: String

@@ -12,19 +12,19 @@ import OSSupport
   import Glibc
 #endif
 
-/// Looks after one student's lab, which is a process of its own: starts it when it is needed, and replaces it.
+/// Manages one student's lab process, starting it on demand and replacing it when asked.
 ///
-/// That work blocks, so it runs on a thread, one job after another. Requests wait for the jobs of their own lab only.
+/// These jobs block, so they run one at a time on a separate thread. A request waits only for its own lab's jobs.
 final class StudentLab {
   let student: ClassRecord.Student
   let folder: LabFolder
   var requestLimit: RateLimit = RateLimit(burst: 200, perSecond: 40)
-  /// For bodies, the terminals' input and the answers of published ports.
+  /// Limits the bytes of request bodies, terminal input and responses from published ports.
   var byteLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
-  /// The requests under way, and how many of them are the terminals of a page.
+  /// The number of requests in progress. `pageCount` counts those that are a dashboard page's terminal connection.
   var requestCount: Int = 0
   var pageCount: Int = 0
-  // Each new process may use a burst of CPU time: those of a page, of a new lab, and of one that is resumed.
+  // Process starts are rate-limited, because each may use a burst of CPU: page helpers, new labs and resumed labs.
   var helperLimit: RateLimit = RateLimit(burst: 40, perSecond: 0.1)
   var renewalLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
   private var startLimit: RateLimit = RateLimit(burst: 5, perSecond: 0.05)
@@ -32,9 +32,9 @@ final class StudentLab {
   private var lastJob: EventLoopFuture<Void>
   private var jobCount: Int = 0
   private var isRemoved: Bool = false
-  /// Why the lab does not run; for the student and the teacher.
+  /// The reason why the lab failed to start, shown to the student and the teacher.
   private(set) var startFailure: String?
-  /// The lesson for a lab that is not there.
+  /// Returns the lesson to use if the lab has to be created.
   private let presentLesson: (StudentLab) -> ClassLesson
 
   init(
@@ -45,7 +45,7 @@ final class StudentLab {
     (self.presentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
   }
 
-  /// Succeeds when no job is left.
+  /// A future that succeeds once the queued jobs have finished.
   var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
 
   // MARK: Requests
@@ -54,9 +54,9 @@ final class StudentLab {
   func call(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
-      // The folder that the lab names may have gone to another class's lab, or its name may be damaged.
+      // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
       if !sockets.belong(to: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
-      // A file of the editor is one message.
+      // The high water mark is large because the editor sends a whole file as one message.
       return ClientBootstrap(group: loop).channelOption(
         .writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20)
       )
@@ -70,12 +70,12 @@ final class StudentLab {
 
   // MARK: Jobs
 
-  /// Makes the lab, or resumes it after a stop or a crash.
+  /// Creates the lab, or resumes it after a stop or a crash.
   @discardableResult
   func start() -> EventLoopFuture<Void> {
     if jobCount > 0 { return lastJob }
     if !startLimit.take() {
-      let failure = startFailure ?? "The lab keeps ending, perhaps for lack of memory. " + Self.remedy
+      let failure = startFailure ?? "The lab keeps exiting, perhaps for lack of memory. " + Self.remedy
       startFailure = failure
       return loop.makeFailedFuture(Refusal(503, failure))
     }
@@ -89,7 +89,7 @@ final class StudentLab {
 
   /// Replaces the lab by a new one for a lesson.
   func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
-    // Also one that is still starting, and would keep this job waiting.
+    // Kill the server even if it is still starting, since that would delay this job.
     folder.send(SIGKILL)
     return run { try Self.make($0, for: lesson) }
   }
@@ -104,7 +104,7 @@ final class StudentLab {
     }
   }
 
-  /// Ends a lab whose folder has grown beyond its limit. It blocks.
+  /// Kills a lab whose folder exceeds its size limit. This call blocks.
   static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.send(SIGKILL) } }
 
   private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
@@ -118,7 +118,7 @@ final class StudentLab {
   private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
     if isOverDiskLimit(folder) { throw diskRefusal }
     folder.awaitEnd()
-    // Its next start notes anew where its sockets are.
+    // Restarting the lab records its socket folder again.
     if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
     guard let hold = try folder.take(under: folder.folders.lock()) else { return }
     let repair = StudentLabRepair(folder: folder, lesson: lesson)
@@ -144,7 +144,7 @@ final class StudentLab {
       .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
         if jobCount > 0 { throw Refusal(503, "the lab is being replaced") }
-        // The details have paths of this machine, and are for the teacher alone.
+        // The details contain this machine's paths, so they go only to the teacher's log.
         ProcessFacts.log("\(folder.name): \(error)")
         let cause = (error as? Refusal)?.description ?? "the class's log says why"
         let failure = "The lab cannot start: \(cause). " + Self.remedy

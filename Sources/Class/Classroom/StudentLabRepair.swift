@@ -10,7 +10,7 @@ import OSSupport
 
 /// Checks a student's lab before it is resumed, for the damage that its own server does not find or cannot repair.
 ///
-/// What is repaired without loss goes to the class's log. Any loss becomes a notice for the student and the teacher.
+/// Repairs without data loss are only logged. Any loss becomes a notice for the student and the teacher.
 struct StudentLabRepair {
   let folder: LabFolder
   /// The lesson that the student has, as far as the class knows.
@@ -30,7 +30,7 @@ struct StudentLabRepair {
     return wasMade && !hasLab(in: folder) && !Files.exists(folder.unfinishedPath)
   }
 
-  /// The caller holds the lab. Throws if the lab must not be started.
+  /// Checks and repairs the lab, whose lock the caller must hold. Throws if the lab must not be started.
   func run() throws {
     try repairPlan()
     if Lesson(of: folder) == nil {
@@ -46,7 +46,7 @@ struct StudentLabRepair {
     }
   }
 
-  /// Tells the student and the teacher, without this machine's paths.
+  /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
   func notify(_ sentence: String) {
     ProcessFacts.log("\(folder.name): \(sentence)")
     var text = sentence
@@ -61,11 +61,11 @@ struct StudentLabRepair {
     }
   }
 
-  /// `lab.json` has no checksum. Where it differs from its copy, the lesson tells which of them is right.
+  /// Repairs `lab.json`, which has no checksum. If it differs from its copy, the one that matches the lesson wins.
   private func repairPlan() throws {
     let paths = [folder.planPath, folder.planPath + ".copy"]
     let readable = paths.compactMap { path in (try? LabPlan.read(path)).map { (path: path, plan: $0) } }
-    // The server says why neither can be read.
+    // If neither file is readable, the lab's server reports the error.
     if readable.isEmpty { return }
     let usable = readable.filter { $0.plan.isConfined && $0.plan.name == folder.name }
     guard let chosen = usable.first(where: { fitsLesson($0.plan) }) ?? usable.first else {
