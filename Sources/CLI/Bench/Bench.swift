@@ -11,12 +11,12 @@ import World
   import Darwin
 #endif
 
-/// Measurements and comparisons for the people who work on swarmlab; no part of the product.
+/// Benchmarks and determinism checks for swarmlab's developers; not part of the product.
 ///
-/// - `swarmlab-bench [ROW… | simulation | served] [--write FILE]`: measure, and write the tables that are whole;
+/// - `swarmlab-bench [ROW… | simulation | served] [--write FILE]`: measure, and write each fully measured table;
 /// - `swarmlab-bench history N`: hashes of the standard history, a line per seed;
 /// - `swarmlab-bench events SEED`: that history, a line per event;
-/// - `swarmlab-bench storm FROM TO`: storms, with their reports where something was found;
+/// - `swarmlab-bench storm FROM TO`: run storms, and print the reports of those that fail;
 /// - `swarmlab-bench fuzz SEED FROM TO FILE`, `fuzz-samples`: see `scripts/fuzz`;
 /// - `swarmlab-bench shrink SEED`: the report of the smallest part of a storm that still fails.
 @main struct Bench {

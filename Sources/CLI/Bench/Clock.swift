@@ -6,9 +6,9 @@
   import Darwin
 #endif
 
-/// Wall and processor time, and memory, of this process.
+/// Measures this process's wall time, CPU time and memory.
 enum Clock {
-  /// Seconds since some moment.
+  /// Monotonic time in seconds.
   static var wall: Double { read(CLOCK_MONOTONIC) }
   /// Seconds of processor time.
   static var cpu: Double { read(CLOCK_PROCESS_CPUTIME_ID) }
@@ -19,7 +19,7 @@ enum Clock {
     return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
   }
 
-  /// Bytes of memory that this process has resident; nil where the system does not say.
+  /// This process's resident memory in bytes; nil if the system does not report it.
   static var resident: Int? {
     guard let file = fopen("/proc/self/statm", "r") else { return nil }
     defer { fclose(file) }
@@ -29,10 +29,10 @@ enum Clock {
     return words.count > 1 ? Int(String(decoding: words[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
   }
 
-  /// How many pieces of work were timed.
+  /// The number of calls to `time` so far.
   nonisolated(unsafe) private(set) static var sections: Int = 0
 
-  /// Wall and processor seconds that a piece of work took.
+  /// Runs `body` and returns its result with the wall and CPU seconds that it took.
   static func time<Result>(_ body: () throws -> Result) throws -> (result: Result, wall: Double, cpu: Double) {
     sections += 1
     let (wall, cpu) = (Clock.wall, Clock.cpu)
@@ -43,6 +43,6 @@ enum Clock {
   }
 }
 
-/// callgrind counts the instructions inside the functions that have this name in theirs: the optimiser makes copies.
+/// Marks code for callgrind, which matches any symbol containing this name because the optimiser makes copies.
 @_silgen_name("swarmlab_timed") @inline(never) @_optimize(none)
 func timed(_ body: () throws -> Void) throws { try body() }

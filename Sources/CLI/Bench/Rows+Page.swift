@@ -1,4 +1,4 @@
-/// What the dashboard costs.
+/// Benchmarks of the dashboard's CPU time and memory.
 extension Rows {
   static var page: [Table.Row] {
     let cases = [

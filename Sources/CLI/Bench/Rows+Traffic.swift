@@ -5,7 +5,7 @@ import Simulation
 import SwarmNode
 import World
 
-/// What traffic costs.
+/// Benchmarks of network traffic through a lab.
 extension Rows {
   static var traffic: [Table.Row] {
     [
@@ -31,7 +31,7 @@ extension Rows {
     ) { try figure(of: "published.py", words) }
   }
 
-  /// The time for 2,000 requests: each opens a connection, and is answered on it.
+  /// Measures the seconds taken by 2,000 requests, each on a new connection.
   static func requests(workers: Int) throws -> Double {
     var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
     let service: JSON = [

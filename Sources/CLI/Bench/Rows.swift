@@ -17,7 +17,7 @@ import World
   import Darwin
 #endif
 
-/// What is measured, and how.
+/// The benchmarks: one for each row of the result tables.
 enum Rows {
   static var simulation: [Table.Row] {
     func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double) -> Table.Row {
@@ -69,7 +69,7 @@ enum Rows {
     } + traffic + page
   }
 
-  /// The binary beside this one, quoted.
+  /// The shell-quoted path of the `swarmlab` binary next to this one.
   static var swarmlab: String {
     "'"
       + CommandLine.arguments[0].split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(
@@ -91,7 +91,7 @@ enum Rows {
     ]
   }
 
-  /// A swarm that runs so many tasks of one service.
+  /// Returns a swarm running the given number of replicas of one service.
   private static func running(_ replicas: Int, workers: Int) throws -> Simulation {
     var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
     _ = try lab.call("POST", "/services/create", service("web", replicas: replicas), at: HostID(0))
@@ -224,7 +224,7 @@ enum Rows {
     }
   }
 
-  /// What it takes to find and write what one more service has changed on the nodes' disks.
+  /// The median seconds to compute and encode the changes to the nodes' disks after creating one more service.
   private static var checkpoint: Double {
     get throws {
       var lab = try running(100, workers: 3)
@@ -238,12 +238,12 @@ enum Rows {
     }
   }
 
-  /// What a script prints that measures a served lab from outside.
+  /// Runs a script that measures a lab server from outside, and returns the number that it prints.
   static func figure(of script: String, _ words: String) throws -> Double {
     try figure(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(words)")
   }
 
-  /// The number that a command prints.
+  /// Runs a command and returns the number that it prints.
   static func figure(printedBy command: String) throws -> Double {
     guard let figure = try ShellCommand.firstLine(of: command).flatMap({ Double($0) }) else {
       throw BenchFailure(description: "`\(command)` gave no figure")

@@ -1,29 +1,29 @@
 import OSSupport
 import SimBase
 
-/// The tables of measurements. All figures of one table are from one run on one machine.
+/// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
 enum Table {
-  /// A measurement.
+  /// One benchmark.
   struct Row {
-    /// By which it is asked for.
+    /// The name that selects the benchmark on the command line.
     let key: String
-    /// What is measured.
+    /// The description shown in the table.
     let what: String
     let unit: Unit
-    /// How its instructions are counted.
+    /// How the benchmark's CPU instructions are counted.
     var counting: Counting = .none
     let measure: () throws -> Double
   }
 
   enum Counting {
     case none
-    /// Those of its `Clock.time` sections, on average, divided by the number of things that a section does.
+    /// The mean instructions per `Clock.time` section, divided by the operations in a section.
     case timedSections(per: Double)
-    /// Those of `swarmlab` with these words, divided alike.
+    /// The instructions of `swarmlab` run with these arguments, divided by `per`.
     case command(String, per: Double)
   }
 
-  /// How a number is written.
+  /// The unit in which a measurement is formatted.
   enum Unit {
     case seconds, bytes, times, perSecond
 
@@ -47,8 +47,7 @@ enum Table {
     }
   }
 
-  /// Measures the rows that are asked for, by their keys or their table's name: in a process each, so that none finds
-  /// another's heap.
+  /// Runs the benchmarks selected by key or table name, each in its own process so that heaps do not interfere.
   static func measure(only keys: [String], writingTo file: String?) throws {
     let tables = [("simulation", Rows.simulation), ("served", Rows.served)]
     if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
@@ -78,8 +77,10 @@ enum Table {
         try instructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
       case .command(let words, let per): try instructions("\(Rows.swarmlab) \(words)") / per
       }
-    let cell = count.map {
-      $0 < 1e6 ? "\(Int($0 / 1e3)) k" : $0 < 1e8 ? "\(Double(Int($0 / 1e5)) / 10) M" : "\(Int($0 / 1e6)) M"
+    let cell = count.map { count -> String in
+      if count < 1e6 { return "\(Int(count / 1e3)) k" }
+      if count < 1e8 { return "\(Double(Int(count / 1e5)) / 10) M" }
+      return "\(Int(count / 1e6)) M"
     }
     return "| \(row.what) | \(words[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
   }

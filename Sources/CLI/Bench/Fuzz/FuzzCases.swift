@@ -1,6 +1,6 @@
 import SimBase
 
-/// Derives inputs from the samples in `Tests/Fuzz/samples.txt`, which explains its own form.
+/// Derives fuzz inputs from the samples in `Tests/Fuzz/samples.txt`, which documents its own format.
 struct FuzzCases {
   private static let boundaries: [String] = [
     "0", "-1", "1", "65535", "2562047", "4294967295", "9999999999", "9223372036854775807", "-9223372036854775808",
@@ -10,9 +10,9 @@ struct FuzzCases {
     "\"", "'", "\\", "\n", "\0", "é", "{{", "${", "(", "[", "*", ":", "-", ".", "/", "=",
   ]
 
-  /// Each sample cut at its marks: the parts at odd positions may be varied.
+  /// Each sample split at its `«»` markers. The parts at odd indices may be varied.
   private let samples: [[String]]
-  /// Every marked number with every boundary, and every other marked part repeated; shuffled.
+  /// The systematic cases, shuffled: each marked number with each boundary value, and other marked parts repeated.
   private var sweep: [(sample: Int, part: Int, value: String)] = []
   private let seed: UInt64
 
@@ -34,13 +34,13 @@ struct FuzzCases {
     guard Int(part) != nil else {
       return [0, 60, part.contains("\n") ? 200 : 5_000].map { String(repeating: part, count: $0) }
     }
-    // An amount of work within the limits takes its time, which is no hang.
+    // `+` marks an amount of work. Skip large values within the limits, which are slow and would look like a hang.
     return part.hasPrefix("+") ? boundaries.filter { !(5...7).contains($0.count) } : boundaries
   }
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Even numbers go through the sweep. The others combine several of its values, or are random mutations.
+  /// Returns a case. Even numbers step through `sweep`; the others combine its values or are random mutations.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]

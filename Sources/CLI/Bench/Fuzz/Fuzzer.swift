@@ -14,7 +14,7 @@ import World
   import Glibc
 #endif
 
-/// Gives inputs to copies of a small swarm. A trap or a hang ends the process; `scripts/fuzz` reports it and goes on.
+/// Runs fuzz inputs on copies of a small swarm. A trap or hang ends the process; `scripts/fuzz` reports and continues.
 struct Fuzzer {
   private let cluster: InProcessBackend
   private var snapshot: Simulation
@@ -30,7 +30,7 @@ struct Fuzzer {
     snapshot = cluster.simulation
   }
 
-  /// Fails unless every sample is accepted as it stands: one that is refused anyway tests little.
+  /// Throws unless every unmodified sample is accepted, because a sample that is always rejected tests little.
   func checkSamples() throws {
     let refusals = cases.originals.compactMap { sample in run(sample).map { "\(sample.prefix(70))\n  \($0)" } }
     if !refusals.isEmpty { throw LabError.refused("samples are refused:\n" + refusals.joined(separator: "\n")) }
@@ -46,7 +46,7 @@ struct Fuzzer {
     }
   }
 
-  /// Runs an input, lets time pass, and lists what came of it. Returns the refusal, if there is one.
+  /// Runs an input, advances time and lists the resulting objects. Returns the error message if the input is rejected.
   private func run(_ input: String) -> String? {
     cluster.reset(to: snapshot)
     let refusal: String?
