@@ -18,7 +18,7 @@ import Testing
 
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space_test.go`, `allocator_test.go`; measured examples.
 @Suite struct AddressSpaceTests {
-  @Test("a swarm's subnets are the lowest free ones, and a freed one is given out again at once") func lowestFree()
+  @Test("a swarm allocates the lowest free subnet, and reuses a freed one immediately") func lowestFree()
     throws
   {
     var space = AddressSpace(PredefinedPool.swarm)
@@ -48,7 +48,7 @@ import Testing
     #expect(try space.requestPool(subnet: "172.17.5.0/24", avoiding: taken).subnet.description == "172.17.5.0/24")
   }
 
-  @Test("overlapping a subnet in use is rejected, except with a range") func overlaps() throws {
+  @Test("a subnet that overlaps one in use is rejected unless it has an IP range") func overlaps() throws {
     var space = AddressSpace(PredefinedPool.swarm)
     _ = try space.requestPool(subnet: "10.0.0.0/16")
     #expect(throws: IPAMError.poolOverlaps) { try space.requestPool(subnet: "10.0.3.0/24") }
@@ -74,7 +74,7 @@ import Testing
     #expect(throws: IPAMError.invalidSubPool) { try space.requestPool(subnet: "", range: "10.0.0.0/25") }
   }
 
-  @Test("of overlapping pools the inner one is dropped, and several pools are used in order") func pools() throws {
+  @Test("a pool nested in another is dropped, and several pools are used in order") func pools() throws {
     var space = AddressSpace(
       try [("20.0.0.0/23", 24), ("10.9.0.0/16", 24), ("10.9.4.0/22", 24), ("10.8.0.0/24", 24)].map {
         PredefinedPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
@@ -109,7 +109,9 @@ import Testing
     #expect(try space.requestAddress(in: id, isSerial: false).description == "172.17.0.2/16")
   }
 
-  @Test("the first address of a range is given out like any other, the gateway may lie outside") func range() throws {
+  @Test("the first address of an IP range is allocatable, and the gateway may lie outside the range") func range()
+    throws
+  {
     var space = AddressSpace(PredefinedPool.swarm)
     let id = try space.requestPool(subnet: "10.50.0.0/24", range: "10.50.0.128/28")
     _ = try space.requestAddress(in: id, preferring: IPv4Address("10.50.0.254"), isSerial: true)

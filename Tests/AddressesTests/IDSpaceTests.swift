@@ -4,7 +4,7 @@ import Testing
 
 /// Source: moby/swarmkit `internal/idm/idm_test.go`, moby/moby `daemon/libnetwork/bitmap/sequence_test.go`.
 @Suite struct IDSpaceTests {
-  @Test("without a cursor the lowest free number is taken each time") func lowestFirst() throws {
+  @Test("non-serial allocation always takes the lowest free ID") func lowestFirst() throws {
     var space = IDSpace(50...52)
     #expect(try space.takeAny(isSerial: false) == 50)
     #expect(try space.takeAny(isSerial: false) == 51)
@@ -93,7 +93,7 @@ import Testing
   }
 }
 
-/// The same by brute force.
+/// A brute-force reference model of the ID allocator.
 private struct NaiveIDSpace {
   let range: ClosedRange<UInt32>
   var used: Set<UInt32> = []
@@ -126,7 +126,7 @@ private struct NaiveIDSpace {
     #expect(throws: IDSpace.Refusal.outside(65_536)) { try ports.take(65_536) }
   }
 
-  @Test("after 32767 the search wraps to 30000, and 2768 dynamic ports are all there are") func wrap() throws {
+  @Test("dynamic port allocation wraps from 32767 to 30000, and is exhausted after 2768 ports") func wrap() throws {
     var ports = PortSpace()
     for expected in UInt32(30_000)...32_767 { #expect(try ports.takeAny() == expected) }
     #expect(throws: IDSpace.Refusal.exhausted) { try ports.takeAny() }

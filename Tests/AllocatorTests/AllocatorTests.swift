@@ -47,8 +47,8 @@ import Testing
     }
   }
 
-  @Test("a node gets an overlay address with its first task on that network, and loses it with the last") func overlayBalancers()
-  {
+  @Test("a node gets an overlay address with its first task on that network, and loses it with the last")
+  func overlayBalancers() {
     var rig = Self.lab()
     for (n, node) in [(1, 3), (2, 4), (3, 1), (4, 1)] { rig.move(n, to: .assigned, node: node) }
     #expect(rig.balancers(3) == ["0:10.0.0.4/24", "1:10.0.1.7/24"])

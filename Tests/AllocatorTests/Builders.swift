@@ -19,7 +19,7 @@ func network(_ n: Int, subnet: String = "", _ change: (inout Network) -> Void = 
   return network
 }
 
-/// The routing mesh's network; number 0.
+/// The ingress network, which has number 0.
 func ingress() -> Network {
   network(0) {
     $0.spec.annotations.name = "ingress"
@@ -27,7 +27,6 @@ func ingress() -> Network {
   }
 }
 
-/// A node.
 func node(_ n: Int) -> Node {
   var node = Node()
   node.id = nodeID(n)
@@ -90,7 +89,7 @@ func task(_ n: Int, of service: Service, on node: Int? = nil) -> SwarmTask {
 }
 
 extension Rig<Allocator> {
-  /// A leader's allocator over an empty swarm.
+  /// Returns a started allocator over an empty swarm.
   static func fresh(_ changes: [StoreChange] = [.put(ingress())], cluster: Cluster? = nil) -> Rig {
     var rig = Rig(Allocator())
     if let cluster { rig.commit([.putCluster(Shared(cluster))]) }
@@ -101,13 +100,13 @@ extension Rig<Allocator> {
     return rig
   }
 
-  /// Commits changes and lets the allocator do what follows.
+  /// Commits changes and runs the allocator until it is idle.
   mutating func also(_ changes: [StoreChange]) {
     commit(changes)
     run(for: .zero)
   }
 
-  /// Another leader takes over.
+  /// Simulates the election of a new leader.
   mutating func elect() {
     component = Allocator()
     start()
@@ -146,7 +145,7 @@ extension Rig<Allocator> {
     attachments.map { "\($0.network.value.id.raw):\($0.addresses.first ?? "-")" }
   }
 
-  /// Moves a task on, as the components after the allocator do.
+  /// Advances a task's state, as the scheduler and the agent would.
   mutating func move(_ n: Int, to state: TaskState, node: Int? = nil) {
     guard var task = task(n) else { return }
     task.status.state = state

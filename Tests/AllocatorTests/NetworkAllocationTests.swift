@@ -32,7 +32,8 @@ import Testing
     #expect(Rig.fresh(cluster: cluster).subnet(0) == "10.0.0.0/24 10.0.0.1 4096")
   }
 
-  @Test("a requested subnet, gateway and VXLAN ID are honoured, and addresses start at the beginning of the range") func requested() {
+  @Test("a requested subnet, gateway and VXLAN ID are honoured, and addresses start at the beginning of the range")
+  func requested() {
     var rig = Rig.fresh()
     rig.also([
       .put(
@@ -51,7 +52,7 @@ import Testing
     #expect(rig.addresses(1) == ["1:10.50.0.129/24"])
   }
 
-  @Test("a subnet that overlaps leaves the network unallocated, until the other one goes") func overlap() {
+  @Test("a network with an overlapping subnet stays unallocated until the other network is removed") func overlap() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.9.0.0/16"))])
     rig.also([.put(network(2, subnet: "10.9.7.0/24"))])
@@ -65,8 +66,7 @@ import Testing
     #expect(rig.component.refusal(of: networkID(2)) == nil)
   }
 
-  @Test("a VXLAN ID in use, an unknown driver or an unknown IPAM driver leaves a network unallocated") func refusals()
-  {
+  @Test("a VXLAN ID in use, an unknown driver or an unknown IPAM driver leaves a network unallocated") func refusals() {
     var rig = Rig.fresh()
     let option = "com.docker.network.driver.overlay.vxlanid_list"
     rig.also([
@@ -102,7 +102,7 @@ import Testing
     #expect(rig.subnet(1) == nil)
   }
 
-  @Test("a second ingress network is left alone; after the first has gone, a new one becomes ingress")
+  @Test("a second ingress network is not allocated; once the first is removed, a new one becomes ingress")
   func ingressAgain() {
     var rig = Rig.fresh()
     rig.also([.put(node(1))])
@@ -144,7 +144,7 @@ import Testing
     #expect(rig.task(1)?.networks == [])
   }
 
-  @Test("an attached container's task needs no service") func attachment() {
+  @Test("a network attachment task is allocated without a service") func attachment() {
     var rig = Rig.fresh()
     rig.also([.put(network(1)), .put(node(1))])
     var attached = SwarmTask()
@@ -203,7 +203,8 @@ import Testing
     #expect(rig.addresses(5) == ["1:10.1.0.3/29"])
   }
 
-  @Test("without a free address a task stays NEW with no error, and gets one when another task ends") func exhaustion() {
+  @Test("without a free address a task stays NEW with no error, and gets one when another task ends") func exhaustion()
+  {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29"))])
     let web = service(1, on: [1])

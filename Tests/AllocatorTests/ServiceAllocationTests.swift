@@ -41,7 +41,7 @@ extension Rig<Allocator> {
     #expect(rig.ports(6) == ["30000:80/tcp"], "a new leader looks from the bottom")
   }
 
-  @Test("a dynamic port stays while name, protocol and target stay, whatever else changes") func sticky() {
+  @Test("a dynamic port is kept as long as its name, protocol and target port are unchanged") func sticky() {
     var rig = Rig.fresh()
     rig.also([.put(service(1, ports: [port(80)])), .put(service(2, ports: [port(80)]))])
     rig.also([.put(network(1))])
@@ -74,7 +74,7 @@ extension Rig<Allocator> {
     #expect(rig.task(1)?.status.state == .pending)
   }
 
-  @Test("ports in host mode are copied as they are, and follow the spec") func hostMode() {
+  @Test("host-mode ports are copied from the spec to the endpoint unchanged, also after an update") func hostMode() {
     var rig = Rig.fresh()
     rig.also([
       .put(service(1, ports: [hostPort(80, 8080)])), .put(service(2, ports: [hostPort(80, 8080), hostPort(81, 0)])),
@@ -133,7 +133,8 @@ extension Rig<Allocator> {
     #expect(rig.addresses(2) == ["2:10.0.2.3/24"])
   }
 
-  @Test("a service that needs a missing ingress network is retried only when the service next changes") func noIngress() {
+  @Test("a service that needs a missing ingress network is retried only when the service next changes") func noIngress()
+  {
     var rig = Rig.fresh([])
     let web = service(1, ports: [port(80, 80)])
     rig.also([.put(web), .put(task(1, of: web))])
@@ -144,7 +145,7 @@ extension Rig<Allocator> {
     #expect(rig.vips(1) == ["0:10.0.0.2/24"])
   }
 
-  @Test("a service that is rejected an address on one network keeps none on the others") func partial() {
+  @Test("a service whose allocation fails on one network keeps no addresses on the others") func partial() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29")), .put(service(1, on: [1, 7]))])
     #expect(rig.component.refusal(of: serviceID(1)) == .unknownNetwork(networkID(7)))
@@ -191,7 +192,7 @@ extension Rig<Allocator> {
     #expect(rig.balancers(1) == ["0:10.0.0.2/24", "1:10.1.0.4/29"])
   }
 
-  /// A swarm with something of everything, and its first leader.
+  /// Returns a swarm with every kind of allocated object, under its first leader.
   private static func busy() -> Rig<Allocator> {
     var rig = Rig.fresh()
     rig.also([.put(network(1)), .put(network(2, subnet: "10.77.0.0/24"))] + (1...3).map { .put(node($0)) })
@@ -244,8 +245,8 @@ extension Rig<Allocator> {
     expectUnique(rig.store)
   }
 
-  /// Only updates that find room: one that fails costs a service what it had, in the original too, while its object still
-  /// shows it.
+  /// Uses only updates that can be allocated. As in swarmkit, a failed update releases the service's allocations while
+  /// its object still shows them.
   @Test("no address, port or VXLAN ID is ever allocated twice", arguments: 0..<12 as Range<UInt64>)
   func unique(seed: UInt64) {
     var dice = Dice(seed: seed, label: "allocator")
@@ -284,7 +285,7 @@ extension Rig<Allocator> {
   }
 }
 
-/// Everything in use on a network is in one hand only.
+/// Checks that nothing on a network is allocated twice.
 private func expectUnique(_ store: Store, sourceLocation: SourceLocation = #_sourceLocation) {
   var hands: [String: String] = [:]
   func take(_ what: String, by who: String) {

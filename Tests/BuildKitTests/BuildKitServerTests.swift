@@ -8,7 +8,8 @@ import Testing
 @Suite struct BuildKitServerTests {
   private let shop = Workshop()
 
-  @Test("the server requests only the context files that the Dockerfile uses and that are not ignored") func fetching() {
+  @Test("the server requests only the context files that the Dockerfile uses and that are not ignored") func fetching()
+  {
     shop.files = [
       "a": "a", "large": String(repeating: "x", count: 3 << 20), ".dockerignore": "# no\r\n/x/\r\n! ./y\r\n",
     ]

@@ -7,7 +7,8 @@ import Testing
 @testable import BuildKit
 
 @Suite struct WireTests {
-  @Test("builds are forwarded to a real BuildKit and their names recorded, but prunes are not forwarded") func filter() {
+  @Test("builds are forwarded to a real BuildKit and their names recorded, but prunes are not forwarded") func filter()
+  {
     let filter = CallFilter()
     var verdicts: [CallFilter.Verdict] = []
     let client = GRPCConnection(write: { verdicts.append(filter.take($0)) }, hangUp: {})

@@ -11,10 +11,10 @@ import World
 /// An engine in process, its BuildKit, and a client that makes the calls that buildx makes.
 final class Workshop: BuildEngine {
   var lab = Simulation(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
-  /// The client's one folder, and its secrets.
+  /// The files in the client's single context directory, and its secrets.
   var files = Table<String, String>()
   var secrets = Table<String, String>()
-  /// What each folder was asked for with.
+  /// The headers of each request for a context directory.
   private(set) var askedFor: [[HTTPHeader]] = []
   private(set) var requests: [EngineRequest] = []
   private(set) var timers: [() -> Void] = []
@@ -24,7 +24,7 @@ final class Workshop: BuildEngine {
   private var due: [() -> Void] = []
   private var builds = 0
 
-  /// What a client has heard of a build.
+  /// The results of a build, as the client received them.
   final class Build {
     var steps: [String] = []
     var parts: [String] = []
@@ -76,7 +76,7 @@ final class Workshop: BuildEngine {
     try JSON.parse(lab.send(EngineRequest("GET", target), to: HostID(0)).body)
   }
 
-  /// Lets all that is on its way arrive.
+  /// Delivers all pending messages.
   func settle() { while !due.isEmpty { due.removeFirst()() } }
 
   private func connect(_ path: String, serve: ((GRPCCall) -> Void)?) -> GRPCConnection {

@@ -4,7 +4,7 @@ import Testing
 @testable import Builder
 
 @Suite struct DockerfileTests {
-  /// Words of a real 28.5.2 engine.
+  /// Invalid Dockerfiles, with the error messages of a real 28.5.2 engine.
   static let refused: [(file: String, sentence: String)] = [
     ("", "the Dockerfile (DX) cannot be empty"),
     ("# only\n", "failed to parse DX: file with no instructions"),
@@ -78,7 +78,7 @@ import Testing
     }
   }
 
-  @Test("a target cuts off the stages after it, and labels become steps of the last one") func target() throws {
+  @Test("a build target drops the later stages, and labels become steps of the last stage") func target() throws {
     let file = "ARG v=1\nFROM b:$v AS one\nRUN a\nFROM one\nRUN b\n"
     let plan = try BuildPlan(file, named: "D", target: "ONE", labels: [("z", "1"), ("a", "2")])
     #expect(plan.steps.map(\.text) == ["ARG v=1", "FROM b:$v AS one", "RUN a", "LABEL a=2", "LABEL z=1"])
@@ -105,7 +105,8 @@ import Testing
       file.lines.map(\.text) == ["FROM b", "RUN a \\\\", "RUN echo \"see <<EOF\"", "RUN cat << 'E F' && ls", "CMD x"])
   }
 
-  @Test("flags with no effect in the classic builder are accepted, and the others require BuildKit") func flags() throws {
+  @Test("flags with no effect in the classic builder are accepted, and the others require BuildKit") func flags() throws
+  {
     let file =
       "FROM --platform=linux/amd64 b\nCOPY --link --exclude=x --exclude=y a /b\nRUN --mount=type=cache,target=/x a\n"
     let instructions = try Dockerfile(file).instructions
@@ -113,7 +114,8 @@ import Testing
     #expect(instructions[0].kind == .from(image: "b", stage: nil, platform: "linux/amd64"))
   }
 
-  @Test("an escape continues a line, comments in between are dropped, and an empty line gives a warning") func lines() throws
+  @Test("an escape continues a line, comments in between are dropped, and an empty line gives a warning") func lines()
+    throws
   {
     let plain = try Dockerfile("FROM b\nRUN one \\\n  # no\n  two\n")
     #expect(plain.lines.map(\.text) == ["FROM b", "RUN one   two"] && plain.warnings.isEmpty)

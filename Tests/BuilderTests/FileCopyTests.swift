@@ -51,7 +51,7 @@ import Testing
     #expect(fault?.sentence.hasSuffix("the destination must be a directory and end with a /") == true)
   }
 
-  @Test("the digest follows the content, not the dates") func digests() throws {
+  @Test("the digest of copied files depends on their content, not their timestamps") func digests() throws {
     var (one, two) = (try Self.context(), try Self.context())
     try two.touch("/a.txt", at: .zero + .seconds(5))
     func digest(_ tree: FileTree) throws -> String {

@@ -113,7 +113,7 @@ private let shop = """
     #expect(failing.compose("up -d").screen.hasSuffix("service \"migrate\" didn't complete successfully: exit 3\n"))
   }
 
-  @Test("profiles keep services out, and scale adds and removes the highest numbers")
+  @Test("inactive profiles exclude services, and scaling adds and removes the highest-numbered containers")
   func scale() {
     let host = TestHost(
       "services:\n  web:\n    image: nginx:alpine\n  debug:\n    image: redis:alpine\n    profiles: [tools]\n",
@@ -235,7 +235,7 @@ private let shop = """
     #expect(outcome.status == 0)
   }
 
-  @Test("run makes a container of its own, without the service's ports")
+  @Test("compose run creates a separate container without the service's ports")
   func run() throws {
     let host = TestHost(shop)
     let outcome = host.compose("run -d migrate 0")

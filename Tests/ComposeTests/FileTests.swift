@@ -19,7 +19,7 @@ import Testing
         == "bf15788aa39680a18b0d6a7b872d98f72c3c6b8b943e7cdbc81fd442e762ab18")
   }
 
-  @Test("config writes out the long forms, with defaults, in compose's order")
+  @Test("compose config prints the long forms, with defaults, in compose's order")
   func config() {
     let host = TestHost(
       """

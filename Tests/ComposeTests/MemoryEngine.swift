@@ -3,7 +3,7 @@ import SimBase
 
 /// A small engine in memory: it keeps containers, networks, volumes and images, and answers what compose asks.
 ///
-/// Time passes only while somebody waits. A container of image `job` ends after a second, with the code in its command.
+/// Time passes only while a client waits. A container of image `job` ends after a second, with the code in its command.
 final class MemoryEngine: EngineClient {
   struct Container {
     var id: String
@@ -295,13 +295,13 @@ final class MemoryEngine: EngineClient {
   }
 }
 
-/// An answer that streams: what is there at once, or what comes by and by.
+/// A streaming response, whose body is available at once or arrives over time.
 final class MemoryStream: EngineStream {
   let head: EngineResponse
   private var bytes: [UInt8] = []
   private var isOpen: Bool
 
-  /// A whole answer; nil bytes are one that goes on.
+  /// Creates a complete response, or one that stays open if `bytes` is nil.
   init(head: EngineResponse, bytes: [UInt8]?) {
     self.head = head
     self.bytes = bytes ?? []

@@ -3,10 +3,10 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// What a command line came to.
+/// The result of running a command line.
 struct Outcome {
   var status: Int32
-  /// Both streams as a person sees them.
+  /// Standard output and standard error, interleaved as on a terminal.
   var screen: String
   var output: String
   var errors: String

@@ -2,11 +2,11 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A command line's surroundings as values.
+/// An in-memory environment for the CLI.
 final class TestHost: CLIHost {
   var output: [UInt8] = []
   var errors: [UInt8] = []
-  /// Both streams as they came: what a person sees.
+  /// Standard output and standard error, interleaved as on a terminal.
   var screen: [UInt8] = []
   var input: [UInt8] = []
   var files: [String: String] = [:]

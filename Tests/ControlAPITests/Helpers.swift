@@ -49,7 +49,7 @@ final class Leader {
     return answers[0].result
   }
 
-  /// Lets the API write as long as it wants to.
+  /// Commits the control API's writes until none is pending.
   func settle() {
     while api.wantsToWrite {
       var tx = Transaction(store, version: index, at: now)
@@ -66,13 +66,13 @@ final class Leader {
     index += 1
   }
 
-  /// The refusal's message and status; nil where the request was carried out.
+  /// Returns the error's message and status, or nil if the request succeeded.
   func refusal(_ request: ControlRequest) -> (message: String, status: Int)? {
     if case .failure(let error) = ask(request) { return (error.message, error.status) }
     return nil
   }
 
-  /// The ID of what a request made; nil where it was refused.
+  /// Returns the ID of the object that a request created, or nil if it was rejected.
   func make(_ request: ControlRequest) -> String? {
     if case .success(.created(let id, _)) = ask(request) { return id }
     return nil
@@ -128,7 +128,7 @@ final class Leader {
   }
 }
 
-/// A service of nginx.
+/// Returns the spec of an nginx service.
 func spec(_ name: String, _ change: (inout ServiceSpec) -> Void = { _ in }) -> ServiceSpec {
   var spec = ServiceSpec()
   spec.annotations.name = name
@@ -145,7 +145,7 @@ func creation(_ name: String, _ change: (inout ServiceSpec) -> Void = { _ in }) 
 }
 
 extension ServiceSpec {
-  /// The container, changed in place.
+  /// Modifies the container spec in place.
   mutating func container(_ change: (inout ContainerSpec) -> Void) {
     guard var container = task.container else { preconditionFailure("a spec without a container") }
     change(&container)

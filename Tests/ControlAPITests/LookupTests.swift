@@ -13,7 +13,7 @@ import Testing
     return tasks.map(\.value.id)
   }
 
-  @Test("an object is found by ID, by name and by the beginning of its ID") func threeWays() throws {
+  @Test("an object is found by ID, by name and by ID prefix") func threeWays() throws {
     let leader = Leader()
     let id = try #require(leader.make(creation("web")))
     for text in [id, "web", String(id.prefix(12)), String(id.prefix(1))] {
@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test("a name wins over the beginning of another object's ID") func nameFirst() throws {
+  @Test("an exact name takes precedence over another object's ID prefix") func nameFirst() throws {
     let leader = Leader()
     let id = try #require(leader.make(creation("web")))
     let name = "a" + String(id.prefix(3))
@@ -53,7 +53,7 @@ import Testing
     }
   }
 
-  @Test("two nodes of one hostname are ambiguous") func ambiguous() {
+  @Test("a hostname shared by two nodes is ambiguous") func ambiguous() {
     let leader = Leader()
     leader.addNode("n1")
     leader.addNode("n1", state: .down)

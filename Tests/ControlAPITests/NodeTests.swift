@@ -16,7 +16,7 @@ import Testing
     RaftView.Member(node: node.id, address: "10.0.0.1:2377", isLeader: isLeader, isReachable: isReachable)
   }
 
-  @Test("an update replaces the spec and leaves membership pending") func updates() {
+  @Test("a node update replaces the spec and leaves membership pending") func updates() {
     let leader = Leader()
     let node = leader.addNode("n1") { $0.spec.membership = .accepted }
     #expect(leader.refusal(.updateNode("n1", version: node.meta.version, nodeSpec(.worker, .drain))) == nil)
@@ -36,7 +36,7 @@ import Testing
     #expect(refusal?.status == 400)
   }
 
-  @Test("a manager that Raft does not know is not demoted") func unknownToRaft() {
+  @Test("a manager that is not a Raft member cannot be demoted") func unknownToRaft() {
     let leader = Leader()
     let (m1, m2) = (leader.addNode("m1", role: .manager), leader.addNode("m2", role: .manager))
     leader.raft = RaftView([member(m1, isLeader: true)])
@@ -64,7 +64,7 @@ import Testing
     #expect(!RaftView([member(nodes[0])]).canRemove(nodes[0].id))
   }
 
-  @Test("a node that is ready is removed only by force, a manager never") func refusesRemoval() {
+  @Test("a ready node can be removed only by force, and a manager cannot be removed") func refusesRemoval() {
     let leader = Leader()
     let worker = leader.addNode("w1")
     let manager = leader.addNode("m1", role: .manager, state: .down)
@@ -104,7 +104,9 @@ import Testing
     #expect(orphan.meta.version == cluster.meta.version, "it is one transaction")
   }
 
-  @Test("a blacklisted certificate is dropped from the blacklist a week after it expires") func blacklistExpires() throws {
+  @Test("a blacklisted certificate is dropped from the blacklist a week after it expires") func blacklistExpires()
+    throws
+  {
     let leader = Leader()
     leader.addNode("w1", state: .down) { node in
       node.certificate.issued.issuer = "root"

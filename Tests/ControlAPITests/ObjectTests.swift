@@ -74,7 +74,7 @@ import Testing
         == rpc("InvalidArgument", "ipam configuration: \(text)"))
   }
 
-  @Test("a second ingress network is rejected, and a name that is taken") func taken() {
+  @Test("a second ingress network, or a network name in use, is rejected") func taken() {
     let leader = Leader()
     let second = leader.refusal(network("mesh") { $0.isIngress = true })
     #expect(second?.message == rpc("AlreadyExists", "ingress network (\(NetworkID(raw: 7))) is already present"))
@@ -141,7 +141,7 @@ import Testing
   }
 
   @Test(
-    "names are of 64 characters at most and begin and end with a letter or digit",
+    "secret and config names have at most 64 characters, and begin and end with a letter or digit",
     arguments: [
       ("db_pass.v-1", true), ("a", true), (String(repeating: "a", count: 64), true), ("-a", false), ("a.", false),
       ("a b", false), (String(repeating: "a", count: 65), false),
@@ -269,7 +269,7 @@ import Testing
 
   private func cluster(_ leader: Leader) -> Cluster { leader.store.cluster?.value ?? Cluster() }
 
-  @Test("an update replaces the whole spec: what is not given becomes zero") func replaces() {
+  @Test("a cluster update replaces the whole spec, so omitted fields become zero") func replaces() {
     let leader = Leader()
     let version = cluster(leader).meta.version
     #expect(leader.refusal(.updateCluster(version: version, settings(), KeyRotation())) == nil)
@@ -321,7 +321,8 @@ import Testing
     #expect(second.manager.split(separator: "-")[2] == parts[2])
   }
 
-  @Test("autolock makes a key, keeps it, renews it when asked, and drops it") func unlockKey() {
+  @Test("autolock creates an unlock key, keeps it, rotates it on request, and deletes it when disabled")
+  func unlockKey() {
     let leader = Leader()
     func change(_ isOn: Bool, renew: Bool = false) -> String {
       var rotation = KeyRotation()
@@ -351,7 +352,9 @@ import Testing
 
 /// Attachments of plain containers. Source: moby/swarmkit `manager/resourceapi/allocator.go`.
 @Suite struct AttachmentTests {
-  @Test("attaching a container to an attachable network creates a task, and detaching removes it") func attaches() throws {
+  @Test("attaching a container to an attachable network creates a task, and detaching removes it") func attaches()
+    throws
+  {
     let leader = Leader()
     let node = leader.addNode("n1").id
     var spec = NetworkSpec()
@@ -394,7 +397,6 @@ import Testing
   }
 }
 
-/// The queue of calls.
 @Suite struct QueueTests {
   @Test("a read is answered at once, a write after its commit, and each write is a transaction of its own")
   func order() {

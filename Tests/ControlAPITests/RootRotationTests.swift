@@ -26,7 +26,7 @@ import Testing
     return leader.refusal(.updateCluster(version: version, settings, KeyRotation()))?.message
   }
 
-  /// A certificate of its own with its key, PEM.
+  /// Returns a new CA certificate and its key, in PEM format.
   private static func authority(_ label: String) -> (certificate: String, key: String) {
     var dice = Dice(seed: 9, label: label)
     let key = P256.PrivateKey(dice: &dice)
@@ -42,7 +42,8 @@ import Testing
       RootCA(at: .zero, dice: &dice).digest == "cd30c8cbcc37702ecfbef661fb5db023d2909cf9fa838b636c12a427e1d9af34")
   }
 
-  @Test("a forced rotation creates a cross-signed new root CA, and keeps the current root and join tokens") func forced()
+  @Test("a forced rotation creates a cross-signed new root CA, and keeps the current root and join tokens")
+  func forced()
     throws
   {
     let leader = RootRotationTests.leader()
@@ -85,7 +86,7 @@ import Testing
     #expect(leader.store.cluster?.value.nextRootCA?.certificate == mine.certificate)
   }
 
-  @Test("giving the present root's own certificate and key ends a rotation under way") func abort() throws {
+  @Test("supplying the current root CA's certificate and key cancels a rotation in progress") func abort() throws {
     let leader = RootRotationTests.leader()
     let root = try #require(leader.store.cluster?.value.rootCA)
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)

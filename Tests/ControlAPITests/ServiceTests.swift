@@ -5,7 +5,8 @@ import SwarmStore
 import Testing
 
 @Suite struct ServiceTests {
-  @Test("a created service is stored when the reply arrives, with its transaction's version and timestamps") func creates() throws {
+  @Test("a created service is stored when the reply arrives, with its transaction's version and timestamps")
+  func creates() throws {
     let leader = Leader()
     leader.now = .zero + .seconds(5)
     let index = leader.index
@@ -70,7 +71,7 @@ import Testing
     #expect(leader.refusal(clash)?.status == 400)
   }
 
-  @Test("an ingress port needs the routing mesh's network") func noIngress() {
+  @Test("publishing a port in ingress mode requires the ingress network") func noIngress() {
     let leader = Leader()
     leader.write { $0.remove(NetworkID(raw: 7)) }
     let publishing = creation("web") { spec in
@@ -82,7 +83,7 @@ import Testing
         == rpc("FailedPrecondition", "service needs ingress network, but no ingress network is present"))
   }
 
-  @Test("networks are stored by their IDs, whatever the client called them") func networks() throws {
+  @Test("a service's networks are stored by ID, even if the client gave names") func networks() throws {
     let leader = Leader()
     var network = NetworkSpec()
     network.annotations.name = "front"
@@ -133,7 +134,7 @@ import Testing
     #expect(leader.refusal(missing)?.message == rpc("InvalidArgument", "config not found: conf"))
   }
 
-  @Test("an update keeps the old spec, and takes the version that was named") func updates() {
+  @Test("a service update keeps the previous spec, and requires the version that the client names") func updates() {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     let old = leader.service("web")
@@ -168,7 +169,8 @@ import Testing
         == rpc("Unimplemented", "service mode change is not allowed"))
   }
 
-  @Test("service-level networks can be moved to the task template, but not changed in place") func deprecatedNetworks() {
+  @Test("service-level networks can be moved to the task template, but not changed in place") func deprecatedNetworks()
+  {
     let leader = Leader()
     for name in ["front", "back"] {
       var network = NetworkSpec()
@@ -217,7 +219,7 @@ import Testing
     #expect(odd?.status == 500)
   }
 
-  @Test("each update of a job begins its next run") func jobIteration() {
+  @Test("each update of a job starts its next iteration") func jobIteration() {
     let leader = Leader()
     #expect(leader.make(creation("job") { $0.mode = .globalJob }) != nil)
     #expect(leader.service("job").jobStatus?.iteration == 0)
@@ -267,7 +269,8 @@ import Testing
     #expect(refusal?.status == 404)
   }
 
-  @Test("service status counts running tasks on any node, and desired tasks according to the service mode") func counts() throws {
+  @Test("service status counts running tasks on any node, and desired tasks according to the service mode")
+  func counts() throws {
     let leader = Leader()
     let node = leader.addNode("n1").id
     #expect(leader.make(creation("web") { $0.mode = .replicated(replicas: 2) }) != nil)
@@ -298,7 +301,7 @@ import Testing
     #expect(counts == ["web": [3, 2, 0], "every": [1, 1, 0], "job": [1, 2, 1], "once": [1, 1, 0]])
   }
 
-  @Test("defaults are filled in on request and never stored") func defaults() throws {
+  @Test("service defaults are filled in on request and never stored") func defaults() throws {
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     guard case .success(.service(let full)) = leader.ask(.getService("web", insertDefaults: true)) else {

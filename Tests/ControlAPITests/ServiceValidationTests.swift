@@ -4,7 +4,8 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// Each case breaks one thing of a sound spec. The list is in the order of swarmkit's checks, which another test relies on.
+/// Each case makes one field of a valid spec invalid. The list is in the order of swarmkit's checks, which another test
+/// relies on.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`validateServiceSpec`).
 private struct Fault: Sendable, CustomTestStringConvertible {
@@ -180,7 +181,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
       leader.refusal(.createService(ServiceSubmission(both)))?.message == rpc(earlier.code, earlier.text))
   }
 
-  @Test("a service runs containers and nothing else") func runtime() {
+  @Test("a service with a runtime other than containers is rejected") func runtime() {
     let leader = Leader()
     let refusal = leader.refusal(creation("web") { $0.task.runtime = .attachment("c") })
     #expect(
@@ -227,7 +228,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
   }
 
   @Test(
-    "templates that a task can fill in are accepted",
+    "valid task templates are accepted",
     arguments: [
       "h-{{.Task.Slot}}", "{{ .Node.Hostname }}-{{.Service.Name}}", "{{.Node.Platform.OS}}",
       #"{{index .Service.Labels "a"}}"#, "{{- .Task.ID -}}", "no template", "}}",

@@ -20,7 +20,7 @@ import Testing
     return try TaskTemplate(task(labels: labels), on: node).expand(container).hostname
   }
 
-  @Test("a template sees its service, its node and its task")
+  @Test("a template can read its service, node and task")
   func context() throws {
     var node = NodeDescription()
     (node.hostname, node.os) = ("node2", "linux")
@@ -45,7 +45,7 @@ import Testing
     ) { try expanded("{{.Nope}}") }
   }
 
-  @Test("a templated secret reads what its own task was given, and nothing else")
+  @Test("a templated secret can read only the secrets and configs given to its own task")
   func payload() throws {
     var payload = TaskPayload(environment: ["A=1", "B"])
     payload.secrets = [("pw", Array("hush".utf8))]

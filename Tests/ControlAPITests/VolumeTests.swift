@@ -16,7 +16,7 @@ struct VolumeTests {
     return spec
   }
 
-  @Test("a volume needs a name, an access mode and a form")
+  @Test("a cluster volume needs a name, an access mode and an access type")
   func checks() {
     let leader = Leader()
     let rpc = "rpc error: code = InvalidArgument desc = "
@@ -28,7 +28,7 @@ struct VolumeTests {
         == rpc + "Volume AccessMode must specify either Mount or Block access type")
   }
 
-  @Test("all secrets that are missing are named at once")
+  @Test("a volume's missing secrets are all listed in one error")
   func secrets() {
     let leader = Leader()
     let wish = spec("v") { spec in
@@ -54,7 +54,7 @@ struct VolumeTests {
     #expect(leader.refusal(.removeVolume("v", force: true))?.status == 404)
   }
 
-  @Test("an update changes the availability of the version that the client saw, and only under the volume's own ID")
+  @Test("a volume update changes availability only for the current version, and only by the volume's ID")
   func update() throws {
     let leader = Leader()
     let id = try #require(leader.make(.createVolume(spec("v"))))

@@ -9,7 +9,7 @@ import Testing
 struct GossipTests {
   private let hosts = (0..<4).map { HostID($0) }
 
-  /// When each of these nodes forgets another after the fault, in milliseconds; nil for never within a minute.
+  /// Returns the milliseconds from the fault until `observer` drops `owner`, or nil if that takes over a minute.
   private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> Gossip.Reach) -> Int64?
   {
     var gossip = Gossip(dice: Dice(seed: seed, label: "gossip"))
@@ -34,7 +34,8 @@ struct GossipTests {
     #expect((34_900...35_900).contains(times[2]))
   }
 
-  @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws {
+  @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws
+  {
     func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { max(a, b) > HostID(1) ? .none : .whole }
     let time = try #require(forgets(0, 2, seed: 1, reach))
     #expect((12_300...14_000).contains(time))

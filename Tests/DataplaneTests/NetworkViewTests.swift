@@ -48,7 +48,8 @@ struct NetworkViewTests {
     #expect(view(table(), from: 0, at: 4).addresses(of: "web.3.x") != nil)
   }
 
-  @Test("a stopping task leaves DNS and load balancing; the service name resolves until its last task is gone") func disabled() {
+  @Test("a stopping task leaves DNS and load balancing; the service name resolves until its last task is gone")
+  func disabled() {
     var table = table()
     for number in UInt8(1)...3 {
       table.take(.disabled(container(number)), of: HostID(Int(number) - 1), at: .zero + .seconds(10))

@@ -6,7 +6,7 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// A new leader's dispatcher over some nodes, numbered from 1, and what their agents ask of it.
+/// A new leader's dispatcher with nodes numbered from 1, and helpers that send their agents' requests.
 struct AgentRig {
   var rig = Rig(Dispatcher(leader: nodeID(99)))
   private var lastCall: UInt64 = 0
@@ -60,7 +60,7 @@ struct AgentRig {
 
   // MARK: Answers
 
-  /// What has come for a call since it was last asked.
+  /// Returns the replies to a call that have arrived since the last check.
   mutating func replies(to ref: CallRef) -> [DispatcherReply] {
     for (ref, reply) in rig.component.drainReplies() { mail[ref, default: []].append(reply) }
     return mail.removeValue(ref) ?? []
@@ -75,7 +75,7 @@ struct AgentRig {
     replies(to: ref).compactMap { if case .assignments(let message) = $0 { message } else { nil } }
   }
 
-  /// The words of a refusal.
+  /// Returns the error message of a rejected call.
   mutating func refusal(of ref: CallRef) -> String? {
     replies(to: ref).compactMap { if case .refused(let error) = $0 { error.text } else { nil } }.last
   }
@@ -108,7 +108,7 @@ struct AgentRig {
 }
 
 extension Assignments {
-  /// The changes in words, IDs as their numbers.
+  /// The assignment changes as text, with IDs shown as numbers.
   var lines: [String] {
     changes.map { change in
       switch change {

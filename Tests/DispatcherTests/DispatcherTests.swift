@@ -50,7 +50,8 @@ import Testing
     #expect(swarm.refusal(of: swarm.register(2, "stranger")) == "node not found")
   }
 
-  @Test("three more registrations within eight seconds are served, a fourth is not") func rate() throws {
+  @Test("a node may re-register three times within eight seconds, and a fourth attempt is rejected") func rate() throws
+  {
     var swarm = AgentRig(nodes: [.unknown])
     for _ in 0..<4 { _ = try swarm.join(1) }
     let last = swarm.register(1, "")
@@ -170,7 +171,8 @@ import Testing
     #expect(swarm.assignments(of: stream).isEmpty)
   }
 
-  @Test("a secret comes before the first task that needs it and goes when the last has ended") func dependencies()
+  @Test("a secret is sent before the first task that needs it, and removed when the last such task ends")
+  func dependencies()
     throws
   {
     var swarm = AgentRig(nodes: [.unknown])
@@ -191,7 +193,8 @@ import Testing
 
   // MARK: Statuses
 
-  @Test("a task status is written in the next batch, attributed to the leader, and never moves backwards") func statuses() throws {
+  @Test("a task status is written in the next batch, attributed to the leader, and never moves backwards")
+  func statuses() throws {
     var swarm = AgentRig(nodes: [.unknown])
     swarm.rig.commit([.put(swarm.task(1, on: 1, .assigned))])
     let (session, _) = try swarm.join(1)

@@ -24,7 +24,7 @@ struct CommandLineTests {
     #expect(asked.host.outputText.includes("\n\nSwarm Commands:\n  config      Manage Swarm configs\n"))
   }
 
-  @Test("every command of the tree has a help that names it, and no two of a group share a name")
+  @Test("every command has help text that names it, and no two commands in a group share a name")
   func everyCommandHelps() {
     func visit(_ command: Command, _ path: [String]) {
       let names = command.children.flatMap { [$0.name] + $0.otherNames }
@@ -82,7 +82,7 @@ struct CommandLineTests {
     #expect(address(GlobalOptions()) { _ in } == nil)
   }
 
-  @Test("a context that is not there is rejected before any command runs")
+  @Test("an unknown context is rejected before any command runs")
   func missingContext() {
     let result = run(["--context", "nope", "ps"])
     #expect(

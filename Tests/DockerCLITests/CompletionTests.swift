@@ -15,7 +15,7 @@ struct CompletionTests {
     ])
   func names(line: String, kind: String) { #expect(after(line) == .names(of: kind)) }
 
-  @Test("a container's own command line is offered none of docker's flags") func words() {
+  @Test("shell completion offers no docker flags inside a container's own command line") func words() {
     #expect(after("swarm leave", wantsFlag: true) == .words(["--force", "--help"]))
     #expect(after("swarm join-token") == .words(["worker", "manager"]))
     #expect(after("exec web ls", wantsFlag: true) == .words([]))

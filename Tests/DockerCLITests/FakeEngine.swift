@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// An engine that answers from a recording of a real one and notes what it is asked.
+/// A fake engine that replays responses recorded from a real one, and records the requests.
 final class FakeEngine: EngineClient {
-  /// What was asked, in the form of the golden files: method, target without its version, body.
+  /// The requests received, in the form of the golden files: method, target without its version, body.
   private(set) var requests: [String] = []
-  /// Answers that are not in the recording, or come before it.
+  /// Scripted responses, which take precedence over the recording.
   var script: (EngineRequest) -> EngineResponse? = { _ in nil }
   private(set) var now: Timestamp
   private let node: String
@@ -77,7 +77,7 @@ final class FakeEngine: EngineClient {
   }
 }
 
-/// Bytes that come in two pieces, so that a reader that trusts piece borders fails.
+/// A stream that delivers its bytes in two chunks, to catch readers that rely on chunk boundaries.
 final class FakeStream: EngineStream {
   let head: EngineResponse
   private(set) var written: [UInt8] = []

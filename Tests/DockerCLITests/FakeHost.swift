@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// A command line's surroundings as values: files, environment, input, and what was printed.
+/// An in-memory environment for the CLI: files, environment variables, input and captured output.
 final class FakeHost: CLIHost {
   var output: [UInt8] = []
   var errors: [UInt8] = []
@@ -14,10 +14,10 @@ final class FakeHost: CLIHost {
   var terminalSize: (columns: Int, rows: Int)?
   var workingDirectory = "/work"
   var isInterrupted = false
-  /// The engine that every address reaches; nil is nobody there.
+  /// The engine that every address reaches; nil makes connections fail.
   var engine: FakeEngine?
   var engines: [String: FakeEngine] = [:]
-  /// What was last shown over TLS, and to whom.
+  /// The TLS credentials that the client last presented.
   var shown: DockerCredentials?
   var shownTo: String?
 

@@ -124,7 +124,7 @@ enum Golden {
     }
   }
 
-  /// The words of a command line as `sh` splits them.
+  /// Splits a command line into arguments as `sh` does.
   static func words(_ line: String) -> [String] {
     var words: [String] = []
     var word: String?

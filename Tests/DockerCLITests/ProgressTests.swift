@@ -3,11 +3,11 @@ import EngineTypes
 import SimBase
 import Testing
 
-/// An engine whose one service converges as a script of polls says.
+/// A fake engine with one service, whose state at each poll is scripted.
 private final class ScriptedService {
-  /// The states of the tasks at each poll; the last goes on.
+  /// The states of the tasks at each poll; the last entry repeats.
   var polls: [[(slot: Int, state: String, error: String)]] = []
-  /// The update's state at each poll; the last goes on.
+  /// The update's state at each poll; the last entry repeats.
   var updates: [JSON] = [.null]
   var mode: JSON = ["Replicated": ["Replicas": 2]]
   var jobStatus: JSON = .null
@@ -111,7 +111,7 @@ struct ProgressTests {
     #expect(!text.includes("[="))
   }
 
-  @Test("a task that fails while it is being watched starts the wait again")
+  @Test("a task that fails during the monitoring period restarts the CLI's wait")
   func failureDuringVerification() {
     let script = ScriptedService()
     script.mode = ["Replicated": ["Replicas": 1]]
@@ -167,7 +167,7 @@ struct ProgressTests {
           + "overall progress: 1 out of 2 tasks\noverall progress: 2 out of 2 tasks\nverify: Waiting 5"))
   }
 
-  @Test("a job is over once its tasks are complete, without a verification")
+  @Test("the wait for a job ends once its tasks are complete, without a verification period")
   func job() {
     let script = ScriptedService()
     script.mode = ["ReplicatedJob": ["MaxConcurrent": 1, "TotalCompletions": 2]]

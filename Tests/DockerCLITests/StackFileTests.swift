@@ -3,10 +3,11 @@ import EngineTypes
 import SimBase
 import Testing
 
-/// Stack files with what docker 28.2.2 made of them.
+/// Stack files with the results of docker 28.2.2.
 ///
-/// A case of `stack-files.txt`: `#` its sentence, `a` and `b` the lines of `a.yml` and `b.yml`, `$` the words after `docker
-/// stack`; then `|` the output, `!` the errors without a logger's date, `>` the services that were made, `=` the status.
+/// A case of `stack-files.txt`: `#` its name, `a` and `b` the lines of `a.yml` and `b.yml`, `$` the arguments after
+/// `docker stack`; then `|` the output, `!` the errors without a logger's date, `>` the services that were made, `=`
+/// the status.
 @Suite struct StackFileTests {
   private static let cases = Golden.read("stack-files.txt").trimmed().pieces(separatedBy: "\n\n")
 

@@ -113,7 +113,7 @@ import Testing
         """)
   }
 
-  @Test("files of two versions are not merged")
+  @Test("stack files of different versions are not merged")
   func versions() {
     let host = FakeHost()
     host.workingDirectory = "/home/me"

@@ -16,7 +16,7 @@ import Testing
     return host
   }
 
-  /// What is printed as an error.
+  /// Returns the command's error output.
   private static func complaint(_ words: [String], _ host: FakeHost) -> String {
     _ = DockerCommandLine.run(words, in: host)
     return host.errorText
@@ -49,7 +49,7 @@ import Testing
     #expect(host.shown?.certificate == "cert.pem" && host.shownTo == "tcp://localhost:2376")
   }
 
-  @Test("a client's own certificate may be missing, unless it was named") func ownCertificate() {
+  @Test("a client certificate may be missing unless its path was given explicitly") func ownCertificate() {
     let host = TLSOptionTests.host()
     host.files["/root/.docker/ca.pem"] = [65]
     #expect(TLSOptionTests.complaint(["--tlsverify", "version", "--format", "x"], host) == "")

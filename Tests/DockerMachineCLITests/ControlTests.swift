@@ -36,7 +36,7 @@ import Testing
     #expect(laptop.run("ls -q --filter state=Stopped").output == "a\nb\n")
   }
 
-  @Test("without a name a command takes the machine called default")
+  @Test("a command without a machine name uses the machine called default")
   func standard() {
     #expect(Laptop.with("default").run("ip").output == "192.168.99.100\n")
     let answer = Laptop.with("a").run("ip")

@@ -120,7 +120,7 @@ import Testing
     #expect(laptop.run("env --no-proxy a").output.includes("export no_proxy=\"localhost,192.168.99.100\"\n"))
   }
 
-  @Test("in a lab's shell env -u leads back to the lab's laptop, also when eval makes one line of it")
+  @Test("in a lab's shell, env -u points back to the lab's laptop, even when eval joins its output into one line")
   func wayBack() {
     let laptop = Laptop()
     laptop.host.variables["SWARMLAB_LAB"] = "lab"

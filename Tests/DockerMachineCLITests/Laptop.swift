@@ -1,6 +1,6 @@
 import DockerMachineCLI
 
-/// Somebody's laptop with a lab, and what a command line there gives.
+/// A simulated laptop with a lab, on which tests run docker-machine commands.
 final class Laptop {
   struct Answer: Equatable {
     var output = ""
@@ -13,7 +13,7 @@ final class Laptop {
 
   init() { host = MemoryHost(engine) }
 
-  /// Runs docker-machine with words that blanks separate.
+  /// Runs docker-machine with space-separated arguments.
   func run(_ line: String) -> Answer { run(words: line.split(separator: " ").map(String.init)) }
 
   func run(

@@ -1,7 +1,7 @@
 import DockerCLI
 import EngineTypes
 
-/// A user's surroundings as values: files, environment, what is typed, what was printed.
+/// An in-memory environment for the CLI: files, environment variables, input and captured output.
 final class MemoryHost: CLIHost {
   let engine: MiniEngine
   var output = ""

@@ -8,7 +8,7 @@ final class MiniEngine: EngineClient {
     var name: String
     var body: JSON
     var status = "created"
-    /// When the engine inside answers.
+    /// The time from which a machine's inner engine responds.
     var readyAt = Timestamp(unixNanoseconds: 0)
     var files: [String: [UInt8]] = [:]
     var folders: Set<String> = ["/", "/root", "/tmp"]
@@ -24,13 +24,13 @@ final class MiniEngine: EngineClient {
   private(set) var now = Timestamp(unixNanoseconds: 1_800_000_000_000_000_000)
   var containers = Table<String, Container>()
   private(set) var execs: [Exec] = []
-  /// Where the laptop reaches a machine's door, by its address; nothing is published where this is nil.
+  /// Maps a machine's address to its published engine endpoint. If this is nil, no port is published.
   var door: ((String) -> (ip: String, port: String))?
   var hasImage = true
   private(set) var pulls: [String] = []
   /// What a program prints and how it ends.
   var program: (Exec) -> (output: String, errors: String, status: Int) = { _ in ("", "", 0) }
-  /// An engine inside that never comes up: what it says.
+  /// If set, the inner engine never starts and reports this error.
   var failure: String?
 
   func sleep(_ duration: Duration) { now = now + duration }
@@ -170,7 +170,7 @@ final class MiniEngine: EngineClient {
     return frame(1, result.output) + frame(2, result.errors)
   }
 
-  /// A piece of a program's output as it travels: which stream, how long, the bytes.
+  /// Encodes output as a frame of a multiplexed stream: stream number, length and bytes.
   private func frame(_ stream: UInt8, _ text: String) -> [UInt8] {
     if text.isEmpty { return [] }
     let size = text.utf8.count
@@ -200,7 +200,7 @@ final class MiniEngine: EngineClient {
   }
 }
 
-/// A connection that answers once everything has been said, or once somebody reads.
+/// A connection that responds once the client has finished writing, or when it reads.
 final class MiniStream: EngineStream {
   let head: EngineResponse
   private var input: [UInt8] = []

@@ -7,10 +7,10 @@ import SwarmNode
 import SwarmStore
 import Testing
 
-/// The recorded requests, put to a swarm with the recorded objects, get the recorded answers: status, fields, their order,
-/// and what is null or left out.
+/// Replays recorded requests against a swarm with the recorded objects, and compares the responses: status, fields,
+/// field order, and which fields are null or omitted.
 @Suite struct ConformanceTests {
-  /// All but what the engine itself answers, whose objects are none of this room's.
+  /// The recorded requests, except those for engine-local objects, which this module does not handle.
   private static let rows = RecordedSwarm.rows.filter { row in
     switch (row.request.method, row.request.target) {
     case ("GET", "/version"), ("GET", "/info"), ("DELETE", "/networks/bridge"): false

@@ -20,7 +20,8 @@ import Testing
     #expect(sparse.task.container?.image == "i")
   }
 
-  @Test("an absent field stays absent where clients can see the difference, and otherwise gets its default") func absence() {
+  @Test("an absent field stays absent where clients can see the difference, and otherwise gets its default")
+  func absence() {
     let bare = spec(#"{"TaskTemplate":{"ContainerSpec":{"Image":"i"}}}"#)
     #expect(bare.mode == .replicated(replicas: 1) && bare.update == nil && bare.endpoint == nil)
     #expect(bare.task.resources == nil && bare.task.placement == nil && bare.task.restart == nil)
@@ -34,7 +35,7 @@ import Testing
   }
 
   @Test(
-    "modes have defaults of their own",
+    "each service mode has its own defaults",
     arguments: [
       (#"{"Global":{}}"#, ServiceMode.global), (#"{"GlobalJob":{}}"#, .globalJob),
       (#"{"Replicated":{}}"#, .replicated(replicas: 1)),
@@ -121,7 +122,8 @@ import Testing
     #expect(new?.task.container?.sysctls == ["a": "b"] && new?.task.container?.oomScoreAdj == 5)
   }
 
-  @Test("registry credentials are read from a header, and networks stay in the spec field that they came in") func extras() {
+  @Test("registry credentials are read from a header, and networks stay in the spec field that they came in")
+  func extras() {
     var request = post(
       "/services/create", #"{"Name":"w","Networks":[{"Target":"n"}],"TaskTemplate":{"ContainerSpec":{}}}"#)
     request.headers.append(HTTPHeader("X-Registry-Auth", "e30="))
@@ -145,7 +147,7 @@ import Testing
     #expect(update.version == 7 && update.rollback == "previous" && update.registryAuthFrom == "previous-spec")
   }
 
-  @Test("rare fields survive being read and written") func rareFields() throws {
+  @Test("rarely used spec fields survive decoding and re-encoding") func rareFields() throws {
     let text = [
       #"{"Name":"w","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"i","#,
       #""Privileges":{"CredentialSpec":{"Config":"c","File":"","Registry":""},"SELinuxContext":null,"NoNewPrivileges":true},"#,
@@ -228,7 +230,7 @@ import Testing
     #expect(throws: APIError(.system, message)) { try request.checkNumbers() }
   }
 
-  @Test("a join needs a manager's address; ports are filled in") func join() throws {
+  @Test("a join request needs a manager's address, and default ports are filled in") func join() throws {
     let request = try #require(
       joined(#"{"ListenAddr":"0.0.0.0","RemoteAddrs":["10.0.0.1","[::1]","h:1"],"JoinToken":"t"}"#)
     ).get()

@@ -130,7 +130,9 @@ import Testing
     #expect(try NetworkResolution(local: [], swarm: [there]).inspect("net", scope: "").containers == nil)
   }
 
-  @Test("one name in both scopes is ambiguous, unless the scope is named") func ambiguous() throws {
+  @Test("a network name in both the local and swarm scopes is ambiguous unless a scope is given") func ambiguous()
+    throws
+  {
     let both = NetworkResolution(local: [local("net", "abc")], swarm: [swarm("net", 5)])
     #expect(throws: APIError(.invalidParameter, "2 matches found based on name: network net is ambiguous")) {
       try both.inspect("net", scope: "")
@@ -157,7 +159,7 @@ import Testing
     String(decoding: event.line.rendered(with: Epoch(zero: Timestamp(unixNanoseconds: 0))), as: UTF8.self)
   }
 
-  @Test("a container's event begins with its status; a swarm object's does not") func lines() {
+  @Test("a container event begins with a status field, and a swarm event does not") func lines() {
     let at = Instant(nanoseconds: 1_795_231_401_140_778_736)
     let container = EventView(
       type: "container", action: "start", id: "e5", attributes: ["image": "busybox", "name": "c1"], at: at)

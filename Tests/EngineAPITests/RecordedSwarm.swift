@@ -78,7 +78,7 @@ struct RecordedSwarm {
       status: Int(json["status"].int ?? 0), answer: json["answer"])
   }
 
-  /// The text with every word of 25 digits and lower-case letters made an ID of ours.
+  /// Replaces every 25-character ID in the text with one that fits swarmlab's ID type.
   private static func withOurIDs(_ text: String) -> String {
     var result: [UInt8] = []
     var word: [UInt8] = []
@@ -148,7 +148,7 @@ private func node(_ json: JSON) -> Node {
   return node
 }
 
-/// A spec by way of the route that takes one.
+/// Decodes a service spec through the API route that accepts one.
 func decodedSpec(_ json: JSON) -> ServiceSpec {
   let request = EngineRequest(
     "POST", "/services/create", headers: [HTTPHeader("Content-Type", "application/json")],

@@ -12,7 +12,7 @@ func post(_ target: String, _ body: String = "", method: String = "POST") -> Eng
     body: Array(body.utf8))
 }
 
-/// What a request is refused with by any node, or by a manager; nil where it is not.
+/// Returns the error that any node, or a manager, gives for a request; nil if the request is accepted.
 func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   switch EngineRouter.route(request).call {
   case .answered(let answer) where answer.status >= 400:
@@ -122,7 +122,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(answer.headers.map(\.name) == ["Api-Version", "Content-Type", "Ostype", "Server"])
   }
 
-  @Test("every answer has the engine's headers in order; a ping has more") func headers() {
+  @Test("every response has a real engine's headers in order, and a ping has extra ones") func headers() {
     let plain = EngineAnswer.refusal(.notInSwarm)
     #expect(
       plain.headers == [
@@ -255,7 +255,8 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(force == isTrue)
   }
 
-  @Test("only a manager reports a spec conversion error; other nodes reply that they are not managers") func managersRefusal() {
+  @Test("only a manager reports a spec conversion error; other nodes reply that they are not managers")
+  func managersRefusal() {
     let request = post("/nodes/n1/update?version=1", #"{"Role":"boss","Availability":"active"}"#)
     guard case .managerRefusal(let error) = EngineRouter.route(request).call else {
       Issue.record("not a manager's refusal")

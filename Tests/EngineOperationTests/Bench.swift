@@ -8,22 +8,22 @@ import SwarmNode
 import Testing
 import World
 
-/// Engines to ask: a lab, and requests in a few words.
+/// A simulated lab, with shorthand methods that send Engine API requests to its nodes.
 struct Bench {
   var lab: Simulation
 
-  /// Machines in no swarm.
+  /// Returns a lab of standalone engines.
   static func plain(_ count: Int = 1) -> Bench {
     let nodes = (0..<count).map { WorldPlan.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
     return Bench(lab: Simulation(WorldPlan(seed: 5, nodes: nodes)))
   }
 
-  /// One manager and so many workers.
+  /// Returns a swarm of one manager and the given number of workers.
   static func swarm(workers: Int = 0) throws -> Bench {
     Bench(lab: try Simulation.formed(managers: 1, workers: workers, seed: 5))
   }
 
-  /// The answer to a request.
+  /// Sends a request and returns its response.
   mutating func ask(
     _ method: String, _ target: String, _ body: JSON = .null, on node: Int = 0
   ) throws -> EngineResponse {
@@ -37,7 +37,7 @@ struct Bench {
     return try JSON.parse(answer.body)
   }
 
-  /// The answer to a POST whose status must be this.
+  /// Sends a POST, checks the status and returns the response.
   @discardableResult
   mutating func post(
     _ target: String, _ body: JSON = .null, expecting status: Int = 200, on node: Int = 0
@@ -47,7 +47,7 @@ struct Bench {
     return answer.body.isEmpty ? .null : (try? JSON.parse(answer.body)) ?? .null
   }
 
-  /// Status and message of a refusal.
+  /// Returns the status and message of a rejected request.
   mutating func refusal(
     _ method: String, _ target: String, _ body: JSON = .null, on node: Int = 0
   ) throws -> String {
@@ -62,7 +62,7 @@ struct Bench {
     #expect(answer.status == 200, "\(String(decoding: answer.body, as: UTF8.self))")
   }
 
-  /// Makes a container and starts it; its ID.
+  /// Creates and starts a container, and returns its ID.
   @discardableResult
   mutating func run(_ name: String, _ config: JSON) throws -> String {
     let id = try post("/containers/create?name=\(name)", config, expecting: 201)["Id"].string ?? ""
@@ -88,7 +88,7 @@ struct Bench {
     return lab.open(request, at: HostID(0))
   }
 
-  /// What a stream gives within a time.
+  /// Returns the bytes that a stream delivers within the given duration.
   mutating func read(_ id: RequestID, for span: Duration) -> [UInt8] {
     let end = lab.now + span
     var bytes: [UInt8] = []
@@ -134,8 +134,8 @@ enum Recorded {
   }
 }
 
-/// The form of a document: fields in order with the kinds of their values, `null` told apart. Objects that are maps by name
-/// (`Labels`, `Networks`) show the form of their first value alone.
+/// Returns a JSON document's structure: its fields in order with their types, with `null` as a distinct type. Objects
+/// that are maps by name (`Labels`, `Networks`) show the structure of their first value alone.
 func form(_ json: JSON, _ key: String = "") -> String {
   switch json {
   case .null: return "null"

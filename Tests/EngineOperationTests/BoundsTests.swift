@@ -5,9 +5,9 @@ import SimKernel
 import Simulation
 import Testing
 
-/// What users see when a container wants too much.
+/// Tests what users see when a container exceeds its resource limits.
 @Suite struct BoundsTests {
-  /// Fills any memory in a moment.
+  /// A command that quickly exhausts any memory limit.
   private static let hungry: JSON = ["sh", "-c", "x=a; while :; do x=$x$x; done"]
 
   @Test("a task that fills its memory ends with 137, and its service says so") func task() throws {

@@ -20,14 +20,14 @@ import Testing
     TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o644)
   }
 
-  @Test("an entry of the context that cannot be unpacked fails the build, and is named")
+  @Test("a build context entry that cannot be unpacked fails the build, and the error names it")
   func entryBelowFile() throws {
     let answer = try build("FROM busybox\nCOPY . /app\n", with: [file("a"), file("a/b")])
     #expect(
       answer.status == 500 && answer.text.includes("Error processing tar file(exit status 1): /a/b: "), "\(answer)")
   }
 
-  @Test("a later entry replaces an earlier one of another kind")
+  @Test("a later build context entry replaces an earlier one of another file type")
   func replacedEntry() throws {
     let answer = try build("FROM busybox\nCOPY a /a\nRUN cat /a\n", with: [file("a/b"), file("a", "the later one")])
     #expect(answer.text.includes("the later one") && answer.text.includes("Successfully built"), "\(answer)")

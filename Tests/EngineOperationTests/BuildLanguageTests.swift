@@ -53,7 +53,8 @@ import Testing
     #expect(try Self.build(&bench, file).last?["error"].string == error)
   }
 
-  @Test("a program of a published image can be copied, whether the lab knows it or not") func programs() throws {
+  @Test("a build can copy a program from a published image, whether or not the simulator knows that program")
+  func programs() throws {
     var bench = Bench.plain()
     for source in ["--from=composer /usr/bin/composer", "--from=busybox /bin/sh"] {
       let told = try Self.build(&bench, "FROM alpine\nCOPY \(source) /usr/bin/\n")

@@ -153,7 +153,8 @@ private func boxes() throws -> Bench {
     #expect(String(decoding: again.body, as: UTF8.self) == "{\"StatusCode\":3}\n")
   }
 
-  @Test("start, stop, kill, pause and remove respond as Docker does, including redundant and invalid requests") func life() throws {
+  @Test("start, stop, kill, pause and remove respond as Docker does, including redundant and invalid requests")
+  func life() throws {
     var bench = try boxes()
     #expect(try bench.refusal("POST", "/containers/plain-box/start") == "304 ")
     #expect(try bench.refusal("POST", "/containers/done-box/stop") == "304 ")
@@ -199,7 +200,8 @@ private func boxes() throws -> Bench {
         #"exec: "nosuch": executable file not found in $PATH"#))
   }
 
-  @Test("limits and policy can be updated, other settings stay") func update() throws {
+  @Test("a container's resource limits and restart policy can be updated, and other settings are unchanged")
+  func update() throws {
     var bench = try boxes()
     try bench.post(
       "/containers/plain-box/update", ["Memory": 67_108_864, "MemorySwap": -1, "RestartPolicy": ["Name": "always"]])

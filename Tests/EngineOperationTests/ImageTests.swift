@@ -4,8 +4,7 @@ import Simulation
 import Testing
 
 @Suite struct ImageTests {
-  @Test("a pull reports its layers, digest and status, and is up to date the second time") func pull() throws
-  {
+  @Test("a pull reports its layers, digest and status, and is up to date the second time") func pull() throws {
     var bench = Bench.plain()
     let first = try bench.ask("POST", "/images/create?fromImage=nginx&tag=alpine")
     let lines = JSON.parseStream(first.body)
@@ -49,7 +48,7 @@ import Testing
     #expect(try bench.refusal("GET", "/images/nope/json") == "404 No such image: nope:latest")
   }
 
-  @Test("a pull whose client hangs up leaves nothing") func hangUp() throws {
+  @Test("a pull whose client disconnects leaves no image behind") func hangUp() throws {
     var bench = Bench.plain()
     let stream = bench.open("POST", "/images/create?fromImage=nginx&tag=latest")
     _ = bench.read(stream, for: .milliseconds(100))

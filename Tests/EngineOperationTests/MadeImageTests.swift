@@ -62,7 +62,7 @@ import Testing
     #expect(!other.contains { $0["stream"] == " ---> Using cache\n" })
   }
 
-  @Test("a command that fails ends its build with its code, and its container stays") func failing() throws {
+  @Test("a failing RUN command ends the build with its exit code, and its container is kept") func failing() throws {
     var bench = Bench.plain()
     let context = Self.archive([("Dockerfile", "FROM busybox\nRUN echo no >&2; exit 3\n")])
     let told = try Self.send(&bench, "/build", context)
@@ -84,7 +84,8 @@ import Testing
     #expect(items.contains { $0.path == "/\(id).json" })
   }
 
-  @Test("an image from another engine loads through a linked layer, and keeps its creation date") func foreign() throws {
+  @Test("an image from another engine loads through a linked layer, and keeps its creation date") func foreign() throws
+  {
     var bench = Bench.plain()
     let layer = Self.archive([("note", "a")])
     let date = "2020-02-03T04:05:06+01:00"
@@ -102,7 +103,7 @@ import Testing
     #expect(try bench.get("/images/old:1/json")["Created"].string == date)
   }
 
-  @Test("what is saved on one engine is loaded by another, behaviour included") func carrying() throws {
+  @Test("an image saved on one engine loads on another, with its simulated behaviour") func carrying() throws {
     var bench = Bench.plain(2)
     try bench.pull("nginx")
     let context = Self.archive([("Dockerfile", "FROM nginx\nCOPY page /page\n"), ("page", "mine")])
@@ -124,7 +125,7 @@ import Testing
     }
   }
 
-  @Test("a registry in the swarm keeps what is pushed to it, for every node") func registry() throws {
+  @Test("a registry running in the swarm stores pushed images and serves them to every node") func registry() throws {
     var bench = try Bench.swarm(workers: 1)
     try bench.pull("busybox")
     _ = try Self.send(

@@ -57,7 +57,8 @@ import World
     #expect(try bench.refusal("GET", "/networks/ov1") == "404 network ov1 not found")
   }
 
-  @Test("a task's overlay shows its container, the balancer's endpoint and the node") func task() throws {
+  @Test("inspecting a task's overlay network shows its container, the load balancer's endpoint and the node")
+  func task() throws {
     var bench = try Bench.swarm()
     try bench.post("/networks/create", ["Name": "ov1", "Driver": "overlay"], expecting: 201)
     try bench.post(
@@ -138,7 +139,7 @@ import World
     #expect(try bench.refusal("DELETE", "/networks/ov1") == "204 ")
   }
 
-  @Test("a container that restarts gets another address on an overlay, or again the one that it asked for")
+  @Test("a restarted container gets a new overlay address, or the same one if it requested it")
   func restarting() throws {
     var bench = try Bench.swarm()
     try bench.post(
@@ -168,7 +169,8 @@ import World
         + "no configured subnet or ip-range contain the IP address 10.8.0.9")
   }
 
-  @Test("a node that leaves drops its swarm networks, and its standalone containers lose their attachments") func leaving()
+  @Test("a node that leaves drops its swarm networks, and its standalone containers lose their attachments")
+  func leaving()
     throws
   {
     var bench = try Bench.swarm(workers: 1)

@@ -15,7 +15,9 @@ import Testing
     try bench.post("/containers/c1/exec", spec, expecting: 201)["Id"].string ?? ""
   }
 
-  @Test("exec output is sent in frames on an upgraded connection, which closes when the command exits") func exec() throws {
+  @Test("exec output is sent in frames on an upgraded connection, which closes when the command exits") func exec()
+    throws
+  {
     var bench = try box()
     let id = try exec(
       &bench, ["AttachStdout": true, "AttachStderr": true, "Cmd": ["sh", "-c", "echo a; echo b >&2; exit 4"]])
@@ -33,7 +35,7 @@ import Testing
     #expect(seen["ProcessConfig"].text.hasPrefix(#"{"tty":false,"entrypoint":"sh","arguments":["-c""#))
   }
 
-  @Test("a command reads what is sent to it until the client closes its side") func input() throws {
+  @Test("an exec command reads its input until the client half-closes the connection") func input() throws {
     var bench = try box()
     let id = try exec(&bench, ["AttachStdin": true, "AttachStdout": true, "Cmd": ["cat"]])
     let stream = bench.open("POST", "/exec/\(id)/start", ["Detach": false], upgrades: true)
@@ -47,7 +49,8 @@ import Testing
     #expect(try bench.get("/exec/\(id)/json")["ExitCode"] == 0)
   }
 
-  @Test("without an upgrade the answer is a plain 200, and a detached start has no body") func plainStart() throws {
+  @Test("exec start without a connection upgrade returns a plain 200, and a detached start has no body")
+  func plainStart() throws {
     var bench = try box()
     let first = try exec(&bench, ["AttachStdout": true, "Cmd": ["echo", "x"]])
     let answer = try bench.ask("POST", "/exec/\(first)/start", ["Detach": false])
@@ -88,7 +91,7 @@ import Testing
     #expect(bench.lab.hasEnded(stream))
   }
 
-  @Test("the detach keys leave a terminal without ending the container") func detach() throws {
+  @Test("the detach keys detach from a terminal without stopping the container") func detach() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh"], "Tty": true, "OpenStdin": true])
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdin=1&stdout=1", upgrades: true)
     #expect(bench.lab.head(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream") == true)
@@ -134,7 +137,8 @@ import Testing
     #expect(plain.status == 400)
   }
 
-  @Test("a shell that fills its memory is killed for it, and the container says so") func outOfMemory() throws {
+  @Test("a shell that exhausts its memory is killed, and the container reports the OOM kill") func outOfMemory() throws
+  {
     var bench = Bench.plain()
     try bench.pull("busybox")
     let loop = "x=a; while true; do x=$x$x$x$x; done"

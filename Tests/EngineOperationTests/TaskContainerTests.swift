@@ -4,7 +4,7 @@ import SimKernel
 import Simulation
 import Testing
 
-/// What a service's tasks become on the engines that run them.
+/// Tests the containers that engines create for a service's tasks.
 @Suite struct TaskContainerTests {
   private static func service(_ bench: inout Bench, _ name: String, _ container: JSON, ports: JSON = []) throws {
     let spec: JSON = [
@@ -14,7 +14,7 @@ import Testing
     bench.lab.advance(by: .seconds(10))
   }
 
-  @Test("a port that is open on the node itself is exposed by the container") func ports() throws {
+  @Test("a host-mode published port is exposed by the task's container") func ports() throws {
     var bench = try Bench.swarm()
     let ports: JSON = [
       ["Protocol": "udp", "TargetPort": 53, "PublishedPort": 53, "PublishMode": "host"],

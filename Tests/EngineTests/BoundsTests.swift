@@ -3,7 +3,7 @@ import SimBase
 import Testing
 import Workloads
 
-/// One container holds up nobody: what a machine does when its containers want too much of it.
+/// Tests how an engine limits containers that use too many resources, so that one cannot block the others.
 @Suite struct BoundsTests {
   private func start(_ rig: inout Rig, _ command: [String], name: String? = nil, memory: Int64 = 6 << 20) throws
     -> ContainerID

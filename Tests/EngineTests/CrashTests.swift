@@ -44,7 +44,9 @@ import Workloads
     #expect(address == IPv4Address(172, 17, 0, 2))
   }
 
-  @Test("a container that a user stopped before the crash stays as its policy says") func stopped() throws {
+  @Test("a container that a user stopped before a crash is handled according to its restart policy") func stopped()
+    throws
+  {
     var rig = Rig()
     var ids: [ContainerID] = []
     for policy in [RestartPolicy.Name.always, .unlessStopped, .no, .onFailure] {
@@ -64,7 +66,9 @@ import Workloads
     #expect(ids.map { rig.state($0)?.status } == [.running, .exited, .exited, .exited])
   }
 
-  @Test("the disk state round-trips through encoding, and the restored engine behaves like the original") func bytes() throws {
+  @Test("the disk state round-trips through encoding, and the restored engine behaves like the original") func bytes()
+    throws
+  {
     var rig = try full()
     let bytes = rig.engine.onDisk.archived()
     let disk = try #require(EngineDisk(archived: bytes))
@@ -115,7 +119,8 @@ import Workloads
     #expect(try rig.engine.container("chatty").state.status == .exited)
   }
 
-  @Test("engines with the same seed behave identically, and with different seeds differently") func determinism() throws {
+  @Test("engines with the same seed behave identically, and with different seeds differently") func determinism() throws
+  {
     #expect(try full().notices.map(\.0) == full().notices.map(\.0))
     #expect(try full().engine.onDisk.archived() == full().engine.onDisk.archived())
     var rig = Rig(seed: 2, costs: EngineCosts())

@@ -47,7 +47,9 @@ import Workloads
     #expect(events[1].attributes["destination"] == "/data" && events[1].attributes["read/write"] == "true")
   }
 
-  @Test("events keep their sequence numbers when old ones are dropped, and subscribers are notified") func numbers() throws {
+  @Test("events keep their sequence numbers when old ones are dropped, and subscribers are notified") func numbers()
+    throws
+  {
     var rig = Rig()
     for _ in 0..<400 { _ = try rig.engine.createVolume("", at: rig.now, into: &rig.out) }
     #expect(rig.engine.eventEnd == 400)

@@ -30,7 +30,7 @@ import Workloads
     #expect(refusal { _ = try rig.engine.exec(id.description) } == .noSuchExec(id.description))
   }
 
-  @Test("an unknown command ends with 127 and says so on standard output") func unknown() throws {
+  @Test("an unknown exec command exits with 127 and prints the error on standard output") func unknown() throws {
     var rig = Rig()
     try rig.start("nginx", name: "web")
     let id = try rig.engine.createExec(in: "web", ExecSpec(["nosuch"]), at: rig.now, into: &rig.out)

@@ -32,8 +32,8 @@ import Workloads
     #expect(usage.containers.map(\.own) == [0])
   }
 
-  @Test("a container's resource usage grows while it runs, stays within its limit and is zero after it exits") func stats() throws
-  {
+  @Test("a container's resource usage grows while it runs, stays within its limit and is zero after it exits")
+  func stats() throws {
     var rig = Rig()
     let id = try rig.start("nginx")
     rig.run(for: .seconds(10))
@@ -49,7 +49,7 @@ import Workloads
     #expect(try rig.engine.stats(of: .id(id), at: rig.now).memory == 0)
   }
 
-  @Test("a history ends with the lowest layer and adds up to the image's size") func history() throws {
+  @Test("an image's history ends with the base layer, and its sizes add up to the image's size") func history() throws {
     var rig = Rig()
     try rig.pull("nginx:alpine")
     let history = try rig.engine.history(of: "nginx:alpine")

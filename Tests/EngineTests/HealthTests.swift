@@ -17,7 +17,8 @@ import Workloads
     #expect(rig.engine.container(id)?.health?.failingStreak == 3)
   }
 
-  @Test("the first success makes healthy, one interval and one probe after the start") func well() throws {
+  @Test("the first successful health check makes a container healthy, one interval plus one probe after start")
+  func well() throws {
     var rig = Rig(costs: EngineCosts())
     let id = try rig.start("lab/well")
     rig.run(for: .seconds(10))
@@ -44,7 +45,7 @@ import Workloads
     #expect(turned >= .milliseconds(9_200) && turned < .milliseconds(9_700))
   }
 
-  @Test("a probe that takes too long fails with -1 and says so") func timeout() throws {
+  @Test("a health check that times out fails with exit code -1 and a timeout message") func timeout() throws {
     var rig = Rig()
     var config = ContainerConfig()
     config.image = "nginx:alpine"

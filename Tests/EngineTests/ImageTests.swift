@@ -40,7 +40,7 @@ import Workloads
     #expect(rig.notices.last?.1 == .pulled(id, nil))
   }
 
-  @Test("IDs and digests are the same on every engine, and differ from name to name") func identity() throws {
+  @Test("image IDs and digests are the same on every engine, and differ between images") func identity() throws {
     var (one, two) = (Rig(seed: 1), Rig(seed: 2))
     try one.pull("nginx:1.26")
     try one.pull("nginx:1.27")
@@ -79,7 +79,9 @@ import Workloads
     #expect(refusal { _ = try rig.engine.image("Nope") }?.message.hasSuffix("must be lowercase") == true)
   }
 
-  @Test("an image in use keeps its last tag; removing an unused one deletes its tag, digest and layers") func removal() throws {
+  @Test("an image in use keeps its last tag; removing an unused one deletes its tag, digest and layers") func removal()
+    throws
+  {
     var rig = Rig()
     let id = try rig.create("busybox")
     let image = try rig.engine.image("busybox")

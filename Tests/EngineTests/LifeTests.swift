@@ -19,7 +19,7 @@ import Workloads
     #expect(rig.notices.contains { $0.1 == .stopped(id) })
   }
 
-  @Test("a first process that ignores SIGTERM is killed after ten seconds: 137") func deaf() throws {
+  @Test("a container's PID 1 that ignores SIGTERM is killed after ten seconds: 137") func deaf() throws {
     var rig = Rig()
     let id = try rig.start("busybox", ["sleep", "10000"])
     let asked = rig.now

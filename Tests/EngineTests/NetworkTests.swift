@@ -50,7 +50,8 @@ import Workloads
       refusal { _ = try network(&rig, "n31") }?.message == "all predefined address pools have been fully subnetted")
   }
 
-  @Test("addresses are the lowest free ones, and come back at once") func addresses() throws {
+  @Test("containers get the lowest free addresses, and released ones are reusable immediately") func addresses() throws
+  {
     var rig = Rig()
     _ = try network(&rig, "n1")
     let ids = try (0..<3).map { _ in try container(&rig, on: "n1") }
@@ -69,7 +70,9 @@ import Workloads
     #expect(members.allSatisfy { UInt8($0.macAddress.prefix(2), radix: 16).map { $0 & 3 == 2 } ?? false })
   }
 
-  @Test("the IP range, gateway and reserved addresses are respected, and a full subnet gives an error") func ranges() throws {
+  @Test("the IP range, gateway and reserved addresses are respected, and a full subnet gives an error") func ranges()
+    throws
+  {
     var rig = Rig()
     var subnet = SubnetConfig(subnet: "172.30.0.0/29", gateway: "172.30.0.6", range: "172.30.0.0/30")
     subnet.auxiliary = ["a": "172.30.0.1"]
@@ -99,7 +102,8 @@ import Workloads
         == "invalid endpoint settings:\nno configured subnet or ip-range contain the IP address 172.31.0.5")
   }
 
-  @Test("a config-only network cannot be joined, configures other networks, and cannot be removed while they exist") func templates()
+  @Test("a config-only network cannot be joined, configures other networks, and cannot be removed while they exist")
+  func templates()
     throws
   {
     var rig = Rig()
@@ -180,7 +184,8 @@ import Workloads
     #expect(refusal { _ = try network(&rig, "x", subnet: subnet) }?.message == "invalid network config:\n" + words)
   }
 
-  @Test("invalid network names, drivers and overlapping subnets are rejected with Docker's error messages") func badNetworks() throws {
+  @Test("invalid network names, drivers and overlapping subnets are rejected with Docker's error messages")
+  func badNetworks() throws {
     var rig = Rig()
     _ = try network(&rig, "n1", subnet: SubnetConfig(subnet: "10.1.0.0/16"))
     #expect(refusal { _ = try network(&rig, "") }?.message == "invalid name: name is empty")
@@ -201,7 +206,9 @@ import Workloads
         == "error while removing network: network n1 has active endpoints (name:\"obs\" id:\"\(endpoint.short)\")")
   }
 
-  @Test("connecting and disconnecting at run time is seen at once") func connecting() throws {
+  @Test("connecting a running container to a network, or disconnecting it, takes effect immediately") func connecting()
+    throws
+  {
     var rig = Rig()
     _ = try network(&rig, "n1")
     let id = try rig.start("nginx", name: "c1")
@@ -264,7 +271,8 @@ import Workloads
     #expect(rig.engine.container(other)?.boundPorts.map(\.hostPort) == [9_001])
   }
 
-  @Test("a container on an overlay uses its swarm-allocated address and routes outbound through docker_gwbridge") func overlay() throws {
+  @Test("a container on an overlay uses its swarm-allocated address and routes outbound through docker_gwbridge")
+  func overlay() throws {
     var rig = Rig()
     let id = try #require(EngineNetworkID("uz401kltwj392nht7gor8osex") ?? EngineNetworkID("0000000000000000000000000"))
     var record = NetworkRecord(id, name: "ov1", driver: "overlay", created: rig.now)
@@ -294,7 +302,9 @@ import Workloads
     #expect(rig.engine.members(of: gateway.id).isEmpty)
   }
 
-  @Test("a missing network is an error only at container start, and is joined if it exists by then") func wanted() throws {
+  @Test("a missing network is an error only at container start, and is joined if it exists by then") func wanted()
+    throws
+  {
     var rig = Rig()
     let id = try container(&rig, on: "later", name: "c1")
     #expect(refusal { try rig.start(id) }?.message == "failed to set up container networking: network later not found")

@@ -6,9 +6,9 @@ import SimSockets
 import Testing
 import Workloads
 
-/// What programs in containers do, as far as an engine alone can tell.
+/// Tests the behaviour of programs in containers, as far as a single engine can observe it.
 @Suite struct ProgramTests {
-  /// Who answers one request to a port of a container, and what; nil where nobody listens.
+  /// Sends one request to a container's port and returns the response, or nil if nothing listens there.
   private func ask(_ rig: inout Rig, _ id: ContainerID, port: UInt16, _ request: String = "GET / HTTP/1.0\r\n\r\n")
     -> String?
   {
@@ -40,7 +40,9 @@ import Workloads
     #expect(ask(&rig, id, port: 6_379) == nil)
   }
 
-  @Test("an unknown image serves a default response on the ports that it or its container exposes") func plainly() throws {
+  @Test("an unknown image serves a default response on the ports that it or its container exposes") func plainly()
+    throws
+  {
     var rig = Rig()
     let known = try rig.start("grafana/grafana:11.2.0")
     let app = try rig.create(spec("example/app", ports: [3_000]))
@@ -80,7 +82,8 @@ import Workloads
     #expect(rig.state(id)?.exitCode == 0)
   }
 
-  @Test("a script supplied with the container is assumed to be a server, and a missing script is an error") func scripts()
+  @Test("a script supplied with the container is assumed to be a server, and a missing script is an error")
+  func scripts()
     throws
   {
     var rig = Rig()

@@ -18,7 +18,9 @@ import Workloads
     #expect(error?.kind == .invalid)
   }
 
-  @Test("a container name in use is rejected, and the error identifies the container that has it") func takenName() throws {
+  @Test("a container name in use is rejected, and the error identifies the container that has it") func takenName()
+    throws
+  {
     var rig = Rig()
     let id = try rig.create("nginx", name: "dd")
     let error = refusal { try rig.create("nginx", name: "/dd") }
@@ -43,7 +45,7 @@ import Workloads
     #expect(try names(seed: 2) != first)
   }
 
-  @Test("a container is found by ID, by name and by the beginning of its ID") func lookup() throws {
+  @Test("a container is found by ID, by name and by ID prefix") func lookup() throws {
     var rig = Rig()
     let id = try rig.create("nginx", name: "web")
     for text in [id.description, "web", "/web", id.short, String(id.short.prefix(4))] {

@@ -29,7 +29,7 @@ import Workloads
     #expect(rig.state(id)?.restartCount == waits.count + 1)
   }
 
-  @Test("after a run of ten seconds the wait is short again") func reset() throws {
+  @Test("the restart backoff resets after a container has run for ten seconds") func reset() throws {
     var rig = Rig()
     var spec = spec("busybox", RestartPolicy(.always))
     var config = spec.config.value
@@ -43,7 +43,8 @@ import Workloads
     #expect(times.count == 6)
   }
 
-  @Test("on-failure tries as often as it may, and not at all after a success") func onFailure() throws {
+  @Test("on-failure restarts up to its maximum retry count, and never after a successful exit") func onFailure() throws
+  {
     var rig = Rig()
     let failing = try rig.create(spec("lab/crash:fast", RestartPolicy(.onFailure, maximumRetryCount: 3)))
     let fine = try rig.create(spec("lab/job", RestartPolicy(.onFailure)))
@@ -56,7 +57,7 @@ import Workloads
     #expect(starts(fine, rig).count == 1)
   }
 
-  @Test("a container that a user stopped is left alone by its policy, whether it runs or waits")
+  @Test("a container stopped by a user is not restarted by its policy, even if it was waiting to restart")
   func stopped() throws {
     var rig = Rig()
     let server = try rig.create(spec("nginx", RestartPolicy(.unlessStopped)))
@@ -88,7 +89,7 @@ import Workloads
       ])
   }
 
-  @Test("a container that removes itself is gone when it has ended, with its anonymous volumes") func autoRemove()
+  @Test("an auto-remove container is deleted when it exits, along with its anonymous volumes") func autoRemove()
     throws
   {
     var rig = Rig()

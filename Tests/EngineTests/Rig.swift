@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// An engine with a clock: what a driver does with one, in the smallest form.
+/// A minimal driver for one engine, with a virtual clock.
 struct Rig {
   var engine: Engine
   var now = Instant.zero
@@ -19,7 +19,7 @@ struct Rig {
 
   mutating func collect() { for notice in out.drain() { notices.append((now, notice)) } }
 
-  /// Lets time pass, deadline by deadline.
+  /// Advances virtual time, firing each deadline in order.
   mutating func run(for span: Duration) {
     let end = now + span
     collect()
@@ -77,7 +77,7 @@ struct Rig {
 
   func lines(_ id: ContainerID) -> [String] { engine.log(of: id, from: 0).map(\.text) }
 
-  /// When a notice of this kind came, first.
+  /// Returns the time of the first matching notice.
   func time(_ isWanted: (EngineNotice) -> Bool) -> Instant? { notices.first { isWanted($0.1) }?.0 }
 
   var actions: [String] { engine.events(from: 0).map { "\($0.kind.text) \($0.action)" } }

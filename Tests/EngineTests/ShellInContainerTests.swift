@@ -57,7 +57,8 @@ import Workloads
     #expect(rig.state(polite)?.exitCode == 4)
   }
 
-  @Test("a process runs as the container's user, given by name or ID, with that user's groups") func identities() throws {
+  @Test("a process runs as the container's user, given by name or ID, with that user's groups") func identities() throws
+  {
     func lines(_ user: String, groups: [String]? = nil) throws -> [String] {
       var rig = Rig()
       let id = try container(&rig, "alpine", name: "who") { config, host in
@@ -99,7 +100,7 @@ import Workloads
     #expect(!String(decoding: bytes, as: UTF8.self).includes("s3cret"))
   }
 
-  @Test("what a container writes outlives its restart, and shows in its changes") func ownFiles() throws {
+  @Test("a container's writes survive its restart, and appear in its diff") func ownFiles() throws {
     var rig = Rig()
     let id = try rig.start("nginx:alpine", name: "web")
     #expect(try exec(&rig, in: "web", "echo x > /tmp/a; rm /etc/alpine-release; echo y >> /etc/group").code == 0)

@@ -12,7 +12,7 @@ import Testing
     return try #require(DERValue(block.bytes)).parts
   }
 
-  /// What an extension says, without its name.
+  /// Returns the value of the certificate extension with this identifier.
   private static func content(_ name: [UInt8], of pem: String) throws -> DERValue? {
     let extensions = try parts(pem)[0].parts.last?.parts.first?.parts
     let found = extensions?.first { $0.parts.first.map { Array($0.encoding) } == name }

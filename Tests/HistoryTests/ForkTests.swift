@@ -6,7 +6,7 @@ import Simulation
 import Testing
 import World
 
-/// One seed, one history: a copy goes the way of its original, and a journal of inputs brings a new world to the same hash.
+/// Tests determinism: a copied world evolves like its original, and replaying a journal of inputs gives the same hash.
 @Suite struct ForkTests {
   static let seeds = Seeds.sweep(debug: 20, release: 500)
 

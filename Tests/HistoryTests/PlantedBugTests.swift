@@ -13,17 +13,17 @@ import Testing
 @testable import SwarmWorker
 @testable import World
 
-/// Bugs that storms must find: a test reaches into the swarm between two steps and does what a broken component would do.
-/// Each is found within a few seeds, and the law that is named is the one that the component breaks.
+/// Tests that storms detect planted bugs. Each test changes the swarm between two steps as a broken component would.
+/// The bug must be found within a few seeds, and the right invariant must be reported.
 @Suite struct PlantedBugTests {
-  /// A bug: which law it breaks, and how it does harm once.
+  /// A planted bug: the invariant that it violates, and the action that triggers it once.
   struct Bug: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let invariant: Invariant
     let harm: @Sendable (inout Storm, Harm) -> Void
   }
 
-  /// What a bug knows of the storm: the leader, and its state.
+  /// The context that a planted bug acts on: the leader and its state.
   struct Harm {
     let leader: HostID
     let store: Store
@@ -114,7 +114,7 @@ import Testing
 }
 
 extension Storm {
-  /// Changes the parts that run the swarm at its leader.
+  /// Modifies the leader's control-plane components.
   fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderParts) -> Void) {
     guard var parts = lab.world.sites[leader].node.swarm?.manager?.value.parts?.value else { return }
     body(&parts)

@@ -7,7 +7,7 @@ import SwarmStore
 import Testing
 import World
 
-/// Managers that lose their power come back by themselves, whoever led and however long it took.
+/// Tests that managers recover from a power loss, whichever was the leader and however long the outage was.
 @Suite struct PowerCutTests {
   @Test("a manager that lost power is active and its node Ready within half a minute of its restart")
   func comesBack() throws {

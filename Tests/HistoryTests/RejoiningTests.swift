@@ -11,7 +11,7 @@ import Testing
 @testable import SwarmNode
 @testable import World
 
-/// Managers that come back without what they had, and what is left of them.
+/// Tests managers that rejoin after losing their state, and the Raft members that they leave behind.
 @Suite struct RejoiningTests {
   private func isWhole(_ world: World, managers: Int) -> Bool {
     guard let leader = world.hosts.first(where: { world[$0].isLeading }), let status = world[leader].raftStatus else {
@@ -38,7 +38,7 @@ import Testing
     #expect(members.contains(new) && !members.contains(old))
   }
 
-  @Test("a wiped machine comes back in no swarm and without containers, and the two that are left go on without it")
+  @Test("a wiped machine restarts with no swarm or containers, and the remaining two continue without it")
   func wiped() throws {
     var lab = try Simulation.formed(managers: 3, workers: 0, seed: 5)
     let service: JSON = [

@@ -8,7 +8,7 @@ import World
 
 @testable import Chaos
 
-/// Labs whose machines all start again together from their bytes, as when the laptop reboots or the server was killed.
+/// Tests labs whose machines all restart from persisted state, as after a laptop reboot or a killed server.
 @Suite struct RestartTests {
   static let seeds = Seeds.sweep(debug: 4, release: 400)
 

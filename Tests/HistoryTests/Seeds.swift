@@ -25,14 +25,14 @@ enum Seeds {
     #endif
   }
 
-  /// What a failure says of its seed: how to see it again.
+  /// Returns instructions for reproducing a failure with this seed.
   static func replay(_ seed: UInt64, _ suite: String) -> String {
     "seed \(seed); again: SWARMLAB_SEED=\(seed) swift test --filter \(suite)"
   }
 }
 
 extension Simulation {
-  /// Machines whose engines cost nothing, so that what is measured is the control plane's.
+  /// Returns a plan whose engine operations take no time, so that only the control plane is measured.
   static func plan(managers: Int, workers: Int, seed: UInt64) -> WorldPlan {
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
     var plan = WorldPlan(
@@ -41,7 +41,7 @@ extension Simulation {
     return plan
   }
 
-  /// A watched swarm of such machines that has been idle for ten seconds.
+  /// Returns a swarm of such zero-latency engines, with invariant checking, that has been idle for ten seconds.
   static func idle(managers: Int, workers: Int, seed: UInt64) throws -> Simulation {
     var lab = Simulation(plan(managers: managers, workers: workers, seed: seed))
     lab.checker = InvariantChecker()
@@ -61,13 +61,12 @@ extension World {
   private var store: Store? { hosts.first { self[$0].isLeading }.flatMap { self[$0].store } }
   /// The tasks at the leader; none while nobody leads.
   var tasks: [SwarmTask] { store?.tasks.values.map(\.value) ?? [] }
-  /// The nodes at the leader.
   var nodes: [Node] { store?.nodes.values.map(\.value) ?? [] }
-  /// Whether some manager runs the swarm.
+  /// Whether any manager is the leader.
   var hasLeader: Bool { hosts.contains { self[$0].isLeading } }
-  /// How many tasks run and are to run.
+  /// The number of tasks that are running and desired to run.
   var running: Int { running(except: nil) }
-  /// The same without those on one node.
+  /// Counts the tasks that are running and desired to run, excluding those on one node.
   func running(except node: NodeID?) -> Int {
     tasks.count { $0.status.state == .running && $0.desiredState == .running && (node == nil || $0.nodeID != node) }
   }

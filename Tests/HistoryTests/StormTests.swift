@@ -5,7 +5,8 @@ import Simulation
 import Testing
 import World
 
-/// Whole swarms in bad weather, one storm per seed: the laws hold all along, and calm brings back what users wish.
+/// Runs whole swarms under random faults, one storm per seed. The invariants must hold throughout, and the swarm must
+/// converge once the faults are healed.
 @Suite struct StormTests {
   static let seeds = Seeds.sweep(debug: 8, release: 2_000)
 
@@ -25,7 +26,8 @@ import World
     #expect(report.isClean, "\(report)")
   }
 
-  @Test("no storm violates an invariant, and the swarm converges to the desired state afterwards") func storms() throws {
+  @Test("no storm violates an invariant, and the swarm converges to the desired state afterwards") func storms() throws
+  {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))

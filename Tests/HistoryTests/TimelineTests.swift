@@ -17,7 +17,7 @@ import World
 @Suite struct TimelineTests {
   static let seeds = Seeds.sweep(debug: 5, release: 200)
 
-  /// Measures on every seed, and requires every result to be in the range and the laws to hold.
+  /// Measures on every seed, and requires every result to be in the range and the invariants to hold.
   private func expect(
     _ what: String, in range: ClosedRange<Duration>, source: SourceLocation = #_sourceLocation,
     _ measure: (UInt64) throws -> (span: Duration?, lab: Simulation)
@@ -210,7 +210,7 @@ import World
     #expect(certified.allSatisfy { $0 <= .seconds(60) }, "\(certified.max() ?? .zero)")
   }
 
-  @Test("without a leader a manager's answer takes 20 s at most, and comes at once after ten ticks") func refusals()
+  @Test("without a leader, a manager responds within 20 s, and immediately after ten Raft ticks") func refusals()
     throws
   {
     try expect("refusal without a quorum", in: .zero ... .milliseconds(21_100)) { seed in

@@ -76,7 +76,9 @@ import World
     #expect(checker.violations.count == before)
   }
 
-  @Test("every lab checks invariants, including that its swarm keeps the writes it acknowledged") func labsAreWatched() throws {
+  @Test("every lab checks invariants, including that its swarm keeps the writes it acknowledged") func labsAreWatched()
+    throws
+  {
     var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8)
     #expect(lab.checker != nil)
     lab.checker = InvariantChecker()

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Invariants
 
-/// Each law of the swarm's objects is broken once, by a log that no manager would write, and must be reported.
+/// Violates each invariant of the swarm's objects with a log that no manager would write, and expects a report.
 @Suite struct LawTests {
   /// A swarm's record and the log that is fed to it.
   struct Rig {
@@ -16,7 +16,7 @@ import Testing
 
     init(_ changes: [StoreChange] = []) { _ = commit(changes) }
 
-    /// Commits one transaction and returns the laws that it broke.
+    /// Commits one transaction and returns the invariants that it violated.
     mutating func commit(_ changes: [StoreChange], at now: Instant = .zero) -> [Invariant] {
       index += 1
       let payload = Shared(ManagerEntry(changes: changes))
@@ -57,7 +57,7 @@ import Testing
     return task
   }
 
-  /// The task on a node, as far as a state.
+  /// Returns the task assigned to a node and advanced to the given state.
   static func placed(_ task: SwarmTask, on node: Node, _ state: TaskState = .assigned) -> SwarmTask {
     var task = task
     task.nodeID = node.id
@@ -84,7 +84,9 @@ import Testing
     #expect(rig.commit([.putTask(Shared(task)), .putTask(Shared(Self.task(2, of: web)))]) == [])
   }
 
-  @Test("a task whose state or desired state moves backwards, or that is created in a late state, violates an invariant") func moves() {
+  @Test(
+    "a task whose state or desired state moves backwards, or that is created in a late state, violates an invariant")
+  func moves() {
     var rig = Rig(basis)
     #expect(
       rig.commit([.putTask(Shared(Self.placed(Self.task(1, of: web), on: here, .running)))]).contains(.taskStates))
@@ -118,7 +120,8 @@ import Testing
     #expect(other.commit([.putTask(Shared(Self.task(5, of: gentle, version: 3)))]) == [.slots])
   }
 
-  @Test("two desired tasks of a global service on one node violate an invariant; one on each of two nodes does not") func globals() {
+  @Test("two desired tasks of a global service on one node violate an invariant; one on each of two nodes does not")
+  func globals() {
     let everywhere = Self.service(3) { $0.mode = .global }
     func task(_ n: Int, on node: Node) -> StoreChange {
       var task = Self.task(n, of: everywhere, slot: 0)
@@ -256,7 +259,8 @@ import Testing
     #expect(full.difference(from: Store(contents: basis + [.putService(Shared(renamed))])) != nil)
   }
 
-  @Test("task history that stays over its limit under one leader violates an invariant after a grace period") func history() {
+  @Test("task history that stays over its limit under one leader violates an invariant after a grace period")
+  func history() {
     var cluster = Cluster()
     cluster.spec.taskHistoryRetentionLimit = 2
     var rig = Rig(basis + [.putCluster(Shared(cluster))])

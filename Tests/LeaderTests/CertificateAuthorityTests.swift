@@ -69,7 +69,7 @@ import Testing
     }
   }
 
-  @Test("without a right token, for a node that is gone, or before there is a cluster nothing is signed")
+  @Test("no certificate is signed without a valid token, for a removed node, or before the cluster exists")
   func refusals() {
     func refusal(_ rig: inout Rig<CAServer>, _ call: CACall) -> String {
       rig.component.serve(call, ref: CallRef(1), in: rig.store)
@@ -108,7 +108,8 @@ import Testing
     #expect(certificate?.state == .issued && certificate?.issued.role == .manager && certificate?.csr == [5])
   }
 
-  @Test("a new leader signs pending certificate requests, except those of nodes that were not accepted") func leftOver() {
+  @Test("a new leader signs pending certificate requests, except those of nodes that were not accepted") func leftOver()
+  {
     var pending = Self.node(2, .pending)
     pending.spec.membership = .pending
     var rig = Self.leader(nodes: [Self.node(1, .pending), pending, Self.node(3, .renew), Self.node(4, .issued)])
@@ -151,7 +152,7 @@ import Testing
     #expect(Self.states(rig)[1] == .pending)
   }
 
-  @Test("a rotation ends when no node is left with a certificate of the old root; deleting such a node helps")
+  @Test("a root rotation ends when no node has a certificate from the old root, including by deleting that node")
   func end() throws {
     var rig = Self.leader({ $0.nextRootCA = Self.next }, nodes: (1...3).map { Self.node($0, .issued) })
     rig.commit([.put(Self.node(1, .issued, from: Self.next)), .put(Self.node(2, .issued, from: Self.next))])
@@ -177,7 +178,7 @@ import Testing
     #expect(rig.component.nextDeadline == nil)
   }
 
-  @Test("the overlay's keys are made once and renewed every twelve hours of one leader") func keys() {
+  @Test("overlay encryption keys are created once, and rotated every twelve hours under the same leader") func keys() {
     var rig = Rig(KeyManager())
     rig.commit([.putCluster(Shared(Self.cluster()))])
     func clock() -> UInt64 { rig.store.cluster?.value.encryptionKeyClock ?? 0 }

@@ -37,7 +37,7 @@ import Testing
     TaskLogLine(task(n, on: n, state: .running), node: nodeID(n), at: .zero, isError: false, text: text)
   }
 
-  /// What agents were told, as `node+subscription` and `node-subscription`.
+  /// Returns the messages sent to agents, as `node+subscription` and `node-subscription`.
   private static func told(_ rig: inout Rig<LogBroker>) -> [String] {
     rig.component.drainAgentReplies().map { ref, reply in
       switch reply {
@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  /// What clients were told: lines as they are, an end as `end: …`.
+  /// Returns the messages sent to clients: log lines unchanged, and the end of a stream as `end: …`.
   private static func heard(_ rig: inout Rig<LogBroker>) -> [String] {
     rig.component.drainClientReplies().flatMap { _, reply in
       switch reply {
@@ -61,7 +61,8 @@ import Testing
   private static let incomplete =
     "end: warning: incomplete log stream. some logs could not be retrieved for the following reasons: "
 
-  @Test("the nodes of a service's running tasks are asked, and the stream ends when the last is done") func service() {
+  @Test("logs are requested from the nodes of a service's running tasks, and the stream ends when the last finishes")
+  func service() {
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(), ref: CallRef(7), in: rig.store)
     #expect(Self.told(&rig) == ["1+7", "2+7"])
@@ -83,7 +84,8 @@ import Testing
     #expect(Self.heard(&rig) == ["end: "], "a task that is not there is nobody's")
   }
 
-  @Test("a node that disconnects before it has sent its logs is reported, and one that had finished is not") func disconnected() {
+  @Test("a node that disconnects before it has sent its logs is reported, and one that had finished is not")
+  func disconnected() {
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(), ref: CallRef(7), in: rig.store)
     rig.component.publish([], isDone: true, for: 7, from: nodeID(1))
@@ -92,8 +94,7 @@ import Testing
     #expect(Self.heard(&rig) == [Self.incomplete + "node \(nodeID(2)) disconnected unexpectedly"])
   }
 
-  @Test("following logs includes tasks scheduled later and nodes that connect later, and never ends") func follow()
-  {
+  @Test("following logs includes tasks scheduled later and nodes that connect later, and never ends") func follow() {
     var rig = Self.swarm(listening: [1])
     rig.component.subscribe(Self.selector(follow: true), ref: CallRef(7), in: rig.store)
     #expect(Self.told(&rig) == ["1+7"])

@@ -37,7 +37,7 @@ import Testing
 
   private static func role(_ rig: Roles, _ n: Int) -> NodeRole? { rig.store.nodes[nodeID(n)]?.value.role }
 
-  @Test("a promotion is written at once, and Raft is not asked") func promotion() {
+  @Test("a promotion is stored immediately, without a Raft membership change") func promotion() {
     var rig = Self.swarm()
     rig.commit([.put(Self.node(4, is: .worker, wanted: .manager))])
     rig.run(for: .zero)
@@ -46,7 +46,7 @@ import Testing
     #expect(rig.component.nextDeadline == nil)
   }
 
-  @Test("a demotion asks Raft first, and the role follows five seconds later when the member is gone") func demotion() {
+  @Test("a demotion removes the Raft member first, and the node's role changes five seconds later") func demotion() {
     var rig = Self.swarm()
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
     #expect(rig.component.drainOrders() == [.removeMember(nodeID(2))])
@@ -59,8 +59,8 @@ import Testing
     #expect(rig.component.nextDeadline == nil && rig.component.drainOrders() == [])
   }
 
-  @Test("the demoted node's next change finds the member gone, and the role follows without waiting") func nextChange()
-  {
+  @Test("once its Raft member is removed, a demoted node's next change updates its role without waiting")
+  func nextChange() {
     var rig = Self.swarm()
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
@@ -71,7 +71,8 @@ import Testing
     #expect(Self.role(rig, 2) == .worker)
   }
 
-  @Test("a removal that would cost the quorum, or that got lost, is tried again every five seconds") func retry() {
+  @Test("a Raft member removal that would lose the quorum, or that was dropped, is retried every five seconds")
+  func retry() {
     var rig = Self.swarm()
     rig.component.view = Self.members(1, 2, 3, unreachable: [3])
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
@@ -87,7 +88,7 @@ import Testing
     #expect(rig.component.drainOrders() == [], "the demotion was taken back")
   }
 
-  @Test("a leader that is to be demoted hands over, and its successor does the rest") func leader() {
+  @Test("a leader being demoted transfers leadership, and its successor completes the demotion") func leader() {
     for (leader, order) in [(1, RoleManager.Order.transferLeadership), (3, .removeMember(nodeID(1)))] {
       var rig = Roles(RoleManager(leader: nodeID(leader)))
       rig.commit(
@@ -98,7 +99,7 @@ import Testing
     }
   }
 
-  @Test("a member whose node was deleted is removed, whoever leads by then") func deleted() {
+  @Test("a Raft member whose node was deleted is removed, even after a leader change") func deleted() {
     var rig = Self.swarm()
     rig.commit([.removeNode(nodeID(3))])
     #expect(rig.component.drainOrders() == [.removeMember(nodeID(3))])

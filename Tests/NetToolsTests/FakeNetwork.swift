@@ -2,11 +2,12 @@ import NetTools
 import SimBase
 import SimSockets
 
-/// A network out of a table, for one tool at a time: names, hosts that answer pings, and ports with what they say.
+/// A table-driven fake network for one tool at a time: DNS names, hosts that answer pings, and ports with scripted
+/// responses.
 ///
-/// Every packet takes a quarter of a millisecond; a question for a name takes none.
+/// Every packet takes a quarter of a millisecond; a DNS query takes no time.
 struct FakeNetwork {
-  /// What a port says to one thing that it is sent.
+  /// One part of a port's response to a message.
   enum Piece: ExpressibleByStringLiteral {
     case text(String)
     case pause(Duration)
@@ -16,17 +17,17 @@ struct FakeNetwork {
     init(stringLiteral text: String) { self = .text(text) }
   }
 
-  /// What is behind a port.
+  /// The behaviour of a port.
   enum Port {
-    /// Its answer to each thing that it is sent.
+    /// Computes the response to each message received.
     case answers(@Sendable (String) -> [Piece])
-    /// Its answers to whatever it is sent, in turn, as several servers behind one address give them.
+    /// Returns these responses in rotation, like several servers behind one address.
     case turns([[Piece]])
-    /// Why nobody can connect; a time-out comes after 130 seconds, as the kernel's does.
+    /// Fails connections with this error. A timeout takes 130 seconds, as in the kernel.
     case closed(ConnectFailure)
   }
 
-  /// What each name stands for. `who AAAA` is for that type alone, `10.0.1.2` for the name of an address.
+  /// The DNS records. A key such as `who AAAA` applies to one record type, and `10.0.1.2` to a reverse lookup.
   var names: [String: NameAnswer] = [:]
   /// How long a ping to an address takes there and back.
   var hosts: [String: Duration] = [:]
@@ -40,7 +41,7 @@ struct FakeNetwork {
     return NetPlace(hostname: "box", addresses: [IPv4Address(10, 0, 1, 9)]) { files[$0].map { Array($0.utf8) } }
   }
 
-  /// What came of a command: both of its outputs as a terminal shows them, and when it ended.
+  /// The result of a command: its interleaved output, and when it ended.
   struct Outcome {
     var text = ""
     var output = ""
@@ -48,7 +49,7 @@ struct FakeNetwork {
     var code: Int32?
     var time = Duration.zero
     var files: [String: String] = [:]
-    /// What it sent over all its connections.
+    /// The data that the command sent over all its connections.
     var sent = ""
     var dials = 0
   }
@@ -149,7 +150,7 @@ struct FakeNetwork {
     }
   }
 
-  /// A line's words, with single quotes as a shell reads them.
+  /// Splits a line into arguments, treating single quotes as a shell does.
   private func words(of line: String) -> [String] {
     var words: [String] = []
     for (index, part) in line.split(separator: "'", omittingEmptySubsequences: false).enumerated() {
@@ -159,7 +160,7 @@ struct FakeNetwork {
   }
 }
 
-/// What is still to come, in order of time and then of posting.
+/// The pending events, ordered by time and then by insertion.
 private struct Queue {
   var now = Instant.zero
   var peers: [SocketNumber: String] = [:]
@@ -176,7 +177,7 @@ private struct Queue {
 
   mutating func take() -> NetEvent { events.removeFirst().event }
 
-  /// Nothing more is heard of a connection that was closed.
+  /// Drops the pending events of a closed connection.
   mutating func forget(_ number: SocketNumber) {
     events.removeAll { entry in
       switch entry.event {

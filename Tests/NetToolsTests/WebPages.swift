@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 
 extension FakeNetwork.Port {
-  /// A web server out of a table: what it sends for each path, and 404 for every other.
+  /// Returns a fake web server with a response for each listed path, and 404 for all others.
   static func pages(_ pages: [String: [FakeNetwork.Piece]]) -> FakeNetwork.Port {
     .answers { request in
       let path = request.split(separator: " ").dropFirst().first.map(String.init) ?? ""

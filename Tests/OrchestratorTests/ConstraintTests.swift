@@ -43,7 +43,7 @@ struct ConstraintTests {
     #expect(read(text) == expected)
   }
 
-  @Test("the first constraint that cannot be read decides the error of a list")
+  @Test("the first invalid constraint in a list determines the error")
   func list() {
     #expect(throws: ConstraintError.badKey("")) { try Constraint.parse(["node.role==worker", "==x", "nothing"]) }
     #expect((try? Constraint.parse([]))?.isEmpty == true)
@@ -115,7 +115,7 @@ struct ConstraintTests {
     #expect(try Constraint("node.ip==\(value)").allows(node) == expected)
   }
 
-  @Test("all constraints of a list must hold; a list that cannot be read constrains nothing")
+  @Test("all constraints in a list must match, and a list that cannot be parsed is ignored")
   func all() throws {
     let good = try Constraint.parse(["node.role==manager", "node.labels.disk==ssd"])
     #expect(good.allow(node()))

@@ -23,7 +23,7 @@ struct DelayedStartsTests {
     return due
   }
 
-  @Test("without delay and without a task to wait for, a start is due at once")
+  @Test("a start with no delay and no old task to wait for is due immediately")
   func atOnce() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)

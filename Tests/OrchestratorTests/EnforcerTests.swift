@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The constraint enforcer")
 struct EnforcerTests {
-  @Test("a task whose node loses the label it asks for is rejected, restarted by policy, and waits for a fit node")
+  @Test("a task whose node loses a required label is rejected, restarted by policy, and waits for an eligible node")
   func label() throws {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }
@@ -39,7 +39,7 @@ struct EnforcerTests {
     #expect(rig.task(task)?.status.state == .rejected)
   }
 
-  @Test("paused and drained nodes are left alone", arguments: [Availability.pause, .drain])
+  @Test("the constraint enforcer ignores paused and drained nodes", arguments: [Availability.pause, .drain])
   func inactive(availability: Availability) {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }

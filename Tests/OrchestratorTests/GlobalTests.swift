@@ -13,7 +13,7 @@ struct GlobalTests {
     return (rig, nodes, agent)
   }
 
-  @Test("every node gets one task, with its node from the beginning and slot 0")
+  @Test("a global service creates one task per node, preassigned to that node and with slot 0")
   func onePerNode() {
     let (rig, nodes, agent) = started()
     #expect(rig.running(agent).map(\.nodeID) == nodes)
@@ -21,7 +21,7 @@ struct GlobalTests {
     #expect(rig.taskEvents.filter { $0.old == nil }.compactMap(\.new?.nodeID) == nodes)
   }
 
-  @Test("a node that joins gets a task of each global service that it fits")
+  @Test("a joining node gets a task of each global service whose constraints it satisfies")
   func newNode() {
     var (rig, _, agent) = started()
     let picky = rig.addService(.global) { $0.constrain("node.labels.disk==ssd") }
@@ -98,7 +98,7 @@ struct GlobalTests {
     #expect(rig.wanted(agent).isEmpty)
   }
 
-  @Test("a node that loses a label that the service asks for loses the task, by the enforcer; regaining it brings one")
+  @Test("the enforcer removes a global task when its node loses a required label, and regaining it creates a new one")
   func labelLost() {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }

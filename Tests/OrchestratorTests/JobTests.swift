@@ -51,7 +51,7 @@ struct JobTests {
     #expect(rig.tasks(job).map(\.status.state) == [.complete])
   }
 
-  @Test("an update of a job begins the next iteration; what still runs of the last one is removed, what finished stays")
+  @Test("a job update starts the next iteration, removing running tasks of the previous one and keeping finished ones")
   func iteration() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -138,7 +138,7 @@ struct JobTests {
     #expect(rig.tasks(job).count == 3)
   }
 
-  @Test("the limit of attempts of a global job is never reached")
+  @Test("a global job never reaches its maximum restart attempts")
   func globalJobLimit() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -152,7 +152,7 @@ struct JobTests {
     #expect(rig.tasks(job).count > 10)
   }
 
-  @Test("old iterations are never trimmed while they are complete, whatever the history limit")
+  @Test("completed tasks of earlier job iterations are never trimmed, whatever the history limit")
   func noTrimming() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -189,7 +189,7 @@ struct JobTests {
     #expect(rig.tasks(job).count == 5, "both differences wrap: the guard gives up")
   }
 
-  @Test("a deleted job leaves its tasks to be removed")
+  @Test("deleting a job marks its tasks for removal")
   func deleted() {
     var rig = Rig()
     _ = rig.addNodes(2)

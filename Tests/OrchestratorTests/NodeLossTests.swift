@@ -51,7 +51,7 @@ struct NodeLossTests {
     #expect(lost.map(\.desiredState) == [.shutdown, .shutdown])
   }
 
-  @Test("the wait for an old task ends when its node goes down")
+  @Test("a replacement stops waiting for the old task when that task's node goes down")
   func downWhileWaiting() {
     var (rig, nodes, web) = started("undead")
     rig.update(nodes[0]) { $0.spec.availability = .drain }
@@ -62,7 +62,7 @@ struct NodeLossTests {
     #expect(rig.running(web).count == 4)
   }
 
-  @Test("the wait for an old task ends when its node is deleted")
+  @Test("a replacement stops waiting for the old task when that task's node is deleted")
   func deletedWhileWaiting() {
     var (rig, nodes, web) = started("undead")
     rig.update(nodes[0]) { $0.spec.availability = .drain }

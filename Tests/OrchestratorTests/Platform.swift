@@ -7,25 +7,25 @@ import SwarmStore
 struct Behaviour {
   var prepare = Duration.milliseconds(100)
   var start = Duration.milliseconds(100)
-  /// Nil runs on.
+  /// How long the container runs; nil means forever.
   var run: Duration?
   var end = TaskState.complete
   var stop = Duration.milliseconds(200)
-  /// Cannot be prepared.
+  /// Whether tasks of this image are rejected during preparation.
   var isRejected = false
 }
 
-/// Allocator, scheduler and agents, as far as orchestrators can tell: moves each task one step at a time.
+/// A stand-in for the allocator, the scheduler and the agents, which advances each task one state at a time.
 struct Platform: LeaderComponent {
-  /// By image; others run on.
+  /// The behaviour of each image. Other images run forever.
   var behaviours: [String: Behaviour] = [
     "crashes": Behaviour(run: .seconds(1), end: .failed), "finishes": Behaviour(run: .seconds(1)),
     "rejected": Behaviour(isRejected: true), "slow": Behaviour(start: .seconds(30)),
     "stubborn": Behaviour(stop: .seconds(10)), "undead": Behaviour(stop: .hours(1)),
   ]
-  /// Does nothing at all: the test moves the tasks.
+  /// If true, the platform does nothing and the test advances the tasks itself.
   var isIdle = false
-  /// Nodes whose agents do not act, though nobody may know yet.
+  /// Nodes whose agents are unresponsive, even if they are not yet marked down.
   var silent: Set<NodeID> = []
 
   private var steps = DeadlineHeap<TaskID>()
@@ -70,7 +70,7 @@ struct Platform: LeaderComponent {
     ready = []
   }
 
-  /// The next step of a task and when it is taken. A step under way is given up only if another takes its place.
+  /// Schedules a task's next state change. A pending change is cancelled only if another replaces it.
   private mutating func plan(_ task: SwarmTask, at now: Instant) {
     if isIdle { return }
     let behaviour = behaviours[task.spec.container?.image ?? ""] ?? Behaviour()
@@ -133,7 +133,7 @@ struct Platform: LeaderComponent {
     }
   }
 
-  /// The fit node with the fewest tasks of the service.
+  /// Returns the eligible node with the fewest tasks of the service.
   private func place(_ task: SwarmTask, in store: Store) -> NodeID? {
     let constraints = Constraint.of(task.spec.placement)
     let fit = store.nodes.values.filter { $0.value.takesTasks && constraints.allow($0.value) }

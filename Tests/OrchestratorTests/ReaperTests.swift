@@ -27,7 +27,9 @@ struct ReaperTests {
     return (rig, web)
   }
 
-  @Test("a slot keeps as many tasks as the limit says, the running one included", arguments: [1, 3, 5] as [Int64])
+  @Test(
+    "a slot keeps as many tasks as the history limit allows, including the running one",
+    arguments: [1, 3, 5] as [Int64])
   func limit(_ limit: Int64) {
     let (rig, web) = crashLoop(limit)
     #expect(rig.tasks(web).count == limit)
@@ -107,7 +109,7 @@ struct ReaperTests {
     #expect(rig.tasks(web).isEmpty)
   }
 
-  @Test("removed tasks that the last leader left are deleted at once, history is not trimmed")
+  @Test("a new leader immediately deletes tasks already marked for removal, but does not trim history")
   func start() {
     var rig = Rig()
     rig.platform.isIdle = true

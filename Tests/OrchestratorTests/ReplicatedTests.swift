@@ -61,7 +61,7 @@ struct ReplicatedTests {
     #expect(rig.taskEvents.count { $0.old == nil } <= 600)
   }
 
-  @Test("scaling up fills the gaps first, then goes on")
+  @Test("scaling up fills gaps in the slot numbers first, then adds higher slots")
   func scaleUpFillsGaps() throws {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -118,7 +118,7 @@ struct ReplicatedTests {
     #expect(rig.tasks(web).map(\.slot) == [1, 2])
   }
 
-  @Test("under a policy that restarts nothing, scaled-away slots count until they are reaped")
+  @Test("with the restart condition none, scaled-down slots count until they are reaped")
   func removedSlotsCount() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -153,7 +153,7 @@ struct ReplicatedTests {
     #expect(kept == [33, 33, 34])
   }
 
-  @Test("a slot number that comes back keeps the dead slot's tasks as its history")
+  @Test("a reused slot number keeps the old slot's tasks as its history")
   func reusedSlotKeepsHistory() {
     var rig = Rig()
     rig.platform.isIdle = true

@@ -25,7 +25,7 @@ struct RestartTests {
     #expect(rig.running(web).count == 2)
   }
 
-  @Test("the delay is the policy's, counted from the restart, and no delay starts at once")
+  @Test("a restart waits for the policy's delay, and a zero delay starts the task immediately")
   func delays() {
     for (delay, wait) in [(Duration.seconds(2), 2_300), (.zero, 500), (.seconds(90), 90_300)] {
       var rig = Rig()
@@ -40,7 +40,7 @@ struct RestartTests {
     }
   }
 
-  @Test("on-failure replaces what failed and leaves what finished, which keeps its slot")
+  @Test("on-failure replaces failed tasks and leaves completed ones, which keep their slots")
   func onFailure() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -87,7 +87,7 @@ struct RestartTests {
     #expect(rig.tasks(web).filter { $0.specVersion != 0 }.count == 3)
   }
 
-  @Test("each slot has its own count of attempts")
+  @Test("restart attempts are counted per slot")
   func attemptsPerSlot() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -101,7 +101,7 @@ struct RestartTests {
     #expect(rig.tasks(web).map(\.slot) == [1, 1, 2, 2])
   }
 
-  @Test("with a window, only the attempts within it count")
+  @Test("with a restart window, only the attempts within it count")
   func window() {
     var rig = Rig()
     rig.platform.isIdle = true

@@ -13,11 +13,11 @@ struct Rig {
   var store = Store()
   var dice = Dice(seed: 1, label: "rig")
   var platform = Platform()
-  /// From proposal to commit.
+  /// The delay between a proposal and its commit.
   var latency = Duration.milliseconds(1)
   /// Every committed task change, for tests that ask what happened in between.
   var taskEvents: [(at: Instant, old: SwarmTask?, new: SwarmTask?)] = []
-  /// Asked after each commit.
+  /// An invariant check that runs after each commit.
   var law: ((Store, Instant) -> Void)?
 
   private var leaders: [any LeaderComponent] = []
@@ -35,7 +35,7 @@ struct Rig {
     lead()
   }
 
-  /// A new leader takes over: what the old one had in mind or in flight is lost.
+  /// Elects a new leader. The old leader's in-memory state and in-flight proposals are lost.
   mutating func lead() {
     proposal = nil
     leaders = [
@@ -70,7 +70,7 @@ struct Rig {
     now = end
   }
 
-  /// Lets everything happen that needs no time but commits.
+  /// Runs long enough for immediate reactions to be committed.
   mutating func settle() { run(for: latency * 40) }
 
   private mutating func propose() {
@@ -116,7 +116,7 @@ struct Rig {
 
   // MARK: What users and nodes do
 
-  /// Commits a write of somebody else at once, after what is in flight.
+  /// Commits an external write immediately, after any in-flight proposal.
   mutating func write(_ body: (inout Transaction) -> Void) {
     if let (author, changes, due) = proposal {
       proposal = nil
@@ -130,7 +130,7 @@ struct Rig {
     commit(tx.changes, by: nil)
   }
 
-  /// Writes what no component of this leader hears of: what happened before its time.
+  /// Writes to the store without notifying the components, as if before this leader's term.
   mutating func writeUnseen(_ body: (inout Transaction) -> Void) {
     version += 1
     var tx = Transaction(store, version: version, at: now)
@@ -179,7 +179,7 @@ struct Rig {
     return service.id
   }
 
-  /// As the control API does it.
+  /// Updates a service as the control API does.
   mutating func update(_ id: ServiceID, _ change: (inout ServiceSpec) -> Void) {
     guard var service = store.services[id]?.value else { return }
     var spec = service.spec.value
@@ -193,7 +193,7 @@ struct Rig {
     write { $0.put(service) }
   }
 
-  /// As the control API does it.
+  /// Rolls a service back as the control API does.
   mutating func rollBack(_ id: ServiceID) {
     guard var service = store.services[id]?.value, let previous = service.previousSpec else { return }
     (service.spec, service.previousSpec) = (previous, service.spec)
@@ -210,7 +210,7 @@ struct Rig {
 
   mutating func remove(_ id: ServiceID) { write { $0.remove(id) } }
 
-  /// As an agent's report does it: one that comes after the task's end is dropped.
+  /// Reports a task's status as an agent does. A report after the task has ended is dropped.
   mutating func report(_ id: TaskID, _ state: TaskState, error: String = "") {
     write { tx in
       let now = tx.now
@@ -224,7 +224,7 @@ struct Rig {
     }
   }
 
-  /// As the scheduler does it.
+  /// Assigns a task to a node as the scheduler does.
   mutating func assign(_ id: TaskID, to node: NodeID) {
     write { tx in
       tx.update(id, by: .allocator) { $0.status.state = .pending }
@@ -238,7 +238,7 @@ struct Rig {
   // MARK: What there is
 
   func service(_ id: ServiceID) -> Service { store.services[id]?.value ?? Service() }
-  /// By slot (the node's, where there is no slot number), then oldest first.
+  /// Returns a service's tasks, sorted by slot (or by node, if they have no slot) and then oldest first.
   func tasks(_ id: ServiceID) -> [SwarmTask] {
     func place(_ task: SwarmTask) -> UInt128 { task.slot == 0 ? task.nodeID?.raw ?? 0 : UInt128(task.slot) }
     return store.tasks(of: id).map(\.value).sorted {

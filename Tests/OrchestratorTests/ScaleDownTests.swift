@@ -29,12 +29,12 @@ struct ScaleDownTests {
     #expect(order(crowded.enumerated().map { [slot(UInt64($0.offset + 1), on: $0.element)] }) == [1, 4, 6, 2, 5, 3])
   }
 
-  @Test("of equally crowded nodes' slots those that do not run go first, then the highest number")
+  @Test("among equally loaded nodes, scale-down removes non-running slots first, then the highest slot number")
   func notRunningFirst() {
     #expect(order([[slot(1, on: 1, .ready)], [slot(2, on: 2)], [slot(3, on: 3)]]) == [2, 3, 1])
   }
 
-  @Test("slots without a node, or with several tasks, go before all others")
+  @Test("scale-down first removes slots that have no node or have several tasks")
   func unplacedFirst() {
     let double = [slot(2, on: 1), slot(2, on: 2)]
     #expect(order([[slot(1, on: nil)], double, [slot(3, on: 3)], [slot(4, on: 3, .failed)]]) == [3, 4, 1, 2])
@@ -54,7 +54,7 @@ struct ScaleDownTests {
     #expect(order(slots) == twin(slots))
   }
 
-  /// Removes one slot at a time: the one that the rule would lose next.
+  /// A reference model of scale-down, which removes one slot at a time.
   private func twin(_ slots: [[SwarmTask]]) -> [UInt64] {
     var left = slots
     var removed: [UInt64] = []

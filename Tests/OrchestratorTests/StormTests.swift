@@ -4,7 +4,8 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// Random users, nodes and leaders, for a while; then quiet. Illegal task moves trap in the store.
+/// Applies random user actions, node failures and leader changes, then lets the swarm settle. Illegal task transitions
+/// trap in the store.
 @Suite("Storms")
 struct StormTests {
   private let images = ["runs", "runs", "crashes", "rejected", "slow", "stubborn", "finishes"]
@@ -130,7 +131,7 @@ struct StormTests {
     }
   }
 
-  /// Mends all nodes and gives every service an image that runs and a policy that restarts.
+  /// Heals all nodes and gives every service an image that runs and a policy that restarts.
   private func calm(_ rig: inout Rig, _ nodes: [NodeID], _ services: [ServiceID]) {
     rig.platform.silent = []
     for node in nodes {
@@ -151,7 +152,7 @@ struct StormTests {
     }
   }
 
-  /// The laws that hold after every commit.
+  /// Returns the violations of the invariants that must hold after every commit.
   private func violations(_ store: Store) -> [String] {
     var broken: [String] = []
     for (id, service) in store.services {

@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// The table of who may do what to tasks, held against a second one in another form.
+/// Checks the table of permitted task changes against an independently written table.
 @Suite struct TaskRightsTests {
   /// A row per writer: the moves that it may make, from → to. N PE AS AC PR RE ST RU are the states on the way, in order; C S F
   /// J O the ends (complete, shutdown, failed, rejected, orphaned).
@@ -45,7 +45,7 @@ import Testing
     return (Store(contents: [.putNode(Shared(node)), .putTask(Shared(task))]), task)
   }
 
-  /// Who is refused when every writer tries to make the change.
+  /// Returns the writers that are not permitted to make the change.
   static func refused(
     _ start: (inout SwarmTask) -> Void = { _ in }, _ change: (inout SwarmTask) -> Void
   ) -> [TaskWriter] {

@@ -93,7 +93,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).spec.value.task.container?.image == "crashes")
   }
 
-  @Test("failures are tolerated up to the ratio, and one more is too many")
+  @Test("an update tolerates failures up to its maximum failure ratio, and no more")
   func ratio() {
     for (ratio, expected) in [(0.25, UpdateState.completed), (0.24, .paused)] as [(Float, UpdateState)] {
       var (rig, web) = started(4) {
@@ -124,7 +124,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a failure in the final monitoring counts too")
+  @Test("a task failure during the final monitoring period counts against the update")
   func lateFailure() {
     var (rig, web) = started(1) { _ in }
     rig.platform.behaviours["v2"] = Behaviour(run: .seconds(4), end: .failed)
@@ -135,7 +135,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .paused)
   }
 
-  @Test("a failure during the last delay is judged when the monitoring begins, by the longer of the two")
+  @Test("a failure during an update's last delay is judged when monitoring begins, using the longer of the two periods")
   func failureInLastDelay() {
     for delay in [2, 10] as [Int64] {
       var (rig, web) = started(1) { $0.delay = .seconds(delay) }
@@ -213,7 +213,7 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == ["v2", "v2"])
   }
 
-  /// Measured: a real swarm's rollbacks with start-first end so now and then.
+  /// Measured: on a real swarm, rollbacks with start-first sometimes end this way.
   @Test("a slot that gains a second up-to-date task during a rollback triggers a new update when the rollback ends")
   func secondCleanTask() {
     var (rig, web) = started(2) {
@@ -234,7 +234,7 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == ["runs", "runs"])
   }
 
-  @Test("a rollback that fails is paused with the rollback's state and the update's text")
+  @Test("a failed rollback is paused with the rollback's state and the update's message")
   func rollbackPaused() {
     var (rig, web) = started(2) { _ in }
     rig.update(web) { $0.setImage("v2") }
@@ -246,7 +246,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.message.hasPrefix("update paused due to failure") == true)
   }
 
-  @Test("a rollback that fails with the action rollback is paused, and then said to be complete")
+  @Test("a failed rollback whose failure action is rollback is paused, then reported as complete")
   func rollbackOfRollback() {
     var (rig, web) = started(2) { _ in }
     rig.update(web) { $0.setImage("v2") }

@@ -106,7 +106,7 @@ struct UpdaterTests {
     #expect(images(rig, web) == Array(repeating: "v2", count: 8))
   }
 
-  @Test("between two slots a worker sleeps for the delay, and once more after its last")
+  @Test("an update worker sleeps for the delay between slots, and once more after its last slot")
   func delay() throws {
     var (rig, web) = started(3) { $0.setUpdate { $0.delay = .seconds(10) } }
     rig.update(web) { $0.setImage("v2") }
@@ -123,7 +123,7 @@ struct UpdaterTests {
     #expect(starts[0] - begin < .seconds(1))
   }
 
-  @Test("a second change cancels the first update and goes on from where it was")
+  @Test("a second spec change cancels the running update and continues from its current state")
   func overtaken() {
     var (rig, web) = started(4) { $0.setUpdate { $0.delay = .seconds(5) } }
     rig.update(web) { $0.setImage("v2") }
@@ -179,7 +179,7 @@ struct UpdaterTests {
     }
   }
 
-  @Test("a finished slot that its policy leaves alone is updated all the same")
+  @Test("an update replaces a finished slot even if its restart policy would not")
   func finishedSlot() {
     var (rig, web) = started(1) { $0.setRestart { $0.condition = .none } }
     rig.report(rig.tasks(web)[0].id, .complete)
@@ -190,7 +190,7 @@ struct UpdaterTests {
     #expect(images(rig, web) == ["v2"])
   }
 
-  @Test("an update goes on under the next leader")
+  @Test("an update continues under the next leader")
   func newLeader() {
     var (rig, web) = started(6) { $0.setUpdate { $0.delay = .seconds(5) } }
     rig.update(web) { $0.setImage("v2") }
@@ -202,7 +202,7 @@ struct UpdaterTests {
     #expect(rig.service(web).updateStatus?.state == .completed)
   }
 
-  @Test("a task that was shut down by others while its update waited leaves its slot to them")
+  @Test("an update skips a slot whose task was shut down by another component while the update waited")
   func overtakenSlot() throws {
     var (rig, web) = started(3) { $0.setUpdate { $0.delay = .seconds(10) } }
     rig.update(web) { $0.setImage("v2") }

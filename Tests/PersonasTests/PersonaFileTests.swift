@@ -138,7 +138,7 @@ struct PersonaFileTests {
     #expect(trouble("image: [")?.contains(": not YAML: did not find expected node content") == true)
   }
 
-  @Test("two files may not describe one image")
+  @Test("two persona files cannot define the same image")
   func twice() {
     let files = ["a.yml", "b.yml"].map { PersonaFile(name: $0, text: "image: web:1\n") }
     #expect(throws: YAMLFileError("b.yml", line: nil, "web:1 is described in a.yml already.")) {
@@ -153,7 +153,7 @@ struct PersonaFileTests {
     ])
   func nothing(rest: String) throws { #expect(try entry("\u{FEFF}image: a/b\r\n" + rest) == entry("image: a/b")) }
 
-  @Test("a variable without a name is left out") func nameless() throws {
+  @Test("an environment variable without a name is omitted") func nameless() throws {
     #expect(try entry("image: a/b\nenv: [=1, A=2]") == entry("image: a/b\nenv: [A=2]"))
   }
 }

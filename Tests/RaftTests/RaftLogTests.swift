@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-/// The log against a dumb second version: a plain array of everything that was ever kept.
+/// Compares the Raft log with a reference model: a plain array of every entry ever stored.
 @Suite struct RaftLogTests {
   /// Index and term of every entry from 1, those compacted away included.
   private struct Twin {
@@ -20,7 +20,9 @@ import Testing
 
   private func log(of twin: Twin) -> RaftLog<Note> { RaftLog(snapshot: nil, entries: entries(1, twin.terms)) }
 
-  @Test("appending, cutting, committing, compacting and restoring agree with an array", arguments: UInt64(1)...30)
+  @Test(
+    "the Raft log's append, truncate, commit, compact and restore agree with a simple array model",
+    arguments: UInt64(1)...30)
   func againstArray(seed: UInt64) {
     var dice = Dice(seed: seed, label: "log")
     var twin = Twin()

@@ -9,7 +9,7 @@ import Testing
 
   // MARK: Time
 
-  @Test("ticks come a second apart at the member's own phase, early wakes do nothing") func ticks() throws {
+  @Test("Raft ticks occur once a second at the member's own phase, and early wake-ups do nothing") func ticks() throws {
     var phases = Set<Instant>()
     for seed in UInt64(1)...20 {
       var member = Lone(of: 3, seed: seed)
@@ -24,7 +24,9 @@ import Testing
     #expect(phases.count == 20)
   }
 
-  @Test("a member that was frozen has one tick when it wakes, and goes on at its phase") func missedTicks() throws {
+  @Test("a frozen member gets a single tick when it resumes, and then keeps its original phase") func missedTicks()
+    throws
+  {
     var member = Lone(of: 3)
     let first = try #require(member.node.nextDeadline)
     member.node.step(.wake, at: first + .milliseconds(7_300), dice: &member.dice)
@@ -78,7 +80,8 @@ import Testing
     #expect(member.node.canRemove(target, reachable: reachable) == isAllowed)
   }
 
-  @Test("messages from removed members, vote requests from non-members, and misaddressed messages are dropped") func receptions() {
+  @Test("messages from removed members, vote requests from non-members, and misaddressed messages are dropped")
+  func receptions() {
     var member = Lone(of: 3)
     member.node.membership = RaftMembership(members: [RaftMember(id: 2, payload: nil)], removed: [8])
     let vote = Message.Kind.vote(lastIndex: 1, lastTerm: 1, isTransfer: false)
@@ -209,7 +212,8 @@ import Testing
 
   // MARK: Snapshots
 
-  @Test("a snapshot is due after the configured number of entries, and keeps the last 500 for slow followers") func compaction() throws {
+  @Test("a snapshot is due after the configured number of entries, and keeps the last 500 for slow followers")
+  func compaction() throws {
     var member = Lone(of: 1, terms: Array(repeating: 1, count: 1_200))
     member.node.log.commitUp(to: 1_200)
     member.drain()
@@ -223,7 +227,9 @@ import Testing
     #expect(!member.node.isSnapshotDue(interval: 1))
   }
 
-  @Test("a member's own snapshot yields to one that has come from the leader meanwhile") func snapshotsCross() throws {
+  @Test("a member's own snapshot is discarded if one arrives from the leader in the meantime") func snapshotsCross()
+    throws
+  {
     var member = Lone(of: 3, terms: [1, 1, 1], term: 1)
     member.node.log.commitUp(to: 3)
     member.drain()
@@ -236,8 +242,8 @@ import Testing
     #expect(!whileItArrives && !afterwards && member.node.status.applied == 9 && member.node.log.snapshot?.index == 9)
   }
 
-  @Test("a snapshot is sent with the current voters, and rejected by a member that is not among them") func snapshotVoters()
-  {
+  @Test("a snapshot is sent with the current voters, and rejected by a member that is not among them")
+  func snapshotVoters() {
     var member = Lone(of: 3, terms: [1], term: 1)
     let foreign = Snapshot(index: 5, term: 1, voters: [2, 3], membership: RaftMembership())
     #expect(member.hear(.snapshot(foreign), from: 2).map(\.gist) == ["AppendReply index=0 term=1"])

@@ -7,7 +7,7 @@ import Testing
 ///
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014.
 @Suite struct RaftPaperTests {
-  /// A member in each role, all in term 1 or 2.
+  /// Returns a Raft member in the given role, in term 1 or 2.
   private static func inRole(_ role: RaftRole) -> Lone {
     var member = Lone(of: 3, term: 1)
     switch role {
@@ -29,7 +29,7 @@ import Testing
     #expect(member.node.status.term == 9 && member.node.status.role == .follower && member.node.status.leader == 2)
   }
 
-  @Test("a request of an earlier term changes nothing") func lowerTerm() {
+  @Test("a Raft request from an earlier term changes nothing") func lowerTerm() {
     var member = Lone(of: 3, terms: [1, 2])
     member.hear(.append(previousIndex: 1, previousTerm: 1, entries: entries(2, [1, 1]), commit: 3), from: 2, term: 1)
     #expect(member.terms == [1, 2] && member.node.status.leader == nil && member.node.status.committed == 0)
@@ -47,7 +47,7 @@ import Testing
 
   // MARK: §5.2 Elections
 
-  @Test("members begin as followers") func startAsFollowers() {
+  @Test("Raft members start as followers") func startAsFollowers() {
     #expect(Lone(of: 3).node.status.role == .follower)
   }
 
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test(
-    "a follower or candidate that hears nothing votes for itself in the next term and asks all others",
+    "a follower or candidate that times out votes for itself in the next term and requests votes from all others",
     arguments: [RaftRole.follower, .candidate])
   func electionStarts(role: RaftRole) {
     var member = Self.inRole(role)
@@ -69,7 +69,7 @@ import Testing
     #expect(sent.map(\.to) == [2, 3] && sent.allSatisfy { $0.term == term + 1 })
   }
 
-  @Test("hearing from the leader puts the election off") func heartbeatsPutElectionOff() {
+  @Test("a message from the leader resets the election timer") func heartbeatsPutElectionOff() {
     var member = Lone(of: 3, term: 1)
     for _ in 0..<50 {
       member.tick(5)
@@ -139,7 +139,9 @@ import Testing
       ])
   }
 
-  @Test("a candidate that hears a leader of its term or a later one follows it", arguments: [0, 1] as [UInt64])
+  @Test(
+    "a candidate becomes a follower on a message from a leader of the same or a later term",
+    arguments: [0, 1] as [UInt64])
   func candidateYields(ahead: UInt64) {
     var member = Self.inRole(.candidate)
     let term = member.node.status.term + ahead
@@ -149,7 +151,8 @@ import Testing
         == RaftStatus(term: term, role: .follower, leader: 3, lastIndex: 0, committed: 0, applied: 0))
   }
 
-  @Test("election timeouts are drawn from 10 to 19 ticks, all of them, and anew each time") func randomTimeouts() {
+  @Test("election timeouts cover the whole range from 10 to 19 ticks, and are redrawn each time") func randomTimeouts()
+  {
     var drawn = Set<Int>()
     var member = Lone(of: 3)
     for _ in 0..<300 {
@@ -277,7 +280,8 @@ import Testing
 
   // MARK: §5.4 Safety
 
-  @Test("a request for a vote says where the candidate's log ends") func voteRequestNamesLastEntry() {
+  @Test("a vote request carries the index and term of the candidate's last log entry") func voteRequestNamesLastEntry()
+  {
     var member = Lone(of: 3, terms: [1, 2, 2])
     member.step(.campaign)
     #expect(member.drain().map(\.gist) == Array(repeating: "Vote last=3/2 term=3", count: 2))

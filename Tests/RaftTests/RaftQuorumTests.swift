@@ -3,9 +3,9 @@ import Testing
 
 @testable import Raft
 
-/// Majorities against counting by hand; small spaces are walked whole.
+/// Compares quorum calculations with simple counting, exhaustively for small inputs.
 @Suite struct RaftQuorumTests {
-  @Test("the committed index is the highest that more than half have reached") func committedIndex() {
+  @Test("the committed index is the highest index that a majority has reached") func committedIndex() {
     for size in 1...5 {
       for number in 0..<(0..<size).reduce(1, { product, _ in product * 4 }) {
         var rest = number

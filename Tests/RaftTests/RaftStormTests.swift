@@ -3,8 +3,8 @@ import Raft
 import SimBase
 import Testing
 
-/// Raft alone in bad weather, one storm per seed: first trouble, with the laws watched all along, then calm, in which
-/// the members must come to agree.
+/// Runs Raft under random faults, one storm per seed. The invariants are checked throughout, and the members must
+/// converge once the faults are healed.
 ///
 /// `SWARMLAB_STORMS` says how many storms (60), `SWARMLAB_STORM_SEED` runs one again.
 @Suite struct RaftStormTests {
@@ -42,7 +42,8 @@ import Testing
   }
 
   @Test(
-    "a copied storm, or one with the same seed, evolves identically to the original", arguments: [3, 14, 15] as [UInt64])
+    "a copied storm, or one with the same seed, evolves identically to the original",
+    arguments: [3, 14, 15] as [UInt64])
   func sameSeedSameStorm(seed: UInt64) {
     var storm = Storm(seed: seed)
     storm.run(until: .zero + .seconds(40))

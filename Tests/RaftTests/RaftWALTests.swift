@@ -3,7 +3,7 @@ import Testing
 
 @testable import Raft
 
-/// What is on the disk, and what is left of it after a crash.
+/// Tests the write-ahead log's format and its recovery after a crash.
 @Suite struct RaftWALTests {
   private typealias Record = RaftRecord<Note>
 
@@ -27,7 +27,7 @@ import Testing
     return ["\(durable.owner) \(durable.hardState) \(snapshot ?? "-")"] + durable.entries.map(\.text)
   }
 
-  /// What the records add up to; they must follow each other.
+  /// Returns the durable state that results from applying consecutive records.
   private func sum(_ records: some Sequence<Record>, owner: RaftID = 7) -> Durable {
     var durable = Durable(owner: owner)
     for record in records {
@@ -48,7 +48,7 @@ import Testing
     #expect(describe(tidy) == describe(durable))
   }
 
-  @Test("a file that is torn anywhere holds exactly the records that are whole") func tornAnywhere() throws {
+  @Test("a write-ahead log truncated at any offset yields exactly its complete records") func tornAnywhere() throws {
     var ends: [Int] = []
     for count in 0...Self.records.count { ends.append(RaftWAL.file(Array(Self.records[..<count])).count) }
     let bytes = RaftWAL.file(Self.records)

@@ -1,7 +1,7 @@
 import Testing
 import Transcripts
 
-/// The stories in `Testdata`: what members say to each other, word for word.
+/// Checks the exact messages between Raft members against the transcripts in `Testdata`.
 ///
 /// `UPDATE_GOLDEN=1 swift test --filter TranscriptTests` rewrites them; a person then reads the difference.
 @Suite struct TranscriptTests {

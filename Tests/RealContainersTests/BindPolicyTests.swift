@@ -9,7 +9,7 @@ import Testing
     BindPolicy(RealSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
   }
 
-  @Test("a shared folder covers what is below it, and nothing beside it") func shared() {
+  @Test("a shared folder allows bind mounts of paths below it, but not of its siblings") func shared() {
     let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
     #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusal(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
   }

@@ -38,7 +38,7 @@ import Workloads
     #expect(state?.status == .exited && state?.isOOMKilled == true)
   }
 
-  @Test("a stop ends after its grace even if the real engine is silent, and a late report changes nothing")
+  @Test("a stop completes after its grace period even if the real engine is silent, and a late report is ignored")
   mutating func silent() throws {
     engine.take(.started(run), at: .zero, into: &out)
     try engine.stop("one", at: .zero, into: &out)

@@ -6,7 +6,7 @@ import YAML
 @testable import RealSwarmBackend
 
 @Suite struct BackendFileTests {
-  @Test("a node is reached by a host or a command, and its own faults come before the common ones")
+  @Test("a node is reached by a host or a command, and its own fault definitions override the shared ones")
   func reads() throws {
     let file = try BackendFile(
       """

@@ -1,9 +1,9 @@
 import EngineTypes
 
-/// What two answers of the Engine API, a recorded one and ours, differ in.
+/// Finds the differences between a recorded Engine API response and swarmlab's.
 ///
-/// They agree in *shape* when keys stand in the same order, null, absent and empty are kept apart, and types are equal; in
-/// *value* when all scalars are equal too but for those that each run draws or each machine has. Lists are compared
+/// They agree in *shape* when keys stand in the same order, null, absent and empty are kept apart, and types are equal;
+/// in *value* when all scalars are equal too except those that are random or machine-specific. Lists are compared
 /// element by element where their elements have names, and by their first elements otherwise.
 struct BodyComparison {
   private(set) var shape: [String] = []
@@ -87,7 +87,7 @@ extension JSON {
 
   fileprivate var short: String { String(text.prefix(80)) }
 
-  /// The value with ages, times, drawn names and addresses made alike.
+  /// The value with ages, times, random names and addresses normalised.
   fileprivate var settled: JSON {
     guard case .string(var text) = self else { return self }
     text = text.replacing(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d(?: UTC)?)?/, with: "<time>")
@@ -101,7 +101,7 @@ extension JSON {
     return .string(text)
   }
 
-  /// What an element of a list is known by in any run; nil where nothing lasts.
+  /// A name that identifies this list element in every run, or nil if it has none.
   fileprivate var lastingName: String? {
     guard case .object(let fields) = self else { return nil }
     if fields.contains(where: { $0.key == "Slot" || $0.key == "DesiredState" }) {

@@ -7,17 +7,17 @@ import Testing
 ///
 /// Four nodes have a task of `web` each, on one overlay. The fault hits `worker3`.
 @Suite struct FailureTableTests {
-  /// What can be looked at.
+  /// An observation that a test can check.
   enum Sight: Sendable {
     /// How many addresses `tasks.web` has on another node.
     case names(Int)
-    /// The same on the node that is hit.
+    /// How many addresses `tasks.web` has on the faulty node.
     case ownNames(Int)
     /// Whether the task there answers a container of another node.
     case payload(Bool)
-    /// Whether the node's published port answers somebody outside.
+    /// Whether the node's published port answers an external client.
     case entrance(Bool)
-    /// What the managers say of the node.
+    /// The node's status as the managers report it.
     case node(String)
 
     var lines: String {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Scenario
 
-/// What a real swarm printed, the simulated one prints: recorded transcripts and the product's labs, in process.
+/// Runs recorded transcripts and the bundled labs in process, and checks that the output matches a real swarm's.
 @Suite struct InProcessBackendTests {
   private static let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 
@@ -52,7 +52,7 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("one seed gives one history, another seed another") func seeds() throws {
+  @Test("the same seed gives the same history, and another seed a different one") func seeds() throws {
     let path = "Tests/Transcripts/\(Self.transcripts[0])"
     let hashes = try [7, 7, 8].map { try InProcessBackendTests.run(path, seed: $0) }
     #expect(hashes[0].summary.traceHash == hashes[1].summary.traceHash)

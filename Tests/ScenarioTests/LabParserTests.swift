@@ -4,7 +4,7 @@ import Testing
 @testable import Scenario
 
 @Suite struct LabParserTests {
-  @Test("a heading and a line for nodes make a transcript a lab")
+  @Test("a transcript with a heading and a nodes line parses as a lab")
   func bare() throws {
     let lab = try LabDocument(
       "# A swarm\n\nnodes: 2\n\n```console\n[root@node1 ~]# docker node ls\nID\n[exit 1]\n```\n")
@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(
-    "the machines of a lab are a count, names or a formed swarm",
+    "a lab's machines can be given as a count, a list of names or a formed swarm",
     arguments: [
       ("nodes: 1", LabNodes.count(1)), ("nodes: {managers: 3, workers: 2}", .formed(managers: 3, workers: 2)),
       ("nodes:\n  managers: 1\n  workers: 4", .formed(managers: 1, workers: 4)),
@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test(
-    "a prompt says where its command runs",
+    "a command's prompt determines where it runs",
     arguments: [
       ("[root@manager1 ~]# docker node ls", LabPlace.node("manager1"), "docker node ls"),
       ("[sangmin@was ~]$ docker ps", .node("was"), "docker ps"),
@@ -81,7 +81,7 @@ import Testing
   }
 
   @Test(
-    "a line of output is no prompt",
+    "an output line is not mistaken for a prompt",
     arguments: [
       "talk.1.d906vtyizxy9@node3    | it costs: $5", "$5 a day", "[exit 1]", "[root@node1 ~] docker", ">",
       "# docker ps",
@@ -133,7 +133,7 @@ import Testing
     #expect(found.map(\.isRequired) == [false, true, false, true])
   }
 
-  @Test("files, checks and solutions are read, other fences are prose")
+  @Test("fenced blocks for files, checks and solutions are parsed, and other fenced blocks are prose")
   func fences() throws {
     let lab = try LabDocument(
       "```file a/b.yml\nx: 1\n```\n```file node1:/etc/c\n```\n```check up\n$ c\nup\nelse: Get up.\n```\n"

@@ -28,15 +28,16 @@ import Testing
     return shown.filter { !$0.hasPrefix("Your turn") }
   }
 
-  @Test("without input a lab plays by itself, its solutions too") func alone() throws {
+  @Test("without input, a lab plays automatically, including its solutions") func alone() throws {
     #expect(try screen(typing: []) == ["First.", "laptop$ echo one", "one", "laptop$ A=1", "set: done", "Last."])
   }
 
-  @Test("an exercise says what is missing until it is done") func exercise() throws {
+  @Test("an exercise reports its unmet goals until it is completed") func exercise() throws {
     #expect(try screen(typing: ["", "", "A=1", ""]).suffix(3) == ["set: Set A.", "set: done", "Last."])
   }
 
-  @Test("a command typed by the user runs while the lab's next command waits, and quit exits") func improvising() throws {
+  @Test("a command typed by the user runs while the lab's next command waits, and quit exits") func improvising() throws
+  {
     #expect(try screen(typing: ["echo own", "quit"]) == ["First.", "laptop$ echo one", "own", "laptop$ echo one"])
   }
 }

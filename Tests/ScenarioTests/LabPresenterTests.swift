@@ -29,12 +29,12 @@ import Testing
   private let right = "\u{1B}[6~"
 
   private struct Show {
-    /// All that was written before the keys ran out.
+    /// All output written before the scripted key presses ran out.
     var written = ""
     var notes: [String] = []
     var ending: LabPresenter.Ending?
 
-    /// What stands below the legend.
+    /// The screen lines below the legend.
     var screen: [String] {
       let bytes = Screen.text(
         of: Array(written.replacing("\u{1B}[J", with: "\u{1B}[K").replacing("\n", with: "\r\n").utf8))
@@ -64,7 +64,8 @@ import Testing
     return show
   }
 
-  @Test("any key types, Tab types the rest, and only Enter runs") func typing() throws {
+  @Test("in a presentation any key types the next character, Tab types the rest, and only Enter runs the command")
+  func typing() throws {
     #expect(try show("q한x\u{7F}").screen == ["laptop$ N=$((N"])
     #expect(try show("\tasdf\t").screen == [first])
     for keys in ["a\n", right + right] { #expect(try show(keys).screen == [first, "1", "laptop$"]) }
@@ -74,7 +75,7 @@ import Testing
     #expect(try show("\t\u{7F}", columns: 10).written.includes("$N\u{1B}[2A\r\u{1B}[J"))
   }
 
-  @Test("a step back undoes the command") func back() throws {
+  @Test("stepping back in a presentation undoes the last command") func back() throws {
     #expect(try show("\n\(left)\n").screen == [first, "1", "A step back.", first, "1", "laptop$"])
     #expect(try show(left).screen.first == "This is the first step.")
   }
@@ -87,13 +88,14 @@ import Testing
       ])
   }
 
-  @Test("an improvised command can choose its prompt, be recalled from history, and be discarded") func ownLine() throws {
+  @Test("an improvised command can choose its prompt, be recalled from history, and be discarded") func ownLine() throws
+  {
     #expect(try show("!node1# echo $HOSTNAME\n!\u{1B}[A\n").screen.count { $0 == "node1" } == 2)
     for key in ["\u{3}", "\u{1B}"] { #expect(try show("!N=7\(key)\n").screen == [first, "1", "laptop$"]) }
     #expect(try show("\u{3}").ending == .interrupted)
   }
 
-  @Test("an exercise is done by hand, or by its solution even after a wrong try") func exercise() throws {
+  @Test("an exercise can be completed by hand, or by its solution even after a wrong attempt") func exercise() throws {
     let byHand = try show("\n\nN=5\n\n\n", from: "yours")
     #expect(byHand.screen.suffix(3) == ["five: Make it five.", "!laptop$ N=5", "five: done"])
     #expect(byHand.ending == .finished)
@@ -130,7 +132,8 @@ import Testing
         "Predict: is a*b far,\n2 * 3?\n- one two three four\n  five\n\nA      B\n한글   c\n"))
   }
 
-  @Test("presenting on a running lab runs each command once, and a failure suggests how to recover") func live() throws {
+  @Test("presenting on a running lab runs each command once, and a failure suggests how to recover") func live() throws
+  {
     let text = "```file a\nx\n```\n```console\n$ docker $(cat a)\ny\n```"
     let backend = ScriptedBackend(nodes: []) { _, _ in 1 }
     let live = LabRunner(try LabDocument(text), file: "a.lab.md", on: backend)

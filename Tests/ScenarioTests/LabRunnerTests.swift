@@ -110,7 +110,7 @@ import Testing
       ])
   }
 
-  @Test("a job in the background goes on while time passes")
+  @Test("a background job keeps running while simulated time passes")
   func background() throws {
     let host = ScriptedBackend(nodes: ["node1"]) { host, call in
       call.print("\((host.now.nanoseconds + 500_000) / 1_000_000)\n")
@@ -141,7 +141,7 @@ import Testing
     #expect(report.steps.map(\.verdict) == [.passed, .failed, .failed])
   }
 
-  @Test("a prompt of a node that the lab lacks fails, and says which there are")
+  @Test("a prompt that names an unknown node fails, and the error lists the lab's nodes")
   func missingNode() throws {
     let report = try run("[root@nowhere ~]# docker ps", on: ScriptedBackend(nodes: ["node1", "node2"]))
     #expect(report.text.includes("there is no node nowhere: the lab has node1, node2"))

@@ -26,7 +26,8 @@ import Testing
     #expect([section.line, section.firstItem] == [line, item])
   }
 
-  @Test("an unknown or ambiguous step is rejected with the list of steps", arguments: ["lose", "0", "5", "", "No section"])
+  @Test(
+    "an unknown or ambiguous step is rejected with the list of steps", arguments: ["lose", "0", "5", "", "No section"])
   func refused(step: String) throws {
     let document = try LabDocument(text)
     let error = #expect(throws: UnknownStep.self) { try document.section(step) }

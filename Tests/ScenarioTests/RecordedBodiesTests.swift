@@ -9,7 +9,7 @@ import Testing
 
 @testable import Scenario
 
-/// What a real swarm's Engine API answered after a scenario, ours answers too, given the images that swarm had.
+/// Checks that Engine API responses after a scenario match a real swarm's, given the same images.
 @Suite("Recorded answers of the Engine API")
 struct RecordedBodiesTests {
   private static let folder =

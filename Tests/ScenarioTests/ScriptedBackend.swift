@@ -5,7 +5,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// A backend on which `docker` and `curl` say what a test tells them to.
+/// A backend on which `docker` and `curl` return scripted output.
 final class ScriptedBackend: ClusterBackend {
   struct Call {
     let place: LabPlace
@@ -17,7 +17,7 @@ final class ScriptedBackend: ClusterBackend {
   var now = Instant.zero
   let firstNodeNames: [String]
   var summary: RunSummary
-  /// What ran: the place and the words.
+  /// The commands that ran, each with its location, arguments and input.
   var calls: [(place: String, words: [String], input: String)] = []
   var controls: [ControlCommand] = []
   private let answer: (ScriptedBackend, Call) -> Int

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Scenario
 
-/// The transcripts of a real swarm, run as labs against themselves with every drawn name changed.
+/// The transcripts of a real swarm, run as labs against themselves with every randomly generated name changed.
 @Suite struct TranscriptTests {
   static let folder: String = "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/") + "/Transcripts/"
 
@@ -20,7 +20,8 @@ import Testing
     try LabDocument(String(contentsOfFile: folder + name + ".md", encoding: .utf8))
   }
 
-  /// Another swarm's name for the same thing: letters and digits turned by five places, fixed parts kept.
+  /// Changes generated names as another swarm would, by rotating letters and digits five places and keeping fixed
+  /// parts.
   static func renamed(_ text: String) -> String {
     Variables.pieces(of: text).map { piece in
       switch piece {
@@ -103,7 +104,7 @@ import Testing
       runner.report.text.hasSuffix("\(document.commands.count) passed, 0 failed\ntrace 00000000deadbeef seed 7\n"))
   }
 
-  @Test("a transcript whose lines are changed fails at that line and no other")
+  @Test("a transcript with a changed line fails at that line and no other")
   func catchesChanges() throws {
     let document = try TranscriptTests.document("01-form-a-swarm")
     var expected: [String] = []
@@ -127,7 +128,7 @@ import Testing
     #expect(first.text.includes("\n  + gqm0v2kzc6nf  test_swarm  replicated  0/1"))
   }
 
-  @Test("files and pipes of the stack transcript are real")
+  @Test("the stack transcript's files and pipes are actually created and used")
   func stackFiles() throws {
     let document = try TranscriptTests.document("04-stack")
     var seen: [String] = []

@@ -8,7 +8,7 @@ import Testing
   private static let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
     .filter { $0.hasSuffix(".lab.md") && !$0.hasSuffix(".ko.lab.md") }.sorted()
 
-  /// All that a lab does and expects, without its words for people.
+  /// Returns a lab's commands and expected output, without its prose.
   private func substance(of name: String) throws -> [String] {
     let lab = try LabDocument(String(contentsOfFile: Self.folder + name, encoding: .utf8))
     func text(_ command: LabCommand) -> String { "\(command.place) \(command.script) \(command.expected)" }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Scenario
 
-/// A unifier that an expectation may change.
+/// A mutable wrapper around a unifier, for use inside `#expect`.
 private final class Unification {
   var unifier = Unifier()
 
@@ -14,7 +14,6 @@ private final class Unification {
 }
 
 @Suite struct UnifierTests {
-  /// Whether one line agrees with another, with nothing bound before.
   private func agree(_ expected: String, _ actual: String) -> Bool {
     let unifier = Unification()
     return unifier.agrees(expected: [expected], actual: [actual])
@@ -58,7 +57,7 @@ private final class Unification {
     #expect(agree("Server 28.5.2+dfsg4", "Server 28.5.2"))
   }
 
-  @Test("progress lines and empty lines do not count")
+  @Test("progress lines and empty lines are ignored when output is compared")
   func progress() {
     let unifier = Unification()
     let actual = [

@@ -33,7 +33,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
       many: "cannot fulfill requested CSI volume mounts on 3 nodes"),
   ]
 
-  /// So many nodes and a task that fails the filter on each.
+  /// Returns the given number of nodes, and a task that fails the filter on each.
   func changes(nodes: Int) -> [StoreChange] {
     let service = service(1) { spec in
       var placement = Placement()
@@ -94,7 +94,8 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.task(1)?.nodeID == nil)
   }
 
-  @Test("reasons come with the most frequent first; the first failure alone counts for a node") func order() {
+  @Test("scheduling failure reasons are sorted by frequency, and only a node's first failed filter counts") func order()
+  {
     let web = service(1) {
       $0.task.placement = Placement()
       $0.task.placement?.constraints = ["node.labels.disk == ssd"]
@@ -124,7 +125,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(Rig([.put(web), .put(task(1, of: web))]).error(1) == "no suitable node")
   }
 
-  @Test("a node that passes resets all counts") func countsReset() {
+  @Test("a node that passes all filters resets the filter failure counts") func countsReset() {
     var nodes = NodeSet()
     nodes.put(Shared(node(1) { $0.spec.availability = .drain }))
     nodes.put(Shared(node(2) { $0.status.state = .unknown }))
@@ -192,7 +193,8 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(pluginRig([[("Network", "weaver")]], attach).error(1) == "no suitable node (missing plugin on 1 node)")
   }
 
-  @Test("a log driver is checked only on nodes that report log plugins, and not if it is none or unnamed") func logPlugins() {
+  @Test("a log driver is checked only on nodes that report log plugins, and not if it is none or unnamed")
+  func logPlugins() {
     let logging = { (name: String) in
       { (task: inout SwarmTask) in
         var spec = task.serviceSpec.value
@@ -247,7 +249,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.nodeOf(1) == 1)
   }
 
-  @Test("no node gets more active tasks of a service than allowed; those to be shut down do not count")
+  @Test("no node exceeds a service's max replicas per node, not counting tasks that are shutting down")
   func maxReplicas() {
     let web = service(1) {
       $0.task.placement = Placement()

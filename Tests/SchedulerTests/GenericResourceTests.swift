@@ -13,7 +13,8 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
 
 /// Source: moby/swarmkit `api/genericresource/resource_management_test.go`, `validate_test.go`.
 @Suite struct GenericResourceTests {
-  @Test("a generic resource request is met up to the available amount or name count, and never for a missing kind") func suffices() {
+  @Test("a generic resource request is met up to the available amount or name count, and never for a missing kind")
+  func suffices() {
     let free = [discrete("apple", 5)] + named("gpu", "one", "two")
     #expect([4, 5, 6].map { free.suffice(for: discrete("apple", $0)) } == [true, true, false])
     #expect([2, 3].map { free.suffice(for: discrete("gpu", $0)) } == [true, false])
@@ -21,7 +22,8 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(!free.suffice(for: .named(kind: "gpu", value: "one")))
   }
 
-  @Test("a claim subtracts discrete amounts and takes the first free names; an exhausted kind is removed") func claims() {
+  @Test("a claim subtracts discrete amounts and takes the first free names; an exhausted kind is removed") func claims()
+  {
     var free = [discrete("apple", 3)] + named("gpu", "red", "blue", "green")
     #expect(
       free.claim([discrete("apple", 1), discrete("gpu", 2)]) == [discrete("apple", 1)] + named("gpu", "red", "blue"))
@@ -30,7 +32,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(free == named("gpu", "green"))
   }
 
-  @Test("a claim of which one kind is missing takes nothing at all") func claimsNothing() {
+  @Test("a generic resource claim with one missing kind takes nothing") func claimsNothing() {
     var free = [discrete("apple", 3)]
     #expect(free.claim([discrete("apple", 1), discrete("pear", 1)]).isEmpty)
     #expect(free == [discrete("apple", 3)])
@@ -65,7 +67,7 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
     #expect(free == named("gpu", "red", "blue"))
   }
 
-  @Test("a task keeps the names that it was given, and frees them when it ends") func tasks() {
+  @Test("a task keeps its named generic resources, and releases them when it ends") func tasks() {
     let web = service(1) {
       $0.task.resources = ResourceRequirements()
       $0.task.resources?.reservations = Resources()

@@ -4,9 +4,9 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// The scheduler's rules in their plainest form: every figure is counted anew from the store each time it is needed.
+/// A reference model of the scheduler, which recomputes every count from the store each time.
 ///
-/// It is a second reading of moby/swarmkit `manager/scheduler`, to be compared with the first.
+/// It is an independent reimplementation of moby/swarmkit `manager/scheduler`, for comparison with the main one.
 struct NaiveScheduler {
   /// What should become of a task: a node, or an error.
   enum Outcome: Equatable {
@@ -31,7 +31,7 @@ struct NaiveScheduler {
     self.now = now
   }
 
-  /// Passes until nothing changes: what a pass writes is a commit, and a changed error puts the queue up again.
+  /// Runs passes until nothing changes. Each pass's writes are a commit, and a changed error triggers another pass.
   mutating func settle() -> [TaskID: Outcome] {
     var isQueueUp = true
     while true {
@@ -230,7 +230,7 @@ struct NaiveScheduler {
     return placed
   }
 
-  /// A part of the nodes.
+  /// A subset of the nodes in the tree of placement preferences.
   private final class Branch {
     var tasks = 0
     var next: [String: Branch] = [:]

@@ -6,7 +6,7 @@ import Testing
 
 @testable import SwarmManager
 
-/// Which of several good nodes is taken.
+/// Tests which of several eligible nodes the scheduler chooses.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler_test.go` (`TestHA`, `TestPreferences`, `TestMultiplePreferences`,
 /// `TestSchedulerFaultyNode`).
@@ -62,7 +62,7 @@ import Testing
     #expect(rig.load(2) == [4, 2])
   }
 
-  @Test("resources decide whether a node is good enough, never which one is better") func noPacking() {
+  @Test("resources determine whether a node is eligible, but not its rank") func noPacking() {
     let web = service(1) {
       $0.task.resources = ResourceRequirements()
       $0.task.resources?.reservations = Resources()
@@ -107,7 +107,7 @@ import Testing
     #expect(Array(load[2...5]) == [3, 2, 2, 2])
   }
 
-  @Test("what a zone has already is counted, on drained nodes too") func existing() {
+  @Test("spreading counts a zone's existing tasks, including those on drained nodes") func existing() {
     let web = Self.spread(1, over: "node.labels.zone")
     var changes: [StoreChange] = [
       .put(node(1, labels: ["zone": "a"])), .put(node(2, labels: ["zone": "b"])), .put(web),
@@ -141,7 +141,8 @@ import Testing
     #expect(rig.load(3) == [1, 2, 6])
   }
 
-  @Test("engine labels spread too, the prefix in any case; other descriptors do nothing") func descriptors() {
+  @Test("spread preferences accept engine labels with a case-insensitive prefix, and ignore other descriptors")
+  func descriptors() {
     let web = Self.spread(1, over: "node.hostname", "Engine.Labels.Disk", "node.labels.")
     let nodes = ["ssd", "ssd", "hdd"].enumerated().map { index, disk in
       node(index + 1) { $0.description?.engineLabels["Disk"] = disk }

@@ -30,10 +30,10 @@ extension Rig<Scheduler> {
   func task(_ n: Int) -> SwarmTask? { store.tasks[taskID(n)]?.value }
   func nodeOf(_ n: Int) -> Int? { task(n)?.nodeID.map { Int($0.raw) } }
   func error(_ n: Int) -> String? { task(n)?.status.error }
-  /// Tasks on each node from 1 on.
+  /// Returns the number of tasks on each node, starting with node 1.
   func load(_ nodes: Int) -> [Int] { (1...nodes).map { store.tasks(on: nodeID($0)).count } }
 
-  /// A task as it is, in another state.
+  /// Returns a copy of a task with another state.
   func moved(_ n: Int, to state: TaskState, desired: TaskState? = nil) -> StoreChange {
     var task = task(n) ?? SwarmTask()
     task.status.state = state
@@ -56,7 +56,8 @@ extension Rig<Scheduler> {
     #expect(placed.status.error.isEmpty)
   }
 
-  @Test("the scheduler ignores a task that is still NEW, or was no longer desired when the leader took over") func ignores() {
+  @Test("the scheduler ignores a task that is still NEW, or was no longer desired when the leader took over")
+  func ignores() {
     let web = service(1)
     let rig = Rig([
       .put(node(1)), .put(web), .put(task(1, of: web) { $0.status.state = .new }),
@@ -66,7 +67,7 @@ extension Rig<Scheduler> {
     #expect([1, 2, 3, 4].map { rig.nodeOf($0) } == [nil, nil, nil, 1])
   }
 
-  @Test("a queue that waits for nodes is served when one appears, becomes ready or is activated") func waits() {
+  @Test("pending tasks are scheduled when a node joins, becomes ready or is activated") func waits() {
     let web = service(1)
     var rig = Rig([.put(web), .put(task(1, of: web))])
     rig.also([.put(node(1) { $0.status.state = .unknown })])
@@ -97,7 +98,7 @@ extension Rig<Scheduler> {
     #expect(rig.nodeOf(1) == nil)
   }
 
-  @Test("reservations are held until the task has ended, and then given to those that wait") func resources() {
+  @Test("resource reservations are held until a task ends, and then go to pending tasks") func resources() {
     let web = service(1) {
       $0.task.resources = ResourceRequirements()
       $0.task.resources?.reservations = Resources()
@@ -215,7 +216,8 @@ extension Rig<Scheduler> {
     #expect(rig.nodeOf(2) == 1)
   }
 
-  @Test("continuous commits delay a scheduler pass by up to a second; the next commit then triggers it at once") func latency() {
+  @Test("continuous commits delay a scheduler pass by up to a second; the next commit then triggers it at once")
+  func latency() {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(web)])
     rig.commit([.put(task(1, of: web))])
@@ -239,7 +241,7 @@ extension Rig<Scheduler> {
     #expect(rig.load(1) == [450])
   }
 
-  @Test("a task that changed while a pass was being written is decided again") func conflict() throws {
+  @Test("a task that changes while a scheduler pass is being committed is scheduled again") func conflict() throws {
     let web = service(1)
     var rig = Rig([.put(node(1)), .put(node(2)), .put(web)])
     rig.commit([.put(task(1, of: web)), .put(task(2, of: web)), .put(task(3, of: web))])

@@ -6,7 +6,7 @@ import Testing
 
 @testable import SwarmManager
 
-/// Random swarms, scheduled twice.
+/// Compares the scheduler with its reference model on random swarms.
 @Suite struct TwinTests {
   @Test("the scheduler's decisions and explanations match a simple reference model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
@@ -28,7 +28,7 @@ import Testing
   }
 }
 
-/// A swarm to which things happen.
+/// A swarm that undergoes random changes.
 private struct RandomWorld {
   var rig = Rig<Scheduler>([])
   private var dice: Dice
@@ -44,7 +44,7 @@ private struct RandomWorld {
     rig.run(for: .seconds(1))
   }
 
-  /// Something happens, then the next pass; returns what the twin makes of it.
+  /// Applies a random change, runs a scheduler pass, and returns the reference model's decisions.
   mutating func step() -> [TaskID: NaiveScheduler.Outcome] {
     var changes: [StoreChange] = []
     for (id, box) in rig.store.tasks {

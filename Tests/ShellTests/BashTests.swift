@@ -3,7 +3,7 @@ import Testing
 
 @testable import Shell
 
-/// What people type who have bash: braces, double brackets, loops that count.
+/// Tests bash extensions: brace expansion, double brackets and arithmetic for loops.
 @Suite struct BashTests {
   @Test(
     "bash performs brace expansion",

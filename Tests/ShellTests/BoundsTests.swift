@@ -3,7 +3,7 @@ import Testing
 
 @testable import Shell
 
-/// What a shell may take of the laptop: time at one instant, memory, processes, room on the disk.
+/// Tests the limits on a shell's CPU time, memory, processes and disk space.
 @Suite struct BoundsTests {
   private static func runner(_ script: String, memory: Int = 1 << 20, isBash: Bool = false) -> ShellRunner {
     var configuration = ShellProcess.Configuration(isFirstProcess: true, isBash: isBash)
@@ -56,7 +56,7 @@ import Testing
         == "3ax 3bcx 3bdx 2ax 2bcx 2bdx 1ax 1bcx 1bdx z y x {x} 1\n")
   }
 
-  @Test("a shell whose command was killed for want of memory goes on, and says so")
+  @Test("a shell whose command was OOM-killed reports it and continues")
   func survivor() {
     let runner = BoundsTests.runner("tail /dev/zero; echo $?; x=1; (x=$(yes)); echo $?")
     runner.advance(by: .seconds(5))

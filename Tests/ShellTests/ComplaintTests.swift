@@ -3,7 +3,7 @@ import Testing
 
 @testable import Shell
 
-/// What the shell and its applets say when they refuse: the words of busybox.
+/// Tests that the shell and its applets print busybox's error messages.
 @Suite struct ComplaintTests {
   @Test(
     "a failing command has busybox's error message and exit status",

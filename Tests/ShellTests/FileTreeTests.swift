@@ -13,7 +13,7 @@ import Testing
     return files
   }
 
-  @Test("a directory lists its own children, and not those of its neighbours or below")
+  @Test("a directory listing contains only its direct children")
   func lists() throws {
     let files = try tree()
     #expect(try files.list("/") == ["a", "a.txt"])
@@ -55,7 +55,7 @@ import Testing
     #expect(files == (try tree()))
   }
 
-  @Test("a directory moves with all that is in it, and goes with all that is in it")
+  @Test("moving or removing a directory includes all of its contents")
   func moves() throws {
     var files = try tree()
     try files.move("/a", to: "/c")
@@ -66,7 +66,7 @@ import Testing
     #expect(try files.list("/") == ["a.txt"])
   }
 
-  @Test("appending keeps what was there, a copy is not touched")
+  @Test("appending to a file keeps its content, and does not affect a copy of the tree")
   func copies() throws {
     var files = try tree()
     let copy = files

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Shell
 
-/// The shell against `Tests/Sentences/shell.txt`: each sentence with what a POSIX `sh` and the GNU tools print for it.
+/// The shell against `Tests/Sentences/shell.txt`: each command with what a POSIX `sh` and the GNU tools print for it.
 @Suite struct SentenceTests {
   struct Sentence: Sendable {
     var script: String

@@ -180,7 +180,7 @@ import Testing
     #expect(seen.first?.environment["C"] == "3")
   }
 
-  @Test("a program's output goes where its descriptors lead")
+  @Test("a program's output follows its file descriptor redirections")
   func externalRedirections() {
     let runner = ShellRunner.run(
       "docker a > f 2>&1; docker a 2>/dev/null | tr o O; x=$(docker a 2>&1); echo \"[$x]\"; cat f; docker a >&2"
@@ -188,7 +188,7 @@ import Testing
     #expect(runner.both == "Out\n[out\nerr]\nout\nerr\nout\nerr\n")
   }
 
-  @Test("a program reads only what it asks for: the rest is the shell's")
+  @Test("a program consumes only the input that it reads, and the rest stays available to the shell")
   func externalInput() {
     let program: ShellRunner.Program = { command, input in
       .init(out: command.arguments.last == "-" ? "<\(input())>\n" : "none\n")

@@ -10,7 +10,8 @@ final class ShellRunner {
     var status = 0
   }
 
-  /// A program of the host: its words, and a way to read all its standard input. Nil where there is no such program.
+  /// A fake external program. It receives its command and a closure that reads standard input, and returns nil if no
+  /// such program exists.
   typealias Program = (ExternalCommand, _ input: () -> String) -> Answer?
 
   var files: FileTree

@@ -6,7 +6,7 @@ import Testing
   private var owner = FileTree()
   private var view: FileTree
 
-  /// A view that has become out of date.
+  /// Sets up a copy of a file tree that has become stale.
   init() throws {
     try owner.makeDirectory("/data", at: .zero)
     try owner.write("/data/log", Array("old".utf8), at: .zero)
@@ -31,7 +31,8 @@ import Testing
     #expect(owner.entry("/data/log")?.user == 7)
   }
 
-  @Test("replaying the write log makes the original file tree equal to the modified copy") mutating func writes() throws {
+  @Test("replaying the write log makes the original file tree equal to the modified copy") mutating func writes() throws
+  {
     try view.append("/data/log", Array("er".utf8), at: .zero)
     try view.move("/data", to: "/moved")
     try view.link("/link", to: "/moved", at: .zero)

@@ -10,7 +10,8 @@ import Testing
     for bad in ["10.0.1", "10.0.1.256", "10.0.01.4", "10.0.1.+4", "a.b.c.d", ""] { #expect(IPv4Address(bad) == nil) }
   }
 
-  @Test("a subnet reports its last address, the addresses it contains and the subnets it overlaps") func blocks() throws {
+  @Test("a subnet reports its last address, the addresses it contains and the subnets it overlaps") func blocks() throws
+  {
     let block = try #require(IPv4Subnet("172.20.0.0/14"))
     #expect(block.last == IPv4Address(172, 23, 255, 255))
     #expect(block.contains(IPv4Address(172, 22, 0, 1)))

@@ -34,5 +34,7 @@ import Testing
     "strict base64 decoding skips line breaks", arguments: [("Zm9v\nYg=\r\n=\n", "foob"), ("Zm9v", "foo"), ("", "")])
   func strictReading(text: String, plain: String) throws { #expect(try Base64.strictBytes(text) == Array(plain.utf8)) }
 
-  @Test("both the standard and the URL-safe base64 alphabets are decoded") func alphabets() { #expect(Base64.bytes("-_8=") == Base64.bytes("+/8=")) }
+  @Test("both the standard and the URL-safe base64 alphabets are decoded") func alphabets() {
+    #expect(Base64.bytes("-_8=") == Base64.bytes("+/8="))
+  }
 }

@@ -5,7 +5,7 @@ import Testing
 /// Source: NIST, "Cryptographic Algorithm Validation Program", SHA-1 examples; RFC 6455 §1.3.
 @Suite struct SHA1Tests {
   @Test(
-    "digests match NIST's vectors",
+    "SHA-1 digests match NIST's vectors",
     arguments: [
       ("", "da39a3ee5e6b4b0d3255bfef95601890afd80709"), ("abc", "a9993e364706816aba3e25717850c26c9cd0d89d"),
       (

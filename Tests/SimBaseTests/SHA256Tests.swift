@@ -5,7 +5,7 @@ import Testing
 /// Source: NIST, "Cryptographic Algorithm Validation Program", SHA-256 examples.
 @Suite struct SHA256Tests {
   @Test(
-    "digests match NIST's vectors",
+    "SHA-256 digests match NIST's vectors",
     arguments: [
       ("", "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"),
       ("abc", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"),
@@ -16,7 +16,7 @@ import Testing
     ])
   func vectors(text: String, digest: String) { #expect(SHA256.hex(text) == digest) }
 
-  @Test("a million letters, fed in pieces, digest as one text") func million() {
+  @Test("a million characters hashed in chunks give the same digest as in one piece") func million() {
     var sha = SHA256()
     for _ in 0..<1000 { sha.update(repeatElement(UInt8(ascii: "a"), count: 1000)) }
     #expect(hexText(sha.finalize()) == "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0")

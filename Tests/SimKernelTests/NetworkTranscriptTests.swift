@@ -1,7 +1,7 @@
 import Testing
 import Transcripts
 
-/// The stories in `Testdata`: what hosts hear from the network, and when.
+/// Checks the network events that hosts receive, and their times, against the transcripts in `Testdata`.
 ///
 /// `UPDATE_GOLDEN=1 swift test --filter NetworkTranscriptTests` rewrites them; a person then reads the difference.
 @Suite struct NetworkTranscriptTests {

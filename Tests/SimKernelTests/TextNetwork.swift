@@ -3,8 +3,8 @@ import SimKernel
 
 /// Four hosts on a network whose every latency is 1 ms, and the queue that drives them.
 ///
-/// A transcript's commands are its methods; `obey` lists them. `run` lets time pass and prints what hosts hear; `quietly`
-/// before a command keeps what it prints back.
+/// A transcript's commands are its methods; `obey` lists them. `run` lets time pass and prints what hosts receive;
+/// `quietly` before a command suppresses its output.
 struct TextNetwork {
   private enum Event: BitwiseCopyable {
     case network(NetworkEvent)
@@ -19,7 +19,7 @@ struct TextNetwork {
 
   init() { for number in 1...4 { network.attach(HostID(number), ip: "h\(number)") } }
 
-  /// Obeys one command and returns what there was to hear.
+  /// Runs one command and returns its output.
   mutating func run(_ command: String) -> [String] {
     lines = []
     var words = command.split(separator: " ").map(String.init)

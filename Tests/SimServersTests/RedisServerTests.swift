@@ -4,7 +4,7 @@ import SimSockets
 import Testing
 
 @Suite struct RedisServerTests {
-  /// A conversation in inline commands: what is said, and the answer with `|` for line ends.
+  /// Each case has inline Redis commands and the expected reply, with `|` for line ends.
   @Test(arguments: [
     [
       ("ping", "+PONG"), ("SET a 1 EX 10", "+OK"), ("incr a", ":2"), ("TTL a", ":10"), ("GET a", "$1|2"),

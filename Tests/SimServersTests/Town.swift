@@ -2,7 +2,7 @@ import SimBase
 import SimServers
 import SimSockets
 
-/// A few containers on one network without delays, and a client: names lead to addresses, connections to servers.
+/// A few server containers and a client on a zero-latency network with name resolution.
 struct Town {
   struct House {
     var name: String
@@ -17,7 +17,7 @@ struct Town {
     var exit: Int32?
   }
 
-  /// One end of a connection: the client's, or a house's by its place in the list.
+  /// One end of a connection: the client's, or that of a server identified by its index.
   private struct End: Hashable, Comparable {
     var house: Int
     var socket: SocketNumber
@@ -26,14 +26,13 @@ struct Town {
 
   var now = Instant.zero + .seconds(10)
   var houses: [House] = []
-  /// What the client has heard on each of its connections.
   private(set) var heard: [Int: [UInt8]] = [:]
   private(set) var closed: Set<Int> = []
   private var peers: Table<End, End> = [:]
   private var count = 0
   private static let client = -1
 
-  /// Moves a server in. Its address is 10.0.0.3, then 10.0.0.4.
+  /// Adds a server. Its address is 10.0.0.3, then 10.0.0.4.
   mutating func add(
     _ name: String, _ port: UInt16?, _ server: ServerDescription, files: Table<String, [UInt8]> = [:],
     arguments: [String] = [], environment: [String] = []
@@ -46,7 +45,7 @@ struct Town {
     tell(houses.count - 1, .started)
   }
 
-  /// Moves in what an image serves.
+  /// Adds the server that an image runs.
   mutating func add(image: String, as name: String, files: Table<String, [UInt8]> = [:]) {
     for known in KnownServers.servers(of: image) { add(name, known.port, known.server, files: files) }
   }
@@ -62,7 +61,7 @@ struct Town {
     return connection
   }
 
-  /// Sends text on a connection, and gives what came back by the time that all is quiet.
+  /// Sends text on a connection, and returns what was received once the network is idle.
   @discardableResult
   mutating func say(_ text: String, on connection: Int) -> String { say(Array(text.utf8), on: connection) }
 
@@ -75,7 +74,7 @@ struct Town {
     return String(decoding: heard[connection] ?? [], as: UTF8.self)
   }
 
-  /// What one request on a connection of its own is answered; waits for slow ones up to ten seconds.
+  /// Sends one request on a new connection and returns the response, waiting up to ten seconds.
   mutating func ask(_ name: String, _ request: String) -> String {
     let connection = connect(name)
     _ = say(request, on: connection)
@@ -84,13 +83,13 @@ struct Town {
     return String(decoding: heard[connection] ?? [], as: UTF8.self)
   }
 
-  /// The body that `GET` brings.
+  /// Sends a `GET` request and returns the response body.
   mutating func get(_ name: String, _ path: String = "/") -> String {
     let answer = ask(name, "GET \(path) HTTP/1.1\r\nHost: \(name)\r\n\r\n")
     return answer.firstRange(of: "\r\n\r\n").map { String(answer[$0.upperBound...]) } ?? answer
   }
 
-  /// The client goes away: with a reset, or with a last word that it has finished.
+  /// Closes the client's connection, with a reset or gracefully.
   mutating func hangUp(_ connection: Int, reset: Bool = true) {
     let end = End(house: Town.client, socket: .own(connection))
     guard let peer = peers[end] else { return }
@@ -98,7 +97,7 @@ struct Town {
     tell(peer.house, reset ? .reset(peer.socket) : .finished(peer.socket))
   }
 
-  /// Lets time pass: deadlines come in their order.
+  /// Advances virtual time, firing deadlines in order.
   mutating func wait(_ span: Duration) {
     let end = now + span
     while let next = houses.indices.compactMap({ index in
@@ -110,7 +109,7 @@ struct Town {
     now = end
   }
 
-  /// Tells a server something, and obeys it.
+  /// Delivers an event to a server, and performs the resulting actions.
   mutating func tell(_ index: Int, _ event: NetEvent) {
     if houses[index].exit != nil { return }
     let house = houses[index]

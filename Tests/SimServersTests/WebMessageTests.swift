@@ -2,7 +2,7 @@ import SimSockets
 import Testing
 
 @Suite struct WebMessageTests {
-  /// Several messages in a row, of every kind of body, and what must be read.
+  /// Consecutive HTTP requests with every kind of body, and their expected parse.
   static let requests =
     "GET / HTTP/1.1\r\nHost: a\r\n\r\n" + "POST /x HTTP/1.1\r\ncontent-length: 3\r\n\r\nabc"
     + "\r\nPUT /y HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n4;q=1\r\nwiki\r\nA\r\npedia 1234\r\n0\r\nT: 1\r\n\r\n"

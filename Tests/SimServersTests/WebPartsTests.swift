@@ -2,7 +2,7 @@ import SimSockets
 import Testing
 
 @Suite struct WebPartsTests {
-  /// What a reader makes of an answer that is cut in two: its status, its body, and whether it saw the end.
+  /// Parses an HTTP response that is split in two, and returns its status, its body and whether it was complete.
   private func read(_ text: String, cutAt place: Int, answersHead: Bool = false) -> String {
     var reader = WebMessageReader(isAnswer: true, answersHead: answersHead)
     let bytes = Array(text.utf8)

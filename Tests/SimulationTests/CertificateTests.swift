@@ -58,8 +58,7 @@ import World
     #expect(zip(first, second).allSatisfy { $0.notBefore < $1.notBefore && $1.notBefore < $0.notAfter })
   }
 
-  @Test("a worker whose certificate ran out while it was cut off stays down until it joins again") func expired() throws
-  {
+  @Test("a worker whose certificate expired during a partition stays down until it joins again") func expired() throws {
     var lab = try CertificateTests.shortLived(seed: 9)
     let worker = HostID(2)
     lab.apply(.cut(worker))
@@ -81,7 +80,7 @@ import World
     #expect(answer.status == 200, "\(String(decoding: answer.body, as: UTF8.self))")
     #expect(count(.down) == 1 && count(.ready) == 3)
   }
-  @Test("a node that was off until its certificate ran out says so, and is let in again once it has left")
+  @Test("a node that was off until its certificate expired reports that, and can rejoin after leaving the swarm")
   func expiredOnDisk() throws {
     var lab = try CertificateTests.shortLived(seed: 11)
     let worker = HostID(2)

@@ -55,7 +55,8 @@ import World
     #expect(errors(lab).includes("No such container: web.1.") && curl(&lab) == 0)
   }
 
-  @Test("a killed task ends with 137, and is marked if memory was the cause", arguments: ["kill-task", "oom"])
+  @Test(
+    "a killed task exits with 137, and is marked OOM-killed if memory was the cause", arguments: ["kill-task", "oom"])
   func killedTask(verb: String) throws {
     var lab = try swarm()
     try chaos("\(verb) web.1", &lab, then: 10)
@@ -114,7 +115,7 @@ import World
     #expect(curl(&lab) == 28)
   }
 
-  @Test("on a full disk containers go on, while pulls and new tasks fail") func fullDisk() throws {
+  @Test("on a full disk containers keep running, while pulls and new tasks fail") func fullDisk() throws {
     var lab = try swarm()
     try chaos("fill-disk worker1", &lab, then: 30)
     #expect(try curl(&lab) == 0 && pull("httpd", at: worker, &lab).includes("no space left on device"))
@@ -139,7 +140,8 @@ import World
     #expect(lab.world[manager].isLeading && lab.world[manager].store?.configs.count == stored.count)
   }
 
-  @Test("a node whose clock is before its certificate cannot start, and one before the root cannot join") func skew()
+  @Test("a node whose clock predates its certificate cannot start, and one that predates the root CA cannot join")
+  func skew()
     throws
   {
     var lab = try swarm()
@@ -167,7 +169,8 @@ import World
     #expect(try pull("ghcr.io/a/b", at: manager, &lab).includes("Downloaded newer image"))
   }
 
-  @Test("healing with a selector targets the nodes that the same selector chose for the fault") func selectors() throws {
+  @Test("healing with a selector targets the nodes that the same selector chose for the fault") func selectors() throws
+  {
     var lab = try swarm(managers: 3)
     for (fault, remedy) in [("kill", "restart"), ("cut", "heal"), ("freeze", "thaw")] {
       for word in ["leader", "workers", "node-of(web.1)", "one(followers)"] {
@@ -179,7 +182,7 @@ import World
     }
   }
 
-  @Test("a label chooses nodes, by the swarm's labels and the engines'") func labels() throws {
+  @Test("a label selector matches both node labels and engine labels") func labels() throws {
     let daemons: Table<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
     var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3, daemons: daemons)
     let node = try lab.call("GET", "/nodes/worker1", at: manager).json
@@ -191,7 +194,7 @@ import World
     #expect(throws: FaultParser.ParseError.self) { try chaos("kill label:zone=b", &lab) }
   }
 
-  @Test("a command that changes nothing says why") func outcomes() throws {
+  @Test("a fault command that has no effect says why") func outcomes() throws {
     var lab = try swarm()
     #expect(try chaos("heal all", &lab) == .needless("there is no such fault to end"))
     try chaos("partition worker1 | manager1", &lab)

@@ -39,7 +39,7 @@ import Testing
     #expect(brief == [.init(fault: .cut(HostID(1)), span: .seconds(30), selectors: ["worker1"])])
   }
 
-  @Test("a pattern hits each node once, in the nodes' order")
+  @Test("a node name pattern selects each matching node once, in node order")
   func patterns() throws {
     #expect(try faults("cut w*r2 worker*") == [.cut(HostID(1)), .cut(HostID(2))])
     #expect(try faults("cut *") == [.cut(HostID(0)), .cut(HostID(1)), .cut(HostID(2))])
@@ -63,7 +63,9 @@ import Testing
     #expect(trouble?.reason.includes(words) == true)
   }
 
-  @Test("target selectors compose: counts, percentages, majorities and minorities of other selectors") func composed() throws {
+  @Test("target selectors compose: counts, percentages, majorities and minorities of other selectors") func composed()
+    throws
+  {
     var targets = FaultTargets(world)
     #expect(try targets.hosts("all").count == 3)
     #expect(try targets.hosts("one(all)").count == 1)
@@ -161,8 +163,7 @@ import Testing
     #expect(lab.world[HostID(0)].store?.nodes[worker]?.value.status.state == .ready)
   }
 
-  @Test("the leader, followers, workers and task selectors resolve against the current state") func roles() throws
-  {
+  @Test("the leader, followers, workers and task selectors resolve against the current state") func roles() throws {
     var lab = try Simulation.formed(managers: 3, workers: 1, seed: 3)
     var targets = FaultTargets(lab.world)
     let leader = try #require(lab.leader)

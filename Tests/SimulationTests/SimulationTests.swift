@@ -25,7 +25,7 @@ import World
     #expect(cluster["Version"]["Index"].int == 10)
   }
 
-  @Test("equal seeds give equal histories, other seeds others") func seeds() throws {
+  @Test("the same seed gives the same history, and different seeds give different ones") func seeds() throws {
     let hashes = try [7, 7, 8].map { try Simulation.formed(managers: 3, workers: 2, seed: $0).world.traceHash }
     #expect(hashes[0] == hashes[1])
     #expect(hashes[0] != hashes[2])

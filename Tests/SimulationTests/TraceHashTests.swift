@@ -31,7 +31,7 @@ import World
     #expect(Set(inputs.map { accepting($0).traceHash }).count == inputs.count)
   }
 
-  @Test("the hash that journals record leaves faults out, as in the journals of earlier builds") func journals() {
+  @Test("the trace hash recorded in journals excludes faults, for compatibility with earlier builds") func journals() {
     let hashes = [1, 2].map { accepting(.fault(.fullDisk(HostID($0)))).replayHash }
     #expect(hashes[0] == hashes[1])
   }

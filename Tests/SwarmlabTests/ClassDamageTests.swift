@@ -52,7 +52,8 @@ import Testing
     #expect(found == ["2", "samplejoin", "1"])
   }
 
-  @Test("a class without its record file is rejected, and an outdated record gives no access to an earlier lab") func record() throws {
+  @Test("a class without its record file is rejected, and an outdated record gives no access to an earlier lab")
+  func record() throws {
     let found = try lines(
       of: """
         start; cp $C/class.json backup; enter Ada; work; stop
@@ -62,7 +63,7 @@ import Testing
     #expect(found == ["damaged or missing", "given to nobody", "fresh"])
   }
 
-  @Test("a changed number in a record of format 1 is rejected") func format1() throws {
+  @Test("a format 1 class record with an altered number is rejected") func format1() throws {
     let found = try lines(
       of: """
         sample format-1; change 's/"number":1/"number":2/' $C/class.json; start || grep -o 'damaged or missing' said
@@ -70,7 +71,7 @@ import Testing
     #expect(found == ["damaged or missing"])
   }
 
-  @Test("a lab's small files are repaired without loss") func repairs() throws {
+  @Test("a lab's damaged small files are repaired without data loss") func repairs() throws {
     let found = try lines(
       of: """
         start; enter Ada; work; stop
@@ -94,7 +95,8 @@ import Testing
     #expect(found == ["nothing", "disks", "desk", "begins anew", "nothing", "results are lost", "1"])
   }
 
-  @Test("a student's key does not open another lab that has replaced that student's sockets or folder") func strangers() throws
+  @Test("a student's key does not open another lab that has replaced that student's sockets or folder") func strangers()
+    throws
   {
     let found = try lines(
       of: """

@@ -1,6 +1,6 @@
 import Testing
 
-/// The verbs of a class. `Tests/Clients/class_test.py` and `Tests/Browser` have what goes through its port.
+/// Tests the class subcommands. `Tests/Clients/class_test.py` and `Tests/Browser` test the class's network port.
 @Suite struct ClassTests {
   let command: Command
 
@@ -24,7 +24,7 @@ import Testing
       ])
   }
 
-  @Test("the labs of a class of format 1 open with what their students made") func format1Labs() throws {
+  @Test("the labs of a format 1 class open with their students' work intact") func format1Labs() throws {
     let found = try command.script(
       """
       mkdir -p "$SWARMLAB_HOME"; tar -xzf \(Command.repository)/Tests/SavedClasses/format-1-with-labs.tar.gz -C "$SWARMLAB_HOME"

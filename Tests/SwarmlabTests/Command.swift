@@ -2,7 +2,7 @@ import Deadlines
 import Foundation
 import Testing
 
-/// The binary, run as a person runs it, over labs of its own in a folder that is gone afterwards.
+/// Runs the swarmlab binary as a user would, with its labs in a temporary directory.
 final class Command {
   let home: String
   static let binary =
@@ -29,7 +29,7 @@ final class Command {
     var lines: [String] { out.split(separator: "\n").map(String.init) }
   }
 
-  /// Runs a verb to its end.
+  /// Runs a subcommand to completion.
   @discardableResult
   func run(_ arguments: String..., environment: [String: String] = [:]) throws -> Result {
     try run(arguments, environment: environment)
@@ -61,7 +61,7 @@ final class Command {
     }
   }
 
-  /// Starts a verb beside what else goes on.
+  /// Starts a subcommand in the background.
   func start(
     _ arguments: [String], environment: [String: String] = [:], program: String = binary
   ) throws -> Started {
@@ -82,7 +82,7 @@ final class Command {
     return Started(process: process, out: out, error: error, ended: ended)
   }
 
-  /// A fact of `status --json`, as JSON's own types.
+  /// Returns the parsed output of `status --json`.
   func status(_ lab: String = "lab") throws -> [String: Any] {
     let text = try run("status", "--json", "--name", lab).out
     return try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any] ?? [:]

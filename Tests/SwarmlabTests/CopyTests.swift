@@ -70,7 +70,9 @@ import Testing
     #expect(found == ["XFSZ", "2", "XFSZ", "c lab", "lab", "XFSZ", "configs kept"])
   }
 
-  @Test("an interrupted save keeps the previous file, and the next save leaves no temporary files", .enabled(if: canLimitFiles))
+  @Test(
+    "an interrupted save keeps the previous file, and the next save leaves no temporary files",
+    .enabled(if: canLimitFiles))
   func killedSave() throws {
     let found = try lines(
       """
@@ -97,7 +99,7 @@ import Testing
     }
   }
 
-  @Test("another kind of file is rejected by its first bytes, whatever its size") func foreignFile() throws {
+  @Test("a file that is not a saved lab is rejected by its first bytes, whatever its size") func foreignFile() throws {
     let found = try lines(
       """
       dd if=/dev/null of=film bs=1048576 seek=3000 2>/dev/null
@@ -147,7 +149,7 @@ import Testing
     #expect(found == ["0", "configs note one", "0", "configs note one"])
   }
 
-  @Test("a fork repeats a history in which a machine's certificates were read") func forkWithMachine() throws {
+  @Test("a fork reproduces a history in which a machine's certificates were read") func forkWithMachine() throws {
     let found = try lines(
       """
       eval "$(swarmlab env)"; quiet docker-machine create extra; quiet swarmlab clock pause
@@ -193,7 +195,7 @@ import Testing
     #expect(found == ["configs"])
   }
 
-  @Test("adding nodes is one command, and so is each of two equal faults") func oneCommand() throws {
+  @Test("adding several nodes is recorded as one command, and two identical faults as two") func oneCommand() throws {
     let found = try lines(
       """
       quiet swarmlab up --workers 2; quiet swarmlab clock rewind

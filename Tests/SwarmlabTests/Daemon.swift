@@ -14,7 +14,7 @@ final class Daemon {
   private let watchdog: Watchdog
   private var started: Command.Started?
 
-  /// One that runs.
+  /// Starts a daemon.
   init(_ command: Command, _ name: String, _ arguments: [String] = [], file: StaticString = #fileID, line: UInt = #line)
     throws
   {
@@ -54,7 +54,7 @@ final class Daemon {
     return started.take()?.wait()
   }
 
-  /// The answer, be it a refusal.
+  /// Sends a request and returns the response, even if it is an error.
   @discardableResult
   func ask(_ method: String, _ path: String, _ body: JSON = .null) throws -> JSON {
     let request = EngineRequest(
@@ -66,7 +66,7 @@ final class Daemon {
 
   subscript(path: String) -> JSON { (try? ask("GET", path)) ?? .null }
 
-  /// Asks for something that must be granted.
+  /// Sends a request that must succeed.
   @discardableResult
   func post(_ path: String, _ body: JSON = .null) throws -> JSON {
     let answer = try ask("POST", path, body)

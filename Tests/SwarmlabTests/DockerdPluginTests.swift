@@ -8,7 +8,7 @@ import Synchronization
 import Testing
 
 @Suite struct DockerdPluginTests {
-  /// A plugin for volumes and for networks that writes down what it is asked, and has room for one volume.
+  /// A fake volume and network plugin that records its requests and can hold one volume.
   private final class Plugin: ChannelInboundHandler, Sendable {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart

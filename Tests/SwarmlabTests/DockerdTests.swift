@@ -37,7 +37,7 @@ struct DockerdTests {
     try awaitEndOfWorld()
   }
 
-  @Test("a daemon takes neither another's socket nor a real Docker's data root")
+  @Test("dockerd refuses to use another daemon's socket or a real Docker's data root")
   func leavesOthersAlone() throws {
     let daemon = try Daemon(command, "a")
     #expect(try daemon.launch(["--data-root", command.home + "/b"]).wait().error.contains("address already in use"))
@@ -157,7 +157,7 @@ struct DockerdTests {
     #expect(try daemon.post("/containers/c1/wait")["StatusCode"] == 143)
   }
 
-  @Test("an endpoint may name its interface, and takes the place of the default bridge")
+  @Test("an endpoint can set its interface name, and replaces the default bridge")
   func interfaceName() throws {
     let daemon = try Daemon(command, "a")
     try daemon.post("/networks/create", ["Name": "first"])

@@ -50,12 +50,12 @@ import Testing
     try JSONDecoder().decode(Report.self, from: Data(try run(stack, "-c stack.yml --json " + words).text.utf8))
   }
 
-  @Test("a sound stack has no findings in the standard scenarios") func soundStack() throws {
+  @Test("a healthy stack has no findings in the standard scenarios") func soundStack() throws {
     let found = try report(Self.sound, "--seeds 1")
     #expect(found.verdict == "passed" && found.findings.isEmpty && found.scenarios.count == 11)
   }
 
-  /// Each has the lines of the sound stack that it replaces, what it has instead, and what the remedy makes of that.
+  /// Each weakness has the lines of the healthy stack to replace, their faulty replacement, and the fixed version.
   private static let weaknesses: [[String]] = [
     ["single-replica", "kill-task s_web.1", "replicas: 3", "replicas: 1", "replicas: 2"],
     [
@@ -144,7 +144,8 @@ import Testing
     #expect(try report(Self.sound, "--seeds 1 --managers 3 --fault 'kill manager2'").findings.isEmpty)
   }
 
-  @Test("results do not depend on --jobs, and a lone replica is away for as long as on a real swarm") func jobs() throws
+  @Test("results do not depend on --jobs, and a single replica's outage lasts as long as on a real swarm") func jobs()
+    throws
   {
     let stack = Self.sound.replacing("replicas: 3", with: "placement: {constraints: [node.role == worker]}")
     let words = "-c stack.yml --seeds 4 --json --fault 'cut node-of(s_web.1)' --jobs "
@@ -154,7 +155,7 @@ import Testing
     #expect(outage.min > 16 && outage.min < outage.max && outage.max < 28)
   }
 
-  @Test("a finding's command opens that run, paused, and the fault hits the same task there") func opening() throws {
+  @Test("a finding's reproduce command opens that run paused, and the fault hits the same task") func opening() throws {
     let stack = Self.sound.replacing("replicas: 3", with: "replicas: 1")
     let finding = try #require(try report(stack, "--seeds 1 --seed 5 --fault 'kill node-of(s_web.1)'").findings.first)
     let lines = try command.script(
@@ -222,7 +223,7 @@ import Testing
   }
 
   @Test(
-    "a wrong experiment file is rejected with its line",
+    "an invalid experiment file is rejected with the line number",
     arguments: [
       ("clustre: {}", "e.yml:2: `clustre`: there is no such key"),
       ("probes: [81]", "e.yml:2: no service publishes port 81"),

@@ -86,7 +86,7 @@ import Testing
     """
   }
 
-  @Test("explain names the cause, and its command brings the recovery", arguments: ways)
+  @Test("explain names the cause of a problem, and its suggested command fixes it", arguments: ways)
   func recovers(way: Stuck) throws {
     let found = try Command().script(
       Self.prelude(managers: way.managers) + """

@@ -56,7 +56,7 @@ import Testing
     #expect(result.lines == ["worker1", "refused", "default", "swarmlab-lab-manager1", "0"])
   }
 
-  @Test("growing joins a machine left outside the swarm, uses any manager, and adds nothing without a quorum")
+  @Test("adding nodes joins a machine left outside the swarm, uses any manager, and adds nothing without a quorum")
   func growing() throws {
     let result = try command.script(
       """
@@ -84,7 +84,7 @@ import Testing
     #expect(result.lines == ["7", "hello", "bye"])
   }
 
-  @Test("the binary has every lab of the repository, opens one by number, and overwrites no copy")
+  @Test("the binary embeds every lab of the repository, opens one by number, and never overwrites a copy")
   func builtIn() throws {
     let result = try command.script(
       """

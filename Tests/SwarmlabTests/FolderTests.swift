@@ -74,7 +74,7 @@ import Testing
     #expect(try docker("volume", "ls", "-q", at: "copy").out == "kept\n")
   }
 
-  @Test("a lab whose folder is renamed while it runs goes on, is stopped and is started under its new name")
+  @Test("a lab whose folder is renamed keeps running, and can be stopped and started under its new name")
   func renamed() throws {
     #expect(try up().code == 0)
     try FileManager.default.moveItem(atPath: path("labs/lab"), toPath: path("labs/other"))
@@ -89,7 +89,7 @@ import Testing
     #expect(try docker("volume", "ls", "-q").out == "")
   }
 
-  @Test("labs of one name in two homes have sockets of their own, though they share the folder for them")
+  @Test("labs with the same name in two home directories get separate sockets in the shared runtime directory")
   func twoHomes() throws {
     let other = ["SWARMLAB_HOME": path("labs-2")]
     #expect(try up().code == 0)
@@ -147,7 +147,7 @@ import Testing
   }
 }
 
-/// Verbs that meet.
+/// Tests subcommands that run concurrently.
 @Suite(.serialized) struct MeetingTests {
   let command: Command
   init() throws { command = try Command() }
@@ -195,7 +195,7 @@ import Testing
   }
 
   @Test(
-    "after ^C on up the lab goes on starting: ls and status say so, and down and stop end it",
+    "after ^C on up the lab keeps starting: ls and status show that, and down and stop end it",
     arguments: ["down", "stop"])
   func interrupted(verb: String) throws {
     let up = try command.start(["up", "--workers", "5000"])

@@ -129,7 +129,7 @@ import Testing
     }
   }
 
-  @Test("a lab file reaches none of the user's files, whose own mounts still work") func ownFiles() throws {
+  @Test("a lab file cannot access the user's files, while the user's own mounts still work") func ownFiles() throws {
     let secret = command.home + "/secret"
     try "private".write(toFile: secret, atomically: true, encoding: .utf8)
     try up("nodes: 0\n```console\n$ cat \(secret)\n$ docker run -d --name spy -v \(secret):/s alpine sleep 1d\n```\n")

@@ -16,7 +16,7 @@ import Testing
     }
   }
 
-  @Test("no row of the table of faults is wrapped") func faultTable() throws {
+  @Test("no row of the fault table in the help is wrapped") func faultTable() throws {
     let lines = try command.run("chaos", "--help").lines
     let rows = lines.drop { $0 != "Faults:" }.dropFirst().prefix { !$0.hasPrefix("NODES") }
     #expect(rows.count > 20)

@@ -3,7 +3,7 @@ import Testing
 
 /// Programs that were written against a released build keep working.
 @Suite struct InterfaceTests {
-  /// The promised names by verb.
+  /// Returns the released names that must stay available, by subcommand.
   private func promises(_ file: String) throws -> [String: [String]] {
     let text = try String(contentsOfFile: "\(Command.repository)/Tests/Released/\(file)", encoding: .utf8)
     let lines = text.split(separator: "\n").map { $0.components(separatedBy: " ") }
@@ -11,7 +11,7 @@ import Testing
     return Dictionary(grouping: lines) { $0.dropLast().joined(separator: " ") }.mapValues { $0.compactMap(\.last) }
   }
 
-  @Test("every released flag is still there")
+  @Test("every released flag still exists")
   func flags() throws {
     let command = try Command()
     for (verb, flags) in try promises("flags.txt") {
@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  @Test("every released JSON key is still there")
+  @Test("every released JSON key still exists")
   func keys() throws {
     let result = try Command().script(
       """

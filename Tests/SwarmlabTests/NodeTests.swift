@@ -52,7 +52,7 @@ import Testing
     #expect(found == ["1", "Ready", "Down", "Ready", "Status: inactive"])
   }
 
-  @Test("an outside server is there only if declared, and keeps its files") func outsideServer() throws {
+  @Test("an external server exists only if declared, and keeps its files") func outsideServer() throws {
     let found = try lines(
       up: "--workers 1 --outside-server 10.0.0.9 --outside-server localhost:24224",
       """
@@ -65,7 +65,9 @@ import Testing
     #expect(found == ["1", "kept", "64"])
   }
 
-  @Test("status lists settings that were accepted but have no effect, and none for a plain service") func unmodelled() throws {
+  @Test("status lists settings that were accepted but have no effect, and none for a plain service") func unmodelled()
+    throws
+  {
     let found = try lines(
       up: "--workers 0 --dockerd '*=--label a=b --storage-driver overlay2'",
       """
@@ -82,7 +84,9 @@ import Testing
       ])
   }
 
-  @Test("a misspelt engine flag is rejected, and the error for an unknown tool lists the lab's tools") func refusals() throws {
+  @Test("a misspelt engine flag is rejected, and the error for an unknown tool lists the lab's tools") func refusals()
+    throws
+  {
     let found = try lines(
       up: "--workers 0",
       """

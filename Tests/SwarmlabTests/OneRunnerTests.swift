@@ -43,7 +43,7 @@ import Testing
     return try command.run("lab", "run", "--verbose", command.home + "/a.lab.md")
   }
 
-  @Test("one table of commands gives the same output and status in a terminal, in a lab file and in the page")
+  @Test("the same commands give the same output and status in a terminal, in a lab file and in the dashboard")
   func sameEverywhere() throws {
     let command = try Command()
     let lines = Self.table.map { "\($0); echo status $?" }
@@ -57,7 +57,7 @@ import Testing
     #expect(file.code == 0, "\(file.out)")
   }
 
-  @Test("a load in the background goes on through a fault, and counts what is lost")
+  @Test("a background load test continues through a fault, and counts the lost requests")
   func backgroundLoad() throws {
     let result = try lab(
       [
@@ -70,7 +70,7 @@ import Testing
     #expect((95...105).contains(lost))
   }
 
-  @Test("a container reads its input as it comes, and an endless one ends with the container")
+  @Test("a container reads its input as it arrives, and endless input stops when the container exits")
   func pipes() throws {
     let result = try lab(
       [
@@ -80,7 +80,7 @@ import Testing
     #expect(result.code == 0, "\(result.out)")
   }
 
-  @Test("every way into a node shows the same files, and they outlive a restart")
+  @Test("every way of accessing a node shows the same files, and they survive a restart")
   func oneFileSystem() throws {
     let command = try Command()
     try command.script(
@@ -100,7 +100,7 @@ import Testing
     #expect(result.lines == seen + seen)
   }
 
-  @Test("the files that a node's prompt had in format 4 become the node's, and its variables stay")
+  @Test("a format 4 lab's per-prompt files are migrated to the node, and the prompt's variables are kept")
   func promptFilesMigrate() throws {
     let command = try Command()
     let result = try command.script(

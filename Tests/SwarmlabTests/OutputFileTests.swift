@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// How verbs write the user's files.
+/// How subcommands write the user's files.
 @Suite struct OutputFileTests {
   private static let experiment: String = """
     printf 'services:\\n  web: {image: nginx}\\n' >stack.yml; umask 027
@@ -9,7 +9,8 @@ import Testing
 
     """
 
-  @Test("reports go through links and into pipes, with the umask, and touch no other file") func reports() throws {
+  @Test("report files are written through symlinks and into pipes, respect the umask, and touch no other file")
+  func reports() throws {
     let found = try Command().script(
       Self.experiment + """
         echo old >page; ln -s page link.html; mkfifo pipe; exec 3<>pipe; echo mine >out.xml.new
@@ -27,7 +28,9 @@ import Testing
     #expect(found == ["mine", "-rw-r-----", "first", "1", "-rw-------", "mine", "mine", "-rw-r-----", "mine"])
   }
 
-  @Test("a failed write is an error", .enabled(if: FileManager.default.fileExists(atPath: "/dev/full")))
+  @Test(
+    "a failed write of an output file is reported as an error",
+    .enabled(if: FileManager.default.fileExists(atPath: "/dev/full")))
   func fullDisk() throws {
     let found = try Command().script(
       Self.experiment + """

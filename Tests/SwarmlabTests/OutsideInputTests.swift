@@ -14,7 +14,7 @@ import Testing
     #expect(result.lines == ["Ready", "Ready"])
   }
 
-  @Test("input beyond a limit is rejected with that limit")
+  @Test("input that exceeds a limit is rejected, and the error states the limit")
   func limits() throws {
     let command = try Command()
     try command.run("up", "--workers", "0", "--speed", "10")

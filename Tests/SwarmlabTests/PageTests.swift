@@ -4,7 +4,7 @@ import EngineTypes
 import Foundation
 import Testing
 
-/// What needs no browser; `Tests/Browser` has the rest.
+/// Dashboard tests that need no browser; `Tests/Browser` has the rest.
 @Suite struct PageTests {
   let command: Command
   init() throws { command = try Command() }

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite struct RealBuildxTests {
-  /// The plugin, which also runs by itself.
+  /// The path of the buildx plugin, which can also run standalone.
   private static let buildx: String? = {
     let environment = ProcessInfo.processInfo.environment
     let homes = [

@@ -1,8 +1,8 @@
 import Foundation
 import Testing
 
-/// The real command line as a judge of the built-in one: both read the same lab, hours after anything happened in it, so
-/// that ages are the same for both.
+/// Compares the built-in docker CLI with the real one. Both read the same lab hours after its last change, so that they
+/// print the same ages.
 @Suite("Where there is a docker on the PATH, the built-in one agrees with it")
 struct RealDockerTests {
   /// The real docker; nil where there is none whose texts are those of version 28.
@@ -27,7 +27,7 @@ struct RealDockerTests {
     ["run", "-d", "--name", "c1", "-p", "9090:80", "nginx:alpine"], ["run", "--name", "c2", "alpine", "false"],
   ]
 
-  /// Lines that change nothing.
+  /// Read-only command lines.
   private static let lines = """
     node ls|node ls --format {{.Hostname}}={{.Status}}|node ls -q|node ls -f role=worker|node ls -f role=x
     node inspect self|node inspect --pretty worker1|node inspect nope|node ps worker1|node ps self nope
@@ -52,7 +52,8 @@ struct RealDockerTests {
     """
 
   @Test(
-    "the built-in CLI gives the same output, errors and exit status as the real docker", .enabled(if: docker != nil || Command.requiresClients))
+    "the built-in CLI gives the same output, errors and exit status as the real docker",
+    .enabled(if: docker != nil || Command.requiresClients))
   func agree() throws {
     let docker = try #require(Self.docker)
     let command = try Command()
@@ -74,7 +75,7 @@ struct RealDockerTests {
     }
   }
 
-  /// A line's words; what stands between braces is one, as is what follows `table`.
+  /// Splits a line into arguments. Text between braces is one argument, as is the text after `table`.
   private static func words(_ line: String) -> [String] {
     var words: [String] = []
     var depth = 0

@@ -48,7 +48,7 @@ import Testing
     #expect(result.error.contains(words))
   }
 
-  @Test("a lost blob of the swarm's own state comes back from its copy")
+  @Test("a lost blob of swarm state is restored from its backup copy")
   func raftLog() throws {
     let result = try run(
       """
@@ -71,7 +71,7 @@ import Testing
     #expect(result.error.contains("without replaying that input") && result.error.contains("are undone"))
   }
 
-  @Test("a lab with an added node comes back from a kill while a client was connected")
+  @Test("a lab with an added node recovers after its server is killed while a client is connected")
   func addedNode() throws {
     let result = try run(
       """
@@ -91,7 +91,7 @@ import Testing
     #expect(result.lines == ["many", "web"])
   }
 
-  @Test("a full history says so and loses no change, and a removed file leaves the folder of a running lab")
+  @Test("a full history is reported and loses no change, and a removed file is deleted from a running lab's folder")
   func fullHistory() throws {
     let result = try run(
       """
@@ -122,7 +122,7 @@ import Testing
   }
 
   @Test(
-    "a fault during a long advance is in effect when it is answered, and restarting a running node loses no request")
+    "a fault during a long clock advance is active when acknowledged, and restarting a running node loses no request")
   func faults() throws {
     let result = try run(
       """

@@ -20,7 +20,8 @@ import Testing
     ).lines
   }
 
-  @Test("a rewind restores a removed service with its IDs and port, ends open streams, and can be undone") func service()
+  @Test("a rewind restores a removed service with its IDs and port, ends open streams, and can be undone")
+  func service()
     throws
   {
     let port = try freePort()
@@ -100,7 +101,7 @@ import Testing
     #expect(found.last == "swarmlab: there is a lab b already")
   }
 
-  @Test("a saved lab opens whole, and reads none of this machine's files") func saved() throws {
+  @Test("a saved lab opens completely, without reading any of the host's files") func saved() throws {
     let found = try lines(
       """
       mkdir own; echo old >own/f; laptop() { (eval "$(swarmlab env --name $1)"; shift; docker "$@"); }
@@ -116,8 +117,8 @@ import Testing
     #expect(found == ["1", "Labs lab and b have the same", "big", "old", "0", "add --force", "mine"])
   }
 
-  @Test("a saved lab that is corrupt, too new or has paths outside the lab is rejected, and leaves nothing behind") func refused() throws
-  {
+  @Test("a saved lab that is corrupt, too new or has paths outside the lab is rejected, and leaves nothing behind")
+  func refused() throws {
     let found = try lines(
       """
       quiet swarmlab save good; mkdir parts; tar -xf good -C parts; cd parts; names=$(tar -tf ../good)

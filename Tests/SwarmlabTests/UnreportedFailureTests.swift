@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// What is left undone must be said.
+/// Tests that skipped or failed work is reported.
 @Suite struct UnreportedFailureTests {
   @Test("an experiment's report counts the faults of a storm that were skipped")
   func skippedFaults() throws {

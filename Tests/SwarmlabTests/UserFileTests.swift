@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// What the command does with files that people wrote and keep.
+/// Tests how swarmlab reads and modifies the user's own files.
 @Suite(.serialized) struct UserFileTests {
   let command: Command
   init() throws { command = try Command() }

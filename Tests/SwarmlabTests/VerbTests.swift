@@ -10,7 +10,7 @@ import Testing
     try command.run("up", "--bare", "--name", name, "--seed", "7", "--node", "node1=10.99.0.11", "--node", "node2")
   }
 
-  @Test("up leaves a lab that serves its nodes, env points at one, down leaves nothing behind")
+  @Test("up starts a lab that serves its nodes, env points docker at one, and down leaves nothing behind")
   func life() throws {
     let up = try upBare()
     #expect(up.code == 0, "\(up.error)")
@@ -36,7 +36,7 @@ import Testing
     #expect(second.error.contains("lab lab is running already (process "))
   }
 
-  @Test("a lab that runs grows to the nodes that are asked for, and exec and shell reach them")
+  @Test("a running lab grows to the requested number of nodes, and exec and shell reach them")
   func grows() throws {
     #expect(try command.run("up", "--workers", "1", "--seed", "7").code == 0)
     let grown = try command.run("up", "--workers", "2")
@@ -79,7 +79,7 @@ import Testing
     #expect(try command.run("exec", "one", "hostname").code != 0)
   }
 
-  @Test("two labs at once have different addresses, and one does not end with the other")
+  @Test("two concurrent labs have different addresses, and stopping one does not stop the other")
   func twoLabs() throws {
     _ = try upBare("a")
     _ = try upBare("b")
@@ -120,7 +120,7 @@ import Testing
   }
 
   @Test(
-    "wrong usage exits with 64 and says what is right",
+    "a usage error exits with 64 and shows the correct usage",
     arguments: [
       (["up", "--managers", "0"], "at least 1 manager"), (["up", "--bare"], "--node node1"),
       (["up", "--bare", "--node", "a", "--node", "a"], "two nodes are called a"),
@@ -294,7 +294,7 @@ import Testing
     return try command.run("up", "-f", path)
   }
 
-  @Test("the services of image docker:dind, of any tag, are the nodes, under their container names")
+  @Test("compose services with the image docker:dind, of any tag, become nodes named after their containers")
   func nodes() throws {
     let result = try up(
       """

@@ -1,12 +1,12 @@
 import Foundation
 import Testing
 
-/// A step of ARCHITECTURE.md's walk through the sources: what it says is where.
+/// A step of the source tour in ARCHITECTURE.md, with the files and symbols that it names.
 struct WalkStep: Sendable, CustomStringConvertible {
   let title: String
   /// Paths below `Sources/`.
   let files: [String]
-  /// What is said to be in one of them: names of types, functions, cases.
+  /// The types, functions and cases that the step says are in those files.
   let names: [String]
 
   var description: String { title }

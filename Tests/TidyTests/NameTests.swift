@@ -5,7 +5,7 @@ import Testing
 struct Ban: Sendable, CustomStringConvertible {
   let pattern: String
   let instead: String
-  /// Texts of which a line must hold one to be worth a look: a regular expression takes a hundred times as long.
+  /// Substrings that a line must contain before the regular expression, which is a hundred times slower, is tried.
   let needles: [String]
 
   init(_ needles: String..., pattern: String, instead: String) {
@@ -14,7 +14,8 @@ struct Ban: Sendable, CustomStringConvertible {
     self.instead = instead
   }
 
-  /// Tells whether a line has the name. Made once: to compile an expression takes longer than to match it.
+  /// Returns a function that tests a line for the name. Create it once: compiling the expression is slower than
+  /// matching.
   func finder() throws -> (String) -> Bool {
     // Simple word boundaries: Unicode's own see none in `x.hashValue`.
     let regex = try Regex(pattern).wordBoundaryKind(.simple)
@@ -23,7 +24,7 @@ struct Ban: Sendable, CustomStringConvertible {
 
   var description: String { pattern }
 
-  /// Names that bring in what a seed does not decide.
+  /// APIs that introduce nondeterminism.
   static let inSimulatedModules = [
     Ban(
       "import Foundation",
@@ -103,7 +104,7 @@ struct Ban: Sendable, CustomStringConvertible {
   }
 }
 
-/// Finds walks over dictionaries and sets, as far as one file shows them.
+/// Finds iteration over dictionaries and sets, as far as a single file shows it.
 enum UnorderedWalks {
   static func find(in file: SourceFile) throws -> [String] {
     let declaration =

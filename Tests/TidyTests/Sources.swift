@@ -2,11 +2,11 @@ import Foundation
 
 /// A file of the repository.
 struct SourceFile: CustomStringConvertible {
-  /// Its path from the repository's root.
+  /// The path relative to the repository's root.
   let path: String
-  /// Its lines as they stand.
+  /// The file's unmodified lines.
   let lines: [String]
-  /// The lines with comments and texts blanked, so that a name in them is no use of it.
+  /// The lines with comments and string literals blanked, so that names in them do not count as uses.
   let code: [String]
 
   init(_ path: String, _ text: String) {
@@ -100,7 +100,7 @@ struct Blanking {
     }
   }
 
-  /// Where the next byte stands that could begin something: most bytes begin nothing, and this is a test in debug.
+  /// The index of the next byte that could start a comment or literal. Skipping the rest keeps debug builds fast.
   private var endOfPlain: Int {
     bytes.withUnsafeBufferPointer { bytes in
       var end = place
@@ -119,7 +119,7 @@ struct Blanking {
     place += 2
   }
 
-  /// Passes over a byte, and keeps the line's end.
+  /// Skips a byte, preserving newlines.
   private mutating func skip() {
     if bytes[place] == UInt8(ascii: "\n") { result.append(UInt8(ascii: "\n")) }
     place += 1

@@ -11,7 +11,8 @@ import World
   ]
 
   @Test(
-    "under random faults, the incremental frames add up to a fresh snapshot, and observing changes nothing", arguments: 1...4)
+    "under random faults, the incremental frames add up to a fresh snapshot, and observing changes nothing",
+    arguments: 1...4)
   func frames(seed: Int) throws {
     var lab = try Onlooker(seed: UInt64(seed))
     var dice = Dice(seed: UInt64(seed), label: "faults")
@@ -31,7 +32,7 @@ import World
     for happening in lab.happenings where !happening.causes.isEmpty { _ = try lab.story(of: happening.text) }
   }
 
-  @Test("a manager that is cut off believes the old number of replicas, until it is back")
+  @Test("a partitioned manager keeps the old replica count until it reconnects")
   func beliefs() throws {
     var lab = try Onlooker()
     try lab.deploy()
@@ -56,7 +57,7 @@ import World
     for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
   }
 
-  @Test("a quiet swarm makes no frames, and has no next step")
+  @Test("an idle swarm produces no timeline frames, and has no next step")
   func quiet() throws {
     var lab = try Onlooker()
     try lab.deploy()

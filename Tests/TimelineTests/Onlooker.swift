@@ -9,7 +9,7 @@ import World
 
 @testable import Timeline
 
-/// A swarm of three managers and two workers that a chronicler follows, and its twin that nobody watches.
+/// A swarm of three managers and two workers whose timeline is recorded, and an identical one that is not observed.
 struct Onlooker {
   private(set) var world: World
   private(set) var twin: World
@@ -26,10 +26,10 @@ struct Onlooker {
 
   var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }
 
-  /// The rows of a kind, as somebody has them who has read all frames.
+  /// Returns the rows of a kind, as a client has them after applying all frames.
   func rows(_ kind: Scene.Kind) -> Table<String, JSON> { frames.rows(kind) }
 
-  /// The last sentence with these words in it, after the sentences that have led to it.
+  /// Returns the last event message that contains this text, preceded by the messages of its causes.
   func story(of words: String) throws -> [String] {
     let all = happenings
     var places = [try #require(all.lastIndex { $0.text.includes(words) }, "\(all.map(\.text))")]
@@ -92,12 +92,12 @@ struct Onlooker {
 }
 
 extension [Frame] {
-  /// The rows of a kind after all of them.
+  /// Returns the rows of a kind after applying all frames.
   func rows(_ kind: Scene.Kind) -> Table<String, JSON> {
     Table((joined(atMost: 1)[0].rows[kind] ?? Table()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
   }
 
-  /// How many requests have ended so.
+  /// Returns the number of requests with this outcome.
   func requests(_ outcome: String) -> Int {
     joined(atMost: 1)[0].requests.reduce(0) { $0 + ($1.key.outcome == outcome ? $1.value : 0) }
   }

@@ -26,7 +26,9 @@ import Testing
       ])
   }
 
-  @Test("an election is attributed to the fault that hit the previous leader", arguments: ["kill", "power-cut", "freeze", "cut"])
+  @Test(
+    "an election is attributed to the fault that hit the previous leader",
+    arguments: ["kill", "power-cut", "freeze", "cut"])
   func election(fault: String) throws {
     var lab = try Onlooker()
     try lab.chaos("\(fault) manager1")
@@ -35,7 +37,7 @@ import Testing
     #expect(story.count == 3 && story[0] == lab.happenings[0].text && story[1].hasSuffix("It needs 2 of 3."))
   }
 
-  @Test("a drain, an update and a scale are told apart")
+  @Test("the timeline distinguishes a drain, an update and a scale")
   func orders() throws {
     var lab = try Onlooker()
     try lab.deploy(replicas: 5)

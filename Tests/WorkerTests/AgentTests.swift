@@ -62,7 +62,7 @@ import Testing
     #expect(worker.reports.last == "1 shutdown")
   }
 
-  @Test("a task that is shut down before its container was made needs none") func earlyEnd() {
+  @Test("a task that is shut down before its container is created never creates one") func earlyEnd() {
     var worker = Worker()
     worker.assign(1, .shutdown)
     #expect(worker.reports == Self.states(1, "assigned", "shutdown"))
@@ -96,8 +96,7 @@ import Testing
 
   // MARK: Assignments
 
-  @Test("a complete assignment message stops unlisted tasks, and an incremental one keeps them") func sets()
-  {
+  @Test("a complete assignment message stops unlisted tasks, and an incremental one keeps them") func sets() {
     var worker = Worker()
     worker.assign([.task(Worker.task(1)), .task(Worker.task(2))], isComplete: true)
     worker.assign([.task(Worker.task(3))])
@@ -144,8 +143,8 @@ import Testing
 
   // MARK: Sessions and restarts
 
-  @Test("an agent without a manager keeps its tasks running, and reports their status to the next manager") func noManager()
-  {
+  @Test("an agent without a manager keeps its tasks running, and reports their status to the next manager")
+  func noManager() {
     var worker = Worker()
     worker.assign(1)
     worker.assign(2, image: "busybox") { $0.command = ["sh", "-c", "sleep 10; exit 1"] }

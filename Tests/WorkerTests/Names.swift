@@ -1,4 +1,4 @@
 import SwarmModel
 
-/// The engine has container specs, too.
+/// The task's container spec, named apart from the engine's type of the same name.
 typealias TaskContainer = ContainerSpec

@@ -3,14 +3,14 @@ import SimBase
 import SwarmModel
 import SwarmWorker
 
-/// A node with an engine and an agent, and a manager that takes what the agent reports.
+/// A node with an engine and an agent, and a manager that receives the agent's reports.
 struct Worker {
   var engine: Engine
   var agent: Agent
   var now = Instant.zero
-  /// What the manager was told of tasks' states, in order: `1 running`.
+  /// The task states reported to the manager, in order, such as `1 running`.
   var reports: [String] = []
-  /// The errors beside them, where there were any.
+  /// The errors that accompanied those reports, if any.
   var errors: [String] = []
   /// How often the agent has registered, and how often it has asked for its assignments.
   var (registrations, listings) = (0, 0)
@@ -37,7 +37,7 @@ struct Worker {
     run(for: .seconds(1))
   }
 
-  /// The agent's process ends and begins again, with what is on its disk.
+  /// Restarts the agent's process from its persisted state.
   mutating func restart() {
     agent = Agent(node: NodeID(raw: 1), description: NodeDescription(), records: disk, engine: engine)
     begin()
@@ -52,7 +52,7 @@ struct Worker {
 
   // MARK: Assignments
 
-  /// Sends what is to run; a message that says all is one that a new session begins with.
+  /// Sends an assignment message. A complete message is the kind that begins a new session.
   mutating func assign(_ changes: [AssignmentChange], isComplete: Bool = false, afterGap: Bool = false) {
     if afterGap { sent += 1 }
     sent += 1
@@ -61,7 +61,7 @@ struct Worker {
     run(for: .seconds(1))
   }
 
-  /// Assigns a task, or another wish for one.
+  /// Assigns a task, or changes its desired state.
   mutating func assign(
     _ n: Int, _ desired: TaskState = .running, image: String = "nginx",
     _ change: (inout TaskContainer) -> Void = { _ in }
@@ -159,7 +159,7 @@ struct Worker {
 
   // MARK: What there is
 
-  /// How a task stands, in words.
+  /// Returns a task's state as text.
   func state(_ n: Int) -> String? { agent.summary(of: Worker.id(n))?.split(separator: ",").first.map(String.init) }
 
   /// The task's container; nil if there is none.

@@ -9,7 +9,7 @@ import Workloads
 struct MadeImageTests {
   private let library = PersonaLibrary()
 
-  /// What an image of these files, made on a known one, is known by, and the persona that it gets.
+  /// Returns how an image built from these files on a known base is recognised, and the persona that it gets.
   private func made(
     on base: String, _ words: [String], named names: [String] = [], _ files: [(String, String)] = [],
     directory: String = "/", exposing ports: [UInt16] = []
@@ -66,7 +66,7 @@ struct MadeImageTests {
     app.run(host="0.0.0.0", port=5000, debug=True)
     """
 
-  @Test("a tutorial's program makes an image behave like the tutorial's, on the port and with the redis that it names")
+  @Test("a tutorial's source code makes a built image behave like that app, with the port and Redis host that it names")
   func program() throws {
     let files = [("/code/app.py", Self.counter)]
     let made = try made(on: "python:3.4-alpine", ["python", "app.py"], named: ["me/web"], files, directory: "/code")

@@ -54,7 +54,7 @@ import Workloads
     }
   }
 
-  @Test("a strict library refuses names that nobody defined") func strict() throws {
+  @Test("a strict persona library rejects undefined image names") func strict() throws {
     let strict = PersonaLibrary(isStrict: true)
     #expect(throws: PersonaLibrary.Refusal.denied(repository: "me/unknown")) {
       try strict.persona(for: ImageReference("me/unknown"))
@@ -62,13 +62,15 @@ import Workloads
     #expect(try strict.persona(for: ImageReference("nginx")).name == "nginx")
   }
 
-  @Test("a user's persona goes before a built-in one of the same name") func own() throws {
+  @Test("a user's persona overrides a built-in one of the same name") func own() throws {
     var mine = Persona("nginx", layers: [])
     mine.config.command = ["mine"]
     #expect(try PersonaLibrary(own: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
   }
 
-  @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching() throws {
+  @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching()
+    throws
+  {
     let alpine = try persona("alpine")
     #expect(
       try alpine.launch(["sleep", "5"])

@@ -2,7 +2,7 @@ import Testing
 
 @testable import YAML
 
-/// The value on one line, every text in quotes.
+/// Formats a YAML value on one line, with every string quoted.
 private func show(_ node: YAMLNode) -> String {
   switch node.content {
   case .scalar(let text, _): "\"" + text.replacing("\n", with: "\\n") + "\""

@@ -2,7 +2,7 @@ import SimBase
 
 @testable import Raft
 
-/// One member whose peers are the test: it hears what the test says, and what it says is collected.
+/// A single Raft member whose peers are played by the test, which delivers messages and collects the replies.
 struct Lone {
   var node: Node
   var dice: Dice
@@ -12,7 +12,7 @@ struct Lone {
   /// All entries ever applied.
   private(set) var applied: [Entry] = []
 
-  /// Member 1 of so many, with a log whose entries have these terms.
+  /// Creates member 1 of a cluster, with a log whose entries have the given terms.
   init(
     of count: Int, terms: [UInt64] = [], term: UInt64? = nil, vote: RaftID? = nil, seed: UInt64 = 1,
     config: RaftConfig = RaftConfig()
@@ -28,7 +28,7 @@ struct Lone {
     for id in 1...UInt64(count) { node.setVoter(RaftID(id)) }
   }
 
-  /// Does all that there is to do, and returns what was sent on the way.
+  /// Processes all pending work, and returns the messages sent.
   @discardableResult
   mutating func drain() -> [Message] {
     while let ready = node.takeReady() {
@@ -44,7 +44,7 @@ struct Lone {
   @discardableResult
   mutating func step(_ input: RaftInput<Note>) -> RaftOutcome { node.step(input, at: .zero, dice: &dice) }
 
-  /// Hears a message, in its own term unless another is said, and returns what it answers.
+  /// Delivers a message, by default in the member's own term, and returns the replies.
   @discardableResult
   mutating func hear(_ kind: Message.Kind, from other: RaftID, term: UInt64? = nil) -> [Message] {
     step(.message(Message(from: other, to: 1, term: term ?? node.term, kind: kind)))

@@ -1,7 +1,7 @@
 import Raft
 import SimBase
 
-/// The payload of these tests: a few letters.
+/// A short string, used as the payload of Raft entries in these tests.
 struct Note: Archivable, Hashable {
   var text: String
 
@@ -23,7 +23,7 @@ extension RaftID: ExpressibleByIntegerLiteral {
   public init(integerLiteral value: UInt64) { self.init(value) }
 }
 
-/// Members in text: `m3`, or `-` for nobody.
+/// Formats a member ID as `m3`, or nil as `-`.
 func name(_ id: RaftID?) -> String { id.map { "m\($0.raw)" } ?? "-" }
 
 extension RaftEntry<Note> {

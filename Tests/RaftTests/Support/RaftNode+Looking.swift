@@ -2,9 +2,9 @@ import SimBase
 
 @testable import Raft
 
-/// What tests ask a member beyond what its driver does.
+/// Test-only accessors for a Raft member's state.
 extension RaftNode {
-  /// Who votes, ascending.
+  /// The IDs of the voters, in ascending order.
   var voters: [RaftID] { peers.map(\.id) }
 
   /// The term of the entry at this index; nil if it is not in the log any more or not yet.

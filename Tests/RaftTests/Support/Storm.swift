@@ -2,10 +2,10 @@ import SimBase
 
 @testable import Raft
 
-/// Raft members in bad weather: links that cut, lose, repeat and delay; disks that are slow and forget; crashes, frozen
-/// processes, snapshots, and members that come and go. One seed, one storm.
+/// A seeded simulation of Raft members under random faults: links that are cut or drop, duplicate and delay messages;
+/// slow disks that lose unsynced writes; crashes, frozen processes, snapshots and membership changes.
 ///
-/// It is a value like everything else, so that a copy of it goes the same way.
+/// It is a value type, so a copy evolves identically.
 struct Storm {
   enum Event {
     case wake(Int, life: Int)
@@ -23,18 +23,18 @@ struct Storm {
   struct Seat {
     let id: RaftID
     var node: RaftNode<Op>?
-    /// What is on the disk for certain.
+    /// The bytes that have been synced to disk.
     var file: [UInt8]
-    /// What is written and can still be lost.
+    /// The bytes that are written but not synced, which a crash can lose.
     var unsynced: [UInt8] = []
     var saving: RaftReady<Op>?
     var snapshot: RaftSnapshot<Op>?
-    /// Counts starts, so that what was planned for an earlier one is known to be void.
+    /// Counts the machine's starts, so that events scheduled before a restart can be discarded.
     var life = 0
     var isRemoved = false
     var frozenUntil = Instant.zero
     var diskDelay = Duration.microseconds(20)
-    /// Whom it was told about when it joined.
+    /// The members that this machine was given when it joined.
     var sponsors: [RaftMember<Op>] = []
     // The state machine.
     var appliedIndex: UInt64 = 0
@@ -49,7 +49,7 @@ struct Storm {
   let seed: UInt64
   var config = RaftConfig()
   var seats: [Seat] = []
-  /// Each seat's own dice.
+  /// One random number generator for each machine.
   var dices: [Dice] = []
   var now = Instant.zero
   var queue = StormQueue<Event>()
@@ -63,7 +63,7 @@ struct Storm {
   var nextOp: UInt64 = 0
   var counts = Counts()
 
-  /// What a storm has seen, so that one in which nothing happened does not pass for a test.
+  /// Counts of a storm's events, so that a storm in which nothing happened does not pass as a test.
   struct Counts {
     var events = 0
     var crashes = 0
@@ -188,7 +188,7 @@ struct Storm {
     seats[place].unsynced = []
   }
 
-  /// Whoever is removed stops for good.
+  /// Stops a removed member permanently.
   private mutating func retire(_ place: Int) {
     seats[place].isRemoved = true
     stop(place)
@@ -198,7 +198,7 @@ struct Storm {
 
   // MARK: The loop
 
-  /// Runs until `end`, or until a law is broken.
+  /// Runs until `end`, or until an invariant is violated.
   mutating func run(until end: Instant) {
     while laws.breach == nil, let next = queue.next, next <= end, let (instant, event) = queue.pop() {
       now = instant
@@ -225,7 +225,7 @@ struct Storm {
     }
   }
 
-  /// Whether an event of this life is to happen now: not to the dead, and later to the frozen.
+  /// Returns whether an event should run now. It is dropped for a crashed machine and deferred for a frozen one.
   private mutating func isDue(_ event: Event, _ place: Int, _ life: Int) -> Bool {
     if seats[place].life != life { return false }
     if now < seats[place].frozenUntil {
@@ -244,7 +244,7 @@ struct Storm {
     return outcome
   }
 
-  /// Looks for what a step may have broken.
+  /// Checks the invariants for a member after a step.
   private mutating func watch(_ place: Int) {
     guard let status = seats[place].node?.status else { return }
     let id = seats[place].id
@@ -295,7 +295,7 @@ struct Storm {
     proceed(place)
   }
 
-  /// Sends and applies what is saved.
+  /// Sends the messages and applies the entries of a `RaftReady` that has been saved.
   private mutating func carryOut(_ place: Int, _ ready: RaftReady<Op>) {
     for message in ready.messages {
       if case .voteReply(true) = message.kind { laws.voted(message.from, for: message.to, term: message.term) }
@@ -341,7 +341,7 @@ struct Storm {
     trace.mix(hasher.digest)
   }
 
-  /// Somebody knows that the addition is committed: the new machine starts.
+  /// Starts a new machine once a member knows that its addition is committed.
   private mutating func join(_ id: RaftID, sponsor: Int) {
     if place(of: id) != nil { return }
     while self.place(of: id) == nil { addSeat() }
@@ -390,7 +390,7 @@ struct Storm {
     return message
   }
 
-  /// Whether somebody listens at the other end.
+  /// Returns whether one member can reach another.
   private func isReachable(_ other: RaftID, from id: RaftID) -> Bool {
     guard let place = place(of: other), seats[place].node != nil else { return false }
     return !weather.isCut(from: id, to: other)
@@ -419,7 +419,7 @@ struct Storm {
     if seats[place].life == life { report(message, succeeded: true) }
   }
 
-  /// What the sender's transport makes of it.
+  /// Reports a message's delivery status to its sender.
   private mutating func report(_ message: RaftMessage<Op>, succeeded: Bool) {
     guard let sender = place(of: message.from), seats[sender].node != nil else { return }
     if case .snapshot = message.kind {
@@ -430,7 +430,7 @@ struct Storm {
 
   // MARK: Work
 
-  /// The place of a member that thinks it leads.
+  /// Returns the index of a member that believes it is the leader.
   func anyLeader() -> Int? { seats.indices.last { seats[$0].node?.isLeader == true } }
 
   private mutating func propose() {
@@ -445,7 +445,7 @@ struct Storm {
 
   // MARK: Afterwards
 
-  /// Everybody in a line each, for whoever has to find out what went wrong.
+  /// One line for each member, for debugging.
   var description: String {
     seats.map { seat in
       let fate = seat.isRemoved ? " removed" : seat.node == nil ? " down" : ""
@@ -458,7 +458,7 @@ struct Storm {
     }.joined(separator: "\n")
   }
 
-  /// Ends all trouble, starts everybody, and gives the members time to agree. Returns what is wrong, if anything is.
+  /// Heals all faults, starts all members and waits for them to converge. Returns a description of any failure.
   mutating func healAndSettle() -> String? {
     weather.clear()
     for place in seats.indices {
@@ -474,7 +474,7 @@ struct Storm {
     return laws.breach ?? disagreement()
   }
 
-  /// Whether somebody waits for the vote of a member that was removed and has stopped.
+  /// Whether a member waits for the vote of a member that was removed and has stopped.
   ///
   /// It can happen to swarmkit. The commit index of a removal is not synced; if the removed member learns of it and
   /// stops, and the power fails on the one that told it, then of two members the other waits for ever. So does one that
@@ -483,8 +483,8 @@ struct Storm {
     seats.contains { $0.node?.voters.contains { place(of: $0).map { seats[$0].isRemoved } == true } == true }
   }
 
-  /// Does what an operator does then: makes the member with the best log the only one. What was known to be committed
-  /// is no longer law, as its terms may be used again.
+  /// Recovers as an operator would, by making the member with the best log the only member. Earlier commits are no
+  /// longer checked, because their terms may be reused.
   private mutating func rescue() {
     counts.rescues += 1
     let alive = seats.indices.filter { seats[$0].node?.voters.contains(seats[$0].id) == true }

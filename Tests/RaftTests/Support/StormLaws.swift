@@ -11,7 +11,7 @@ struct Op: Archivable, Hashable {
   mutating func archive(_ a: inout Archive) { a.field(&value) }
 }
 
-/// What must hold among all members at all times. It watches from outside and knows what the members cannot.
+/// Checks Raft's safety invariants across all members, from a global view that no member has.
 ///
 /// Source: Raft Figure 3 (the five properties), §5.2, §5.4.
 struct StormLaws {
@@ -30,7 +30,7 @@ struct StormLaws {
     var term: UInt64
     /// The term of the member that was first seen to know it: the entry was committed in that term or before.
     var knownInTerm: UInt64
-    /// The state machine after it; nil until somebody has applied it.
+    /// The state machine's digest after this entry; nil until a member has applied it.
     var digest: UInt64?
   }
 
@@ -38,14 +38,14 @@ struct StormLaws {
   private var votes: [Ballot: RaftID] = [:]
   /// What every entry is, and the term of the one before it. If these are unique, then logs match by induction.
   private var entries: [Place: UInt64] = [:]
-  /// By index, from 1.
+  /// The committed entries, in order from index 1.
   private var committed: [Committed] = []
-  /// What was found, the first breach alone.
+  /// The first violation found.
   private(set) var breach: String?
-  /// Whether nothing is looked at any more.
+  /// Whether invariant checking is suspended.
   var isSuspended = false
 
-  /// How far anybody knows the log to be committed.
+  /// The highest index that any member knows to be committed.
   var committedIndex: UInt64 { UInt64(committed.count) }
   /// How many terms had a leader.
   var termsLed: Int { leaders.count }
@@ -123,6 +123,6 @@ struct StormLaws {
     committed[Int(index) - 1].digest = digest
   }
 
-  /// Anything else that a storm can tell at once.
+  /// Records a violation with the given message unless the condition holds.
   mutating func demand(_ holds: Bool, _ words: @autoclosure () -> String) { require(holds, words()) }
 }

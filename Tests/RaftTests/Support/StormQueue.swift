@@ -1,6 +1,6 @@
 import SimBase
 
-/// What happens next in a storm: the earliest first, and what was planned first among equals.
+/// A storm's event queue, ordered by time and then by insertion.
 struct StormQueue<Event> {
   private struct Slot {
     var instant: Instant
@@ -11,7 +11,7 @@ struct StormQueue<Event> {
   private var heap: [Slot] = []
   private var planned: UInt64 = 0
 
-  /// When the next thing happens.
+  /// The time of the next event.
   var next: Instant? { heap.first?.instant }
 
   mutating func plan(_ event: Event, at instant: Instant) {

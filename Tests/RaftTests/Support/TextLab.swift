@@ -24,7 +24,7 @@ struct TextLab {
 
   init() { config.keptEntries = 0 }
 
-  /// Obeys one command and returns what there was to see.
+  /// Runs one command and returns its output.
   mutating func run(_ command: String) -> [String] {
     lines = []
     var words = command.split(separator: " ").map(String.init)
@@ -117,7 +117,7 @@ struct TextLab {
 
   // MARK: Making members
 
-  /// Members that agree on a first snapshot, so that nobody has to be elected before the story begins.
+  /// Creates members that share an initial snapshot, so that a transcript can begin without an election.
   private mutating func makeCluster(_ count: Int) {
     let ids = (1...UInt64(count)).map { RaftID($0) }
     let list = RaftMembership(members: ids.map { RaftMember(id: $0, payload: Shared(Note(name($0)))) })
@@ -202,7 +202,7 @@ struct TextLab {
     }
   }
 
-  /// Does everything that there is to do, in the order of IDs, until nothing moves.
+  /// Processes all members' pending work in ID order until none is left.
   private mutating func settle() {
     for _ in 0..<1_000 {
       var isQuiet = true
@@ -225,7 +225,7 @@ struct TextLab {
     "hard state term=\(state.term) vote=\(name(state.vote)) commit=\(state.commit)"
   }
 
-  /// Obeys one `RaftReady`, printing it.
+  /// Processes one `RaftReady`, printing it.
   private mutating func process(_ id: RaftID) {
     guard let ready = members[existing: id].taken ?? members.update(id, { $0.node?.takeReady() }) ?? nil else {
       lines.append("\(name(id)) has nothing to do")

@@ -1,7 +1,7 @@
 import Raft
 import SimBase
 
-/// The links of a storm: what is cut, and how badly the rest behaves.
+/// The network conditions of a storm: which links are cut, and how unreliable the others are.
 struct Weather {
   private struct Cut {
     var number: Int
@@ -13,10 +13,10 @@ struct Weather {
   private var number = 0
   var lossPercent: UInt64 = 0
   var repeatPercent: UInt64 = 0
-  /// Messages are late by up to this much, each by its own, so that they overtake each other.
+  /// The maximum random delay of each message, which lets messages be reordered.
   var jitter = Duration.zero
   var workPause: Duration
-  /// How long to wait between two blows, at most.
+  /// The maximum interval between two faults.
   let pause: Duration
   var isOver = false
 
@@ -26,7 +26,8 @@ struct Weather {
     pause = dice.pick([.seconds(2), .seconds(5), .seconds(15)]) ?? .seconds(5)
   }
 
-  /// Cuts the links from these to those; the answer ends it. The sets are bit masks: a `Set` has no order to draw in.
+  /// Cuts the links between two sets of members, and returns an ID for healing the cut. The sets are bit masks because
+  /// a `Set` has no deterministic order.
   mutating func cut(from: UInt64, to: UInt64) -> Int {
     number += 1
     cuts.append(Cut(number: number, from: from, to: to))
@@ -39,7 +40,7 @@ struct Weather {
     cuts.contains { ($0.from >> from.raw) & ($0.to >> to.raw) & 1 == 1 }
   }
 
-  /// When a message arrives: not at all, once, or twice.
+  /// Returns a message's delivery delays: none if it is lost, and two if it is duplicated.
   func delays(from: RaftID, to: RaftID, _ dice: inout Dice) -> [Duration] {
     var delays: [Duration] = []
     if lossPercent > 0 && dice.chance(lossPercent, in: 100) { return delays }
@@ -59,7 +60,7 @@ struct Weather {
 }
 
 extension Storm {
-  /// Deals one blow, and plans the next.
+  /// Injects one fault, and schedules the next.
   mutating func makeTrouble() {
     if weather.isOver { return }
     queue.plan(.chaos, at: now + dice.duration(in: .milliseconds(100)..<weather.pause))
@@ -113,7 +114,7 @@ extension Storm {
     step(leader, .proposeChange(RaftChange(.add, id), Shared(Op(id.raw)), size: 20))
   }
 
-  /// Removes somebody as a role manager would: not if the rest could not agree any more.
+  /// Removes a member as the role manager would, unless that would lose the quorum.
   ///
   /// Of two members the leader never removes itself: it would stop before the other knows, who would then wait for it.
   private mutating func removeMember() {

@@ -3,7 +3,7 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// A store, a clock and one component on it: the leader in small.
+/// A minimal leader for tests: a store, a clock and one component.
 package struct Rig<Component: LeaderComponent> {
   package var store = Store()
   package var component: Component
@@ -15,16 +15,16 @@ package struct Rig<Component: LeaderComponent> {
 
   package init(_ component: Component) { self.component = component }
 
-  /// Makes the component the leader's.
+  /// Starts the component, as when its manager becomes the leader.
   package mutating func start() { component.start(store, at: now, dice: &dice) }
 
-  /// Commits changes of others, stamping their objects.
+  /// Commits external changes, setting their objects' versions and timestamps.
   package mutating func commit(_ changes: [StoreChange]) {
     version += 1
     tell(changes.map { $0.stamped(version, at: now) }, isOwn: false)
   }
 
-  /// Lets the component write and wake until nothing is left, or until the span is over.
+  /// Lets the component write and wake until nothing is left, or until the duration has passed.
   package mutating func run(for span: Duration = .seconds(60)) {
     let end = now + span
     while true {

@@ -2,8 +2,8 @@ import Foundation
 
 /// A file of commands and what they printed: blocks of comment and command lines, `----`, expected lines, a blank line.
 ///
-/// Transcripts lie in `Testdata` beside the tests that read them. With `UPDATE_GOLDEN=1` they are rewritten rather than met;
-/// a person then reads the difference.
+/// Transcripts lie in `Testdata` beside the tests that read them. With `UPDATE_GOLDEN=1` they are rewritten rather than
+/// checked; a person then reads the difference.
 package struct Transcript {
   private struct Block {
     /// Where the block begins, from 1.
@@ -13,7 +13,7 @@ package struct Transcript {
     var expected: [String]
   }
 
-  /// What a block printed, and what it was to print.
+  /// A block's actual and expected output.
   package struct Outcome {
     /// The file and the block's first line.
     package let place: String
@@ -55,7 +55,7 @@ package struct Transcript {
     if let block { blocks.append(block) }
   }
 
-  /// Runs all commands in order, and says what came of each block.
+  /// Runs all commands in order, and returns each block's result.
   package func play(_ run: (String) -> [String]) throws -> [Outcome] {
     var played = blocks
     for place in played.indices {

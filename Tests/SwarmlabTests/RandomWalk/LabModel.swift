@@ -10,7 +10,7 @@ extension Facts {
 
 /// What a user has been told about a lab and its copy: the simple model that a random walk compares them with.
 struct LabModel {
-  /// All that a rewind brings back.
+  /// The state that a rewind restores.
   struct State {
     var managers: [String]
     var workers: [String]
@@ -33,9 +33,9 @@ struct LabModel {
   struct Lab {
     var name: String
     var timeline: Timeline
-    /// Where `clock rewind` leads; nil unless the last action was exactly one command.
+    /// The timeline that `clock rewind` restores; nil unless the last action was exactly one command.
     var beforeLastCommand: Timeline?
-    /// Where `clock rewind --undo` leads.
+    /// The timeline that `clock rewind --undo` restores.
     var beforeLastRewind: Timeline?
 
     /// A rewind reaches back only to the server's last start.

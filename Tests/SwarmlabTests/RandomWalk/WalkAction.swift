@@ -30,7 +30,7 @@ struct WalkAction: Equatable {
   var item = 0
   /// Chooses among the ways to do it.
   var variant = 0
-  /// What it writes. No two actions of a walk write the same.
+  /// The text that the action writes, which is unique within a walk.
   var text = ""
 
   private static let weightedKinds = Kind.allCases.flatMap { Array(repeating: $0, count: $0.weight) }
