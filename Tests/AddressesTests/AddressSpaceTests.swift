@@ -3,7 +3,7 @@ import SimBase
 import Testing
 
 @Suite struct IPv4InterfaceTests {
-  @Test("an interface keeps the bits that its subnet forgets") func bits() throws {
+  @Test("an interface address keeps the host bits that its subnet masks out") func bits() throws {
     let interface = try #require(IPv4Interface("10.0.1.77/24"))
     #expect(interface.description == "10.0.1.77/24")
     #expect(interface.subnet.description == "10.0.1.0/24")
@@ -11,14 +11,14 @@ import Testing
   }
 
   @Test(
-    "an address without a prefix, or with a bad one, is no interface",
+    "an interface address with a missing or invalid prefix length is rejected",
     arguments: ["", "10.0.1.0", "10.0.1.0/33", "10.0.1.0/", "10.0.1.0/x", "10.0.1.0/-1", "10.0.1/24", "fd00::/64"])
   func refused(text: String) { #expect(IPv4Interface(text) == nil) }
 }
 
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space_test.go`, `allocator_test.go`; measured examples.
 @Suite struct AddressSpaceTests {
-  @Test("a swarm's subnets are the lowest free ones, and a freed one is given out again at once") func lowestFree()
+  @Test("a swarm allocates the lowest free subnet, and reuses a freed one immediately") func lowestFree()
     throws
   {
     var space = AddressSpace(PredefinedPool.swarm)
@@ -29,7 +29,7 @@ import Testing
     #expect(try space.requestPool(subnet: "").subnet.description == "10.0.3.0/24")
   }
 
-  @Test("an engine cuts 31 local networks, then has no more") func localPools() throws {
+  @Test("an engine allocates 31 local subnets, then its pools are exhausted") func localPools() throws {
     var space = AddressSpace(PredefinedPool.local)
     var subnets: [String] = []
     while let id = try? space.requestPool(subnet: "") { subnets.append(id.subnet.description) }
@@ -41,14 +41,14 @@ import Testing
     #expect("\(IPAMError.noMoreSubnets)" == "all predefined address pools have been fully subnetted")
   }
 
-  @Test("a choice avoids the host's own subnets, a request does not") func avoiding() throws {
+  @Test("automatic allocation avoids the host's own subnets, but an explicit request does not") func avoiding() throws {
     var space = AddressSpace(PredefinedPool.local)
     let taken = try ["172.17.5.0/24", "172.18.0.0/15"].map { try #require(IPv4Subnet($0)) }
     #expect(try space.requestPool(subnet: "", avoiding: taken).subnet.description == "172.20.0.0/16")
     #expect(try space.requestPool(subnet: "172.17.5.0/24", avoiding: taken).subnet.description == "172.17.5.0/24")
   }
 
-  @Test("overlapping a subnet in use is refused, except with a range") func overlaps() throws {
+  @Test("a subnet that overlaps one in use is rejected unless it has an IP range") func overlaps() throws {
     var space = AddressSpace(PredefinedPool.swarm)
     _ = try space.requestPool(subnet: "10.0.0.0/16")
     #expect(throws: IPAMError.poolOverlaps) { try space.requestPool(subnet: "10.0.3.0/24") }
@@ -65,7 +65,7 @@ import Testing
     #expect(!space.subnets.contains(other.subnet))
   }
 
-  @Test("a request for a size alone is cut from the pools") func sizeOnly() throws {
+  @Test("a request that gives only a prefix length is allocated from the pools") func sizeOnly() throws {
     var space = AddressSpace(PredefinedPool.swarm)
     #expect(try space.requestPool(subnet: "0.0.0.0/20").subnet.description == "10.0.0.0/20")
     #expect(try space.requestPool(subnet: "").subnet.description == "10.0.16.0/24")
@@ -74,7 +74,7 @@ import Testing
     #expect(throws: IPAMError.invalidSubPool) { try space.requestPool(subnet: "", range: "10.0.0.0/25") }
   }
 
-  @Test("of overlapping pools the inner one is dropped, and several pools are used in order") func pools() throws {
+  @Test("a pool nested in another is dropped, and several pools are used in order") func pools() throws {
     var space = AddressSpace(
       try [("20.0.0.0/23", 24), ("10.9.0.0/16", 24), ("10.9.4.0/22", 24), ("10.8.0.0/24", 24)].map {
         PredefinedPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
@@ -86,7 +86,7 @@ import Testing
     #expect(throws: IPAMError.noMoreSubnets) { try space.requestPool(subnet: "") }
   }
 
-  @Test("a serial choice hands out .1, .2 … and comes back to freed addresses only after the end") func serial() throws
+  @Test("serial allocation returns .1, .2 … and reuses freed addresses only after wrapping around") func serial() throws
   {
     var space = AddressSpace(PredefinedPool.swarm)
     let id = try space.requestPool(subnet: "10.0.9.0/29")
@@ -99,7 +99,7 @@ import Testing
     #expect(throws: IPAMError.noAvailableAddresses) { try next(&space) }
   }
 
-  @Test("a local choice takes the lowest free address") func lowestAddress() throws {
+  @Test("allocation on a local network takes the lowest free address") func lowestAddress() throws {
     var space = AddressSpace(PredefinedPool.local)
     let id = try space.requestPool(subnet: "")
     for host in 1...3 {
@@ -109,7 +109,9 @@ import Testing
     #expect(try space.requestAddress(in: id, isSerial: false).description == "172.17.0.2/16")
   }
 
-  @Test("the first address of a range is given out like any other, the gateway may lie outside") func range() throws {
+  @Test("the first address of an IP range is allocatable, and the gateway may lie outside the range") func range()
+    throws
+  {
     var space = AddressSpace(PredefinedPool.swarm)
     let id = try space.requestPool(subnet: "10.50.0.0/24", range: "10.50.0.128/28")
     _ = try space.requestAddress(in: id, preferring: IPv4Address("10.50.0.254"), isSerial: true)
@@ -133,7 +135,7 @@ import Testing
     }
   }
 
-  @Test("the lowest free subnet is the one that trying all of them finds", arguments: 0..<24 as Range<UInt64>)
+  @Test("the lowest free subnet matches the result of a brute-force search", arguments: 0..<24 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var dice = Dice(seed: seed, label: "subnets")
     let blocks = try [("10.0.0.0/21", 24), ("10.1.0.0/24", 26)].map {

@@ -26,7 +26,7 @@ import Testing
     return leader.refusal(.updateCluster(version: version, settings, KeyRotation()))?.message
   }
 
-  /// A certificate of its own with its key, PEM.
+  /// Returns a new CA certificate and its key, in PEM format.
   private static func authority(_ label: String) -> (certificate: String, key: String) {
     var dice = Dice(seed: 9, label: label)
     let key = P256.PrivateKey(dice: &dice)
@@ -36,13 +36,14 @@ import Testing
     )
   }
 
-  @Test("a seed's root is the same to the byte in every build: join tokens hold its digest") func bytes() {
+  @Test("a seed's root CA is byte-identical in every build, because join tokens contain its digest") func bytes() {
     var dice = Dice(seed: 4, label: "root")
     #expect(
       RootCA(at: .zero, dice: &dice).digest == "cd30c8cbcc37702ecfbef661fb5db023d2909cf9fa838b636c12a427e1d9af34")
   }
 
-  @Test("a forced rotation brings a next root that the present one has signed, and keeps root and tokens") func forced()
+  @Test("a forced rotation creates a cross-signed new root CA, and keeps the current root and join tokens")
+  func forced()
     throws
   {
     let leader = RootRotationTests.leader()
@@ -62,7 +63,7 @@ import Testing
         r: number(signature[0]), s: number(signature[1]), ofDigest: SHA256.digest(parts[0].encoding), by: publicKey))
   }
 
-  @Test("the same wish again begins nothing new") func again() throws {
+  @Test("repeating the same rotation request starts no new rotation") func again() throws {
     let leader = RootRotationTests.leader()
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)
     let next = try #require(leader.store.cluster?.value.nextRootCA)
@@ -70,7 +71,7 @@ import Testing
     #expect(leader.store.cluster?.value.nextRootCA == next)
   }
 
-  @Test("a certificate is taken only with its own key") func ownKey() throws {
+  @Test("a CA certificate is accepted only with its matching key") func ownKey() throws {
     let leader = RootRotationTests.leader()
     let (mine, other) = (RootRotationTests.authority("mine"), RootRotationTests.authority("other"))
     let mismatch = RootRotationTests.update(leader) {
@@ -85,7 +86,7 @@ import Testing
     #expect(leader.store.cluster?.value.nextRootCA?.certificate == mine.certificate)
   }
 
-  @Test("giving the present root's own certificate and key ends a rotation under way") func abort() throws {
+  @Test("supplying the current root CA's certificate and key cancels a rotation in progress") func abort() throws {
     let leader = RootRotationTests.leader()
     let root = try #require(leader.store.cluster?.value.rootCA)
     #expect(RootRotationTests.update(leader) { $0.forceRotate = 1 } == nil)
@@ -99,7 +100,7 @@ import Testing
   }
 
   @Test(
-    "what is no authority is refused in the engine's words",
+    "a certificate that is not a valid CA is rejected with Docker's error message",
     arguments: [
       ("", "KEY", "if a signing CA key is provided, the signing CA cert must also be provided"),
       (

@@ -4,7 +4,8 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// Each case breaks one thing of a sound spec. The list is in the order of swarmkit's checks, which another test relies on.
+/// Each case makes one field of a valid spec invalid. The list is in the order of swarmkit's checks, which another test
+/// relies on.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`validateServiceSpec`).
 private struct Fault: Sendable, CustomTestStringConvertible {
@@ -161,14 +162,14 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
 }
 
 @Suite struct ServiceValidationTests {
-  @Test("a spec with one fault is refused with that fault's sentence", arguments: Fault.all)
+  @Test("a spec with one invalid field is rejected with the matching error message", arguments: Fault.all)
   fileprivate func oneFault(fault: Fault) {
     let leader = Leader()
     #expect(leader.refusal(creation("web", fault.inflict))?.message == rpc(fault.code, fault.text))
     #expect(leader.store.services.isEmpty)
   }
 
-  @Test("of two faults the one that is checked first is told", arguments: 0..<Fault.all.count - 1)
+  @Test("a spec with two invalid fields reports the one that is validated first", arguments: 0..<Fault.all.count - 1)
   func order(place: Int) {
     let (earlier, later) = (Fault.all[place], Fault.all[place + 1])
     // The earlier fault may write over the later one's place, never the other way round.
@@ -180,7 +181,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
       leader.refusal(.createService(ServiceSubmission(both)))?.message == rpc(earlier.code, earlier.text))
   }
 
-  @Test("a service runs containers and nothing else") func runtime() {
+  @Test("a service with a runtime other than containers is rejected") func runtime() {
     let leader = Leader()
     let refusal = leader.refusal(creation("web") { $0.task.runtime = .attachment("c") })
     #expect(
@@ -206,7 +207,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
     }
   }
 
-  @Test("a rollback config is not looked at") func rollbackConfig() {
+  @Test("a rollback config is not validated") func rollbackConfig() {
     let leader = Leader()
     #expect(leader.refusal(creation("web") { $0.rollback = update { $0.delay = .seconds(-1) } }) == nil)
   }
@@ -227,7 +228,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
   }
 
   @Test(
-    "templates that a task can fill in are accepted",
+    "valid task templates are accepted",
     arguments: [
       "h-{{.Task.Slot}}", "{{ .Node.Hostname }}-{{.Service.Name}}", "{{.Node.Platform.OS}}",
       #"{{index .Service.Labels "a"}}"#, "{{- .Task.ID -}}", "no template", "}}",

@@ -20,7 +20,7 @@ import Testing
     return try TaskTemplate(task(labels: labels), on: node).expand(container).hostname
   }
 
-  @Test("a template sees its service, its node and its task")
+  @Test("a template can read its service, node and task")
   func context() throws {
     var node = NodeDescription()
     (node.hostname, node.os) = ("node2", "linux")
@@ -31,7 +31,7 @@ import Testing
     #expect(try expanded("{{if eq .Task.Slot \"3\"}}{{join \"+\" \"a\" \"b\"}}{{end}}") == "a+b")
   }
 
-  @Test("a name that leads nowhere is an error that says where it stands")
+  @Test("an unknown template field is an error that gives its position")
   func nowhere() {
     #expect(
       throws: TemplateError(
@@ -45,7 +45,7 @@ import Testing
     ) { try expanded("{{.Nope}}") }
   }
 
-  @Test("a templated secret reads what its own task was given, and nothing else")
+  @Test("a templated secret can read only the secrets and configs given to its own task")
   func payload() throws {
     var payload = TaskPayload(environment: ["A=1", "B"])
     payload.secrets = [("pw", Array("hush".utf8))]

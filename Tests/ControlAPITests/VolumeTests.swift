@@ -16,7 +16,7 @@ struct VolumeTests {
     return spec
   }
 
-  @Test("a volume needs a name, an access mode and a form")
+  @Test("a cluster volume needs a name, an access mode and an access type")
   func checks() {
     let leader = Leader()
     let rpc = "rpc error: code = InvalidArgument desc = "
@@ -28,7 +28,7 @@ struct VolumeTests {
         == rpc + "Volume AccessMode must specify either Mount or Block access type")
   }
 
-  @Test("all secrets that are missing are named at once")
+  @Test("a volume's missing secrets are all listed in one error")
   func secrets() {
     let leader = Leader()
     let wish = spec("v") { spec in
@@ -43,7 +43,7 @@ struct VolumeTests {
         == "rpc error: code = InvalidArgument desc = secrets not found: secret-a, secret-b")
   }
 
-  @Test("without a plugin a removed volume stays, until it is removed by force")
+  @Test("without a plugin a removed volume remains until it is removed by force")
   func removal() {
     let leader = Leader()
     #expect(leader.make(.createVolume(spec("v"))) != nil)
@@ -54,7 +54,7 @@ struct VolumeTests {
     #expect(leader.refusal(.removeVolume("v", force: true))?.status == 404)
   }
 
-  @Test("an update changes the availability of the version that the client saw, and only under the volume's own ID")
+  @Test("a volume update changes availability only for the current version, and only by the volume's ID")
   func update() throws {
     let leader = Leader()
     let id = try #require(leader.make(.createVolume(spec("v"))))
@@ -68,7 +68,7 @@ struct VolumeTests {
     #expect(leader.store.volume(named: "v")?.value.spec.availability == .drain)
   }
 
-  @Test("a volume survives the byte form of a store")
+  @Test("a volume survives encoding and decoding the store")
   func archive() throws {
     let leader = Leader()
     let wish = spec("v") { spec in

@@ -16,7 +16,7 @@ import Testing
     return host
   }
 
-  /// What is printed as an error.
+  /// Returns the command's error output.
   private static func complaint(_ words: [String], _ host: FakeHost) -> String {
     _ = DockerCommandLine.run(words, in: host)
     return host.errorText
@@ -26,7 +26,7 @@ import Testing
     "Failed to initialize: unable to resolve docker endpoint: open \(path): no such file or directory\n"
   }
 
-  @Test("the words of docker-machine config are taken with the quotes left in them") func quotes() throws {
+  @Test("TLS flags from docker-machine config are accepted with their literal quotes") func quotes() throws {
     let host = TLSOptionTests.host("/m")
     let words = [
       "--tlsverify", "--tlscacert=\"/m/ca.pem\"", "--tlscert='/m/cert.pem'", "--tlskey=\"/m/key.pem\"",
@@ -39,7 +39,7 @@ import Testing
     #expect(TLSOptions.unquoted("\"\"a\"\"") == "\"a\"" && TLSOptions.unquoted("\"a'") == "\"a'")
   }
 
-  @Test("the environment asks for TLS, and says where the files are") func environment() {
+  @Test("environment variables enable TLS and set the certificate directory") func environment() {
     let host = TLSOptionTests.host("/certs/client")
     host.variables["DOCKER_TLS_VERIFY"] = "1"
     #expect(TLSOptionTests.complaint(["ps"], host) == TLSOptionTests.missing("/root/.docker/ca.pem"))
@@ -49,7 +49,7 @@ import Testing
     #expect(host.shown?.certificate == "cert.pem" && host.shownTo == "tcp://localhost:2376")
   }
 
-  @Test("a client's own certificate may be missing, unless it was named") func ownCertificate() {
+  @Test("a client certificate may be missing unless its path was given explicitly") func ownCertificate() {
     let host = TLSOptionTests.host()
     host.files["/root/.docker/ca.pem"] = [65]
     #expect(TLSOptionTests.complaint(["--tlsverify", "version", "--format", "x"], host) == "")

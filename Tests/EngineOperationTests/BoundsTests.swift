@@ -5,9 +5,9 @@ import SimKernel
 import Simulation
 import Testing
 
-/// What users see when a container wants too much.
+/// Tests what users see when a container exceeds its resource limits.
 @Suite struct BoundsTests {
-  /// Fills any memory in a moment.
+  /// A command that quickly exhausts any memory limit.
   private static let hungry: JSON = ["sh", "-c", "x=a; while :; do x=$x$x; done"]
 
   @Test("a task that fills its memory ends with 137, and its service says so") func task() throws {
@@ -38,7 +38,7 @@ import Testing
     #expect(told.last?["errorDetail"]["code"] == 137)
   }
 
-  @Test("a log of many pieces comes whole and in order, and its follower goes on behind it") func longLog() throws {
+  @Test("a log of many chunks arrives complete and in order, and following continues after it") func longLog() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.run("chat", ["Image": "busybox", "Cmd": ["sh", "-c", "seq 25000; sleep 5; echo end"]])

@@ -18,7 +18,7 @@ import Testing
     return JSON.parseStream(answer.body)
   }
 
-  @Test("what Windows writes is built, and a context need not be filled up") func forms() throws {
+  @Test("a build context written on Windows builds, and its archive needs no padding") func forms() throws {
     let file = "FROM busybox\nRUN echo hi \\\n  && echo ho\nCMD [\"sh\"]\n"
     var bench = Bench.plain()
     let plain = try Self.build(&bench, file).compactMap { $0["aux"]["ID"].string }
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test(
-    "a build ends where Docker's does",
+    "a build fails in the same cases as Docker's",
     arguments: [
       ("FROM busybox AS a\nFROM busybox AS A\n", "a stage name already used"),
       (
@@ -53,7 +53,8 @@ import Testing
     #expect(try Self.build(&bench, file).last?["error"].string == error)
   }
 
-  @Test("a program of a published image can be copied, whether the lab knows it or not") func programs() throws {
+  @Test("a build can copy a program from a published image, whether or not the simulator knows that program")
+  func programs() throws {
     var bench = Bench.plain()
     for source in ["--from=composer /usr/bin/composer", "--from=busybox /bin/sh"] {
       let told = try Self.build(&bench, "FROM alpine\nCOPY \(source) /usr/bin/\n")
@@ -61,7 +62,7 @@ import Testing
     }
   }
 
-  @Test("a push without a tag sends all of them") func pushingAll() throws {
+  @Test("a push without a tag pushes all of the repository's tags") func pushingAll() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     for tag in ["b", "a"] { try bench.post("/images/busybox/tag?repo=me/mine&tag=\(tag)", expecting: 201) }

@@ -4,8 +4,7 @@ import Simulation
 import Testing
 
 @Suite struct ImageTests {
-  @Test("a pull tells of its layers, its digest and its outcome, and is up to date the second time") func pull() throws
-  {
+  @Test("a pull reports its layers, digest and status, and is up to date the second time") func pull() throws {
     var bench = Bench.plain()
     let first = try bench.ask("POST", "/images/create?fromImage=nginx&tag=alpine")
     let lines = JSON.parseStream(first.body)
@@ -22,7 +21,7 @@ import Testing
     #expect(second.count == 3 && second[2]["status"] == "Status: Image is up to date for nginx:alpine")
   }
 
-  @Test("the digest that the registry tells is the one that a pull brings") func distribution() throws {
+  @Test("the digest that the registry reports matches the digest of the pulled image") func distribution() throws {
     var bench = Bench.plain()
     let told = try bench.get("/distribution/nginx:alpine/json")
     #expect(form(told) == form(Recorded.answer("/distribution/nginx:alpine/json")))
@@ -34,7 +33,7 @@ import Testing
     #expect(try bench.get("/images/nginx@\(digest)/json")["Id"] == image["Id"])
   }
 
-  @Test("a registry's refusals are told apart") func refusals() throws {
+  @Test("different registry failures give different errors") func refusals() throws {
     var bench = Bench.plain()
     #expect(try bench.refusal("GET", "/distribution/lab/crash:9/json") == "404 manifest unknown: manifest unknown")
     #expect(try bench.refusal("GET", "/distribution/lab/nosuch/json").hasPrefix("403 errors:\ndenied: "))
@@ -49,7 +48,7 @@ import Testing
     #expect(try bench.refusal("GET", "/images/nope/json") == "404 No such image: nope:latest")
   }
 
-  @Test("a pull whose client hangs up leaves nothing") func hangUp() throws {
+  @Test("a pull whose client disconnects leaves no image behind") func hangUp() throws {
     var bench = Bench.plain()
     let stream = bench.open("POST", "/images/create?fromImage=nginx&tag=latest")
     _ = bench.read(stream, for: .milliseconds(100))
@@ -81,7 +80,7 @@ import Testing
     #expect(form(usage["Volumes"]) == form(recorded["Volumes"]))
   }
 
-  @Test("a name can be added and taken away, and the last one takes the image along") func names() throws {
+  @Test("tags can be added and removed, and removing the last tag deletes the image") func names() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     try bench.post("/images/busybox/tag?repo=mine&tag=1", expecting: 201)

@@ -39,7 +39,7 @@ import Testing
     return frames(try bench.ask("GET", "/containers/\(id)/logs?stdout=1&stderr=1", on: node).body).joined()
   }
 
-  @Test("a build tells its steps, makes what they ask for, and finds them again") func building() throws {
+  @Test("a build prints its steps, applies them, and reuses them from the cache") func building() throws {
     var bench = Bench.plain()
     try bench.pull("busybox")
     let file = "FROM busybox\nENV WHO=me\nCOPY a /b\nRUN echo $WHO >> /b\nCMD cat /b\n"
@@ -62,7 +62,7 @@ import Testing
     #expect(!other.contains { $0["stream"] == " ---> Using cache\n" })
   }
 
-  @Test("a command that fails ends its build with its code, and its container stays") func failing() throws {
+  @Test("a failing RUN command ends the build with its exit code, and its container is kept") func failing() throws {
     var bench = Bench.plain()
     let context = Self.archive([("Dockerfile", "FROM busybox\nRUN echo no >&2; exit 3\n")])
     let told = try Self.send(&bench, "/build", context)
@@ -84,7 +84,8 @@ import Testing
     #expect(items.contains { $0.path == "/\(id).json" })
   }
 
-  @Test("another engine's image is loaded through a linked layer, and keeps its date") func foreign() throws {
+  @Test("an image from another engine loads through a linked layer, and keeps its creation date") func foreign() throws
+  {
     var bench = Bench.plain()
     let layer = Self.archive([("note", "a")])
     let date = "2020-02-03T04:05:06+01:00"
@@ -102,7 +103,7 @@ import Testing
     #expect(try bench.get("/images/old:1/json")["Created"].string == date)
   }
 
-  @Test("what is saved on one engine is loaded by another, behaviour included") func carrying() throws {
+  @Test("an image saved on one engine loads on another, with its simulated behaviour") func carrying() throws {
     var bench = Bench.plain(2)
     try bench.pull("nginx")
     let context = Self.archive([("Dockerfile", "FROM nginx\nCOPY page /page\n"), ("page", "mine")])
@@ -124,7 +125,7 @@ import Testing
     }
   }
 
-  @Test("a registry in the swarm keeps what is pushed to it, for every node") func registry() throws {
+  @Test("a registry running in the swarm stores pushed images and serves them to every node") func registry() throws {
     var bench = try Bench.swarm(workers: 1)
     try bench.pull("busybox")
     _ = try Self.send(
@@ -152,7 +153,7 @@ import Testing
   }
 
   @Test(
-    "a build says by what its image will behave, before its last lines",
+    "a build reports how its image will be simulated, before its final lines",
     arguments: [
       ("FROM nginx\nCOPY app.py /\n", "Behaves as its command says: nginx"),
       (
@@ -171,7 +172,7 @@ import Testing
     #expect(told.last == "Successfully tagged friendlyhello:latest\n")
   }
 
-  @Test("what a stage would have compiled is there for the next one") func compiled() throws {
+  @Test("the files that a build stage would have compiled exist for the next stage") func compiled() throws {
     var bench = Bench.plain()
     let file =
       "FROM golang AS build\nRUN go build -o /out/app .\nFROM alpine\nCOPY --from=build /out/app /app\nCMD [\"/app\"]\n"

@@ -4,7 +4,7 @@ import SimKernel
 import Simulation
 import Testing
 
-/// What a service's tasks become on the engines that run them.
+/// Tests the containers that engines create for a service's tasks.
 @Suite struct TaskContainerTests {
   private static func service(_ bench: inout Bench, _ name: String, _ container: JSON, ports: JSON = []) throws {
     let spec: JSON = [
@@ -14,7 +14,7 @@ import Testing
     bench.lab.advance(by: .seconds(10))
   }
 
-  @Test("a port that is open on the node itself is exposed by the container") func ports() throws {
+  @Test("a host-mode published port is exposed by the task's container") func ports() throws {
     var bench = try Bench.swarm()
     let ports: JSON = [
       ["Protocol": "udp", "TargetPort": 53, "PublishedPort": 53, "PublishMode": "host"],
@@ -25,7 +25,7 @@ import Testing
     #expect(try bench.get("/containers/\(id)/json")["Config"]["ExposedPorts"] == ["53/udp": [:]])
   }
 
-  @Test("a task with credentials for Windows is rejected, and told why") func credentials() throws {
+  @Test("a task with a Windows credential spec is rejected with the reason") func credentials() throws {
     var bench = try Bench.swarm()
     let container: JSON = ["Image": "busybox", "Privileges": ["CredentialSpec": ["File": "x"]]]
     try Self.service(&bench, "win", container)
@@ -34,7 +34,7 @@ import Testing
     #expect(status["Err"] == "invalid --security-opt 2: \"credentialspec=file://x\"")
   }
 
-  @Test("a config's template sees a variable's value, not that one's template") func templates() throws {
+  @Test("a config template sees an environment variable's expanded value, not its template") func templates() throws {
     var bench = try Bench.swarm()
     let config: JSON = [
       "Name": "c", "Data": .string(Base64.text(Array("T={{env \"T\"}}".utf8))), "Templating": ["Name": "golang"],

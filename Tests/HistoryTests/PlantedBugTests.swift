@@ -13,17 +13,17 @@ import Testing
 @testable import SwarmWorker
 @testable import World
 
-/// Bugs that storms must find: a test reaches into the swarm between two steps and does what a broken component would do.
-/// Each is found within a few seeds, and the law that is named is the one that the component breaks.
+/// Tests that storms detect planted bugs. Each test changes the swarm between two steps as a broken component would.
+/// The bug must be found within a few seeds, and the right invariant must be reported.
 @Suite struct PlantedBugTests {
-  /// A bug: which law it breaks, and how it does harm once.
+  /// A planted bug: the invariant that it violates, and the action that triggers it once.
   struct Bug: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let invariant: Invariant
     let harm: @Sendable (inout Storm, Harm) -> Void
   }
 
-  /// What a bug knows of the storm: the leader, and its state.
+  /// The context that a planted bug acts on: the leader and its state.
   struct Harm {
     let leader: HostID
     let store: Store
@@ -76,7 +76,7 @@ import Testing
     },
   ]
 
-  @Test("a storm finds a load balancer that does not hear of tasks that are to end") func deafBalancer() throws {
+  @Test("a storm detects a load balancer that is not notified of stopping tasks") func deafBalancer() throws {
     for seed in UInt64(1)...20 {
       var storm = try Storm(StormPlan(seed: seed))
       let report = storm.run { storm in
@@ -93,7 +93,7 @@ import Testing
     Issue.record("twenty storms did not find it")
   }
 
-  @Test("a storm finds each planted bug within twenty seeds, and names its law", arguments: bugs)
+  @Test("a storm finds each planted bug within twenty seeds, and names the violated invariant", arguments: bugs)
   func found(bug: Bug) throws {
     for seed in UInt64(1)...20 {
       var storm = try Storm(StormPlan(seed: seed))
@@ -114,7 +114,7 @@ import Testing
 }
 
 extension Storm {
-  /// Changes the parts that run the swarm at its leader.
+  /// Modifies the leader's control-plane components.
   fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderParts) -> Void) {
     guard var parts = lab.world.sites[leader].node.swarm?.manager?.value.parts?.value else { return }
     body(&parts)

@@ -17,7 +17,7 @@ import World
 @Suite struct TimelineTests {
   static let seeds = Seeds.sweep(debug: 5, release: 200)
 
-  /// Measures on every seed, and requires every result to be in the range and the laws to hold.
+  /// Measures on every seed, and requires every result to be in the range and the invariants to hold.
   private func expect(
     _ what: String, in range: ClosedRange<Duration>, source: SourceLocation = #_sourceLocation,
     _ measure: (UInt64) throws -> (span: Duration?, lab: Simulation)
@@ -182,7 +182,7 @@ import World
     }
   }
 
-  @Test("a promoted worker is a manager after half a second and its way into Raft; a demoted one is none at once")
+  @Test("promotion takes half a second plus the time to join Raft, and demotion is immediate")
   func roles() throws {
     var observed: [Duration] = []
     var certified: [Duration] = []
@@ -210,7 +210,7 @@ import World
     #expect(certified.allSatisfy { $0 <= .seconds(60) }, "\(certified.max() ?? .zero)")
   }
 
-  @Test("without a leader a manager's answer takes 20 s at most, and comes at once after ten ticks") func refusals()
+  @Test("without a leader, a manager responds within 20 s, and immediately after ten Raft ticks") func refusals()
     throws
   {
     try expect("refusal without a quorum", in: .zero ... .milliseconds(21_100)) { seed in
@@ -231,7 +231,7 @@ import World
     }
   }
 
-  @Test("a join at an address where nobody is gives up after 20 s") func lostJoin() throws {
+  @Test("a join to an unreachable address times out after 20 s") func lostJoin() throws {
     try expect("join at a dead address", in: .seconds(19) ... .milliseconds(20_100)) { seed in
       var lab = try Simulation.idle(managers: 1, workers: 1, seed: seed)
       var bare = Simulation(Simulation.plan(managers: 2, workers: 0, seed: seed))

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The constraint enforcer")
 struct EnforcerTests {
-  @Test("a task whose node loses the label it asks for is rejected, restarted by policy, and waits for a fit node")
+  @Test("a task whose node loses a required label is rejected, restarted by policy, and waits for an eligible node")
   func label() throws {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }
@@ -39,7 +39,7 @@ struct EnforcerTests {
     #expect(rig.task(task)?.status.state == .rejected)
   }
 
-  @Test("paused and drained nodes are left alone", arguments: [Availability.pause, .drain])
+  @Test("the constraint enforcer ignores paused and drained nodes", arguments: [Availability.pause, .drain])
   func inactive(availability: Availability) {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }
@@ -53,7 +53,7 @@ struct EnforcerTests {
     #expect(rig.tasks(web).first?.status.state == .running)
   }
 
-  @Test("a node that shrinks keeps tasks in the order of their IDs as long as they fit")
+  @Test("a node whose resources shrink keeps as many tasks as fit, in ID order")
   func memory() {
     var rig = Rig()
     let node = rig.addNode()
@@ -71,7 +71,7 @@ struct EnforcerTests {
     #expect(ids.map { rig.task($0)?.status.state } == [.running, .running, .rejected, .rejected])
   }
 
-  @Test("a lost generic resource rejects its task and ends the look; numbers are counted down")
+  @Test("a lost generic resource rejects its task and ends the node's check; discrete resources are counted down")
   func generic() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -126,7 +126,7 @@ struct EnforcerTests {
     #expect(rig.running(web).count == 1)
   }
 
-  @Test("a new leader looks at every node")
+  @Test("a new leader enforces constraints on every node")
   func newLeader() {
     var rig = Rig()
     let node = rig.addNode { $0.spec.annotations.labels["disk"] = "ssd" }

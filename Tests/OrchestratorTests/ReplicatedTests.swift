@@ -48,7 +48,7 @@ struct ReplicatedTests {
     #expect(sizes.count == 5)
   }
 
-  @Test("tasks that are still to be made for an older spec are not made any more")
+  @Test("pending task creations for an outdated spec are dropped")
   func overtakenCreation() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -61,7 +61,7 @@ struct ReplicatedTests {
     #expect(rig.taskEvents.count { $0.old == nil } <= 600)
   }
 
-  @Test("scaling up fills the gaps first, then goes on")
+  @Test("scaling up fills gaps in the slot numbers first, then adds higher slots")
   func scaleUpFillsGaps() throws {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -104,7 +104,7 @@ struct ReplicatedTests {
     #expect(rig.show(web) == ["1 running/running runs"])
   }
 
-  @Test("a scaled-away slot that still stops is deleted by the next look at the service")
+  @Test("a scaled-down slot that is still stopping is deleted at the service's next reconciliation")
   func deadSlotsAreDeletedAtOnce() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -118,7 +118,7 @@ struct ReplicatedTests {
     #expect(rig.tasks(web).map(\.slot) == [1, 2])
   }
 
-  @Test("under a policy that restarts nothing, scaled-away slots count until they are reaped")
+  @Test("with the restart condition none, scaled-down slots count until they are reaped")
   func removedSlotsCount() {
     var rig = Rig()
     _ = rig.addNodes(1)
@@ -153,7 +153,7 @@ struct ReplicatedTests {
     #expect(kept == [33, 33, 34])
   }
 
-  @Test("a slot number that comes back keeps the dead slot's tasks as its history")
+  @Test("a reused slot number keeps the old slot's tasks as its history")
   func reusedSlotKeepsHistory() {
     var rig = Rig()
     rig.platform.isIdle = true
@@ -171,7 +171,7 @@ struct ReplicatedTests {
     #expect(rig.show(web) == ["1 running/running runs", "2 running/remove runs", "2 new/running runs"])
   }
 
-  @Test("scaling to nothing and back gives the service its slots anew")
+  @Test("scaling to zero and back recreates the service's slots")
   func zeroReplicas() {
     var rig = Rig()
     _ = rig.addNodes(2)

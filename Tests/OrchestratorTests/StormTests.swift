@@ -4,12 +4,13 @@ import SwarmModel
 import SwarmStore
 import Testing
 
-/// Random users, nodes and leaders, for a while; then quiet. Illegal task moves trap in the store.
+/// Applies random user actions, node failures and leader changes, then lets the swarm settle. Illegal task transitions
+/// trap in the store.
 @Suite("Storms")
 struct StormTests {
   private let images = ["runs", "runs", "crashes", "rejected", "slow", "stubborn", "finishes"]
 
-  @Test("nothing breaks a law while it storms, and all settles afterwards", arguments: 0..<16)
+  @Test("no invariant is violated during a storm, and the orchestrator converges afterwards", arguments: 0..<16)
   func storm(seed: UInt64) {
     var dice = Dice(seed: seed, label: "storm")
     var rig = Rig(latency: .milliseconds(Int64(dice.below(30) + 1)))
@@ -36,7 +37,7 @@ struct StormTests {
     #expect(live.allSatisfy { $0.value.serviceID.map { rig.store.services.contains($0) } ?? false })
   }
 
-  @Test("one seed, one history")
+  @Test("the same seed gives the same history")
   func repeats() {
     func history() -> [String] {
       var dice = Dice(seed: 7, label: "storm")
@@ -130,7 +131,7 @@ struct StormTests {
     }
   }
 
-  /// Mends all nodes and gives every service an image that runs and a policy that restarts.
+  /// Heals all nodes and gives every service an image that runs and a policy that restarts.
   private func calm(_ rig: inout Rig, _ nodes: [NodeID], _ services: [ServiceID]) {
     rig.platform.silent = []
     for node in nodes {
@@ -151,7 +152,7 @@ struct StormTests {
     }
   }
 
-  /// The laws that hold after every commit.
+  /// Returns the violations of the invariants that must hold after every commit.
   private func violations(_ store: Store) -> [String] {
     var broken: [String] = []
     for (id, service) in store.services {

@@ -43,7 +43,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .completed)
   }
 
-  @Test("continue takes failures as they come")
+  @Test("the failure action continue lets an update proceed despite failures")
   func goOn() {
     var (rig, web) = started { $0.failureAction = .continue }
     rig.update(web) { $0.setImage("crashes") }
@@ -79,7 +79,7 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == Array(repeating: "runs", count: 4))
   }
 
-  @Test("without a previous spec there is no way back: the service stays as it is, updating for ever")
+  @Test("a rollback without a previous spec leaves the service unchanged and updating forever")
   func noPrevious() {
     var (rig, web) = started { $0.failureAction = .rollback }
     rig.update(web) { $0.setImage("crashes") }
@@ -93,7 +93,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).spec.value.task.container?.image == "crashes")
   }
 
-  @Test("failures are tolerated up to the ratio, and one more is too many")
+  @Test("an update tolerates failures up to its maximum failure ratio, and no more")
   func ratio() {
     for (ratio, expected) in [(0.25, UpdateState.completed), (0.24, .paused)] as [(Float, UpdateState)] {
       var (rig, web) = started(4) {
@@ -113,7 +113,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a task that ends after its monitoring is no failure of the update; within it, even a clean end is")
+  @Test("a task that exits after its monitoring period does not fail the update; within it, even a clean exit does")
   func monitoring() {
     for (wait, expected) in [(3, UpdateState.completed), (1, .paused)] {
       var (rig, web) = started(2) { $0.monitor = .seconds(2) }
@@ -124,7 +124,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a failure in the final monitoring counts too")
+  @Test("a task failure during the final monitoring period counts against the update")
   func lateFailure() {
     var (rig, web) = started(1) { _ in }
     rig.platform.behaviours["v2"] = Behaviour(run: .seconds(4), end: .failed)
@@ -135,7 +135,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .paused)
   }
 
-  @Test("a failure during the last delay is judged when the monitoring begins, by the longer of the two")
+  @Test("a failure during an update's last delay is judged when monitoring begins, using the longer of the two periods")
   func failureInLastDelay() {
     for delay in [2, 10] as [Int64] {
       var (rig, web) = started(1) { $0.delay = .seconds(delay) }
@@ -148,7 +148,7 @@ struct UpdateFailureTests {
     }
   }
 
-  @Test("a rollback gives life to a slot that had finished and that its policy would have left alone")
+  @Test("a rollback restarts a finished slot that its restart policy would have left alone")
   func rollbackRevives() throws {
     var (rig, web) = started(2) {
       $0.failureAction = .rollback
@@ -167,7 +167,7 @@ struct UpdateFailureTests {
     #expect(rig.running(web).map(\.slot) == [1, 2])
   }
 
-  @Test("what the restart supervisor replaced is no failure of the update")
+  @Test("a task that the restart supervisor replaced does not count as an update failure")
   func othersDoNotCount() throws {
     var (rig, web) = started(3) { $0.delay = .seconds(10) }
     rig.update(web) { $0.setImage("v2") }
@@ -179,7 +179,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.state == .completed)
   }
 
-  @Test("with more workers, the slots in progress at a pause are finished, and no more are begun")
+  @Test("when a parallel update pauses, slots in progress finish and no new ones start")
   func pauseFinishesSlots() throws {
     var (rig, web) = started(9) { $0.parallelism = 3 }
     rig.platform.behaviours["v2"] = Behaviour(start: .seconds(2))
@@ -213,8 +213,8 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == ["v2", "v2"])
   }
 
-  /// Measured: a real swarm's rollbacks with start-first end so now and then.
-  @Test("a slot that got a second clean task behind the rollback's back is an update of its own when the rollback ends")
+  /// Measured: on a real swarm, rollbacks with start-first sometimes end this way.
+  @Test("a slot that gains a second up-to-date task during a rollback triggers a new update when the rollback ends")
   func secondCleanTask() {
     var (rig, web) = started(2) {
       $0.failureAction = .rollback
@@ -234,7 +234,7 @@ struct UpdateFailureTests {
     #expect(images(rig, web) == ["runs", "runs"])
   }
 
-  @Test("a rollback that fails is paused with the rollback's state and the update's text")
+  @Test("a failed rollback is paused with the rollback's state and the update's message")
   func rollbackPaused() {
     var (rig, web) = started(2) { _ in }
     rig.update(web) { $0.setImage("v2") }
@@ -246,7 +246,7 @@ struct UpdateFailureTests {
     #expect(rig.service(web).updateStatus?.message.hasPrefix("update paused due to failure") == true)
   }
 
-  @Test("a rollback that fails with the action rollback is paused, and then said to be complete")
+  @Test("a failed rollback whose failure action is rollback is paused, then reported as complete")
   func rollbackOfRollback() {
     var (rig, web) = started(2) { _ in }
     rig.update(web) { $0.setImage("v2") }

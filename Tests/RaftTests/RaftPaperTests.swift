@@ -7,7 +7,7 @@ import Testing
 ///
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014.
 @Suite struct RaftPaperTests {
-  /// A member in each role, all in term 1 or 2.
+  /// Returns a Raft member in the given role, in term 1 or 2.
   private static func inRole(_ role: RaftRole) -> Lone {
     var member = Lone(of: 3, term: 1)
     switch role {
@@ -29,7 +29,7 @@ import Testing
     #expect(member.node.status.term == 9 && member.node.status.role == .follower && member.node.status.leader == 2)
   }
 
-  @Test("a request of an earlier term changes nothing") func lowerTerm() {
+  @Test("a Raft request from an earlier term changes nothing") func lowerTerm() {
     var member = Lone(of: 3, terms: [1, 2])
     member.hear(.append(previousIndex: 1, previousTerm: 1, entries: entries(2, [1, 1]), commit: 3), from: 2, term: 1)
     #expect(member.terms == [1, 2] && member.node.status.leader == nil && member.node.status.committed == 0)
@@ -47,7 +47,7 @@ import Testing
 
   // MARK: §5.2 Elections
 
-  @Test("members begin as followers") func startAsFollowers() {
+  @Test("Raft members start as followers") func startAsFollowers() {
     #expect(Lone(of: 3).node.status.role == .follower)
   }
 
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test(
-    "a follower or candidate that hears nothing votes for itself in the next term and asks all others",
+    "a follower or candidate that times out votes for itself in the next term and requests votes from all others",
     arguments: [RaftRole.follower, .candidate])
   func electionStarts(role: RaftRole) {
     var member = Self.inRole(role)
@@ -69,7 +69,7 @@ import Testing
     #expect(sent.map(\.to) == [2, 3] && sent.allSatisfy { $0.term == term + 1 })
   }
 
-  @Test("hearing from the leader puts the election off") func heartbeatsPutElectionOff() {
+  @Test("a message from the leader resets the election timer") func heartbeatsPutElectionOff() {
     var member = Lone(of: 3, term: 1)
     for _ in 0..<50 {
       member.tick(5)
@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test(
-    "a candidate wins with a majority, loses when none is left to win, and else waits",
+    "a candidate wins with a majority, loses when a majority is impossible, and otherwise waits",
     arguments: [
       Poll(size: 1, granted: 0, refused: 0, role: .leader), Poll(size: 2, granted: 0, refused: 0, role: .candidate),
       Poll(size: 2, granted: 1, refused: 0, role: .leader), Poll(size: 3, granted: 1, refused: 0, role: .leader),
@@ -106,7 +106,7 @@ import Testing
     #expect(member.node.status.role == poll.role && member.node.status.term == 2)
   }
 
-  @Test("an answer that comes twice counts once") func repeatedVote() {
+  @Test("a duplicate vote response counts once") func repeatedVote() {
     var member = Lone(of: 5, term: 1)
     member.step(.campaign)
     member.drain()
@@ -139,7 +139,9 @@ import Testing
       ])
   }
 
-  @Test("a candidate that hears a leader of its term or a later one follows it", arguments: [0, 1] as [UInt64])
+  @Test(
+    "a candidate becomes a follower on a message from a leader of the same or a later term",
+    arguments: [0, 1] as [UInt64])
   func candidateYields(ahead: UInt64) {
     var member = Self.inRole(.candidate)
     let term = member.node.status.term + ahead
@@ -149,7 +151,8 @@ import Testing
         == RaftStatus(term: term, role: .follower, leader: 3, lastIndex: 0, committed: 0, applied: 0))
   }
 
-  @Test("election timeouts are drawn from 10 to 19 ticks, all of them, and anew each time") func randomTimeouts() {
+  @Test("election timeouts cover the whole range from 10 to 19 ticks, and are redrawn each time") func randomTimeouts()
+  {
     var drawn = Set<Int>()
     var member = Lone(of: 3)
     for _ in 0..<300 {
@@ -207,7 +210,7 @@ import Testing
   }
 
   @Test(
-    "a follower applies what it hears to be committed, in the order of the log", arguments: 0...3 as ClosedRange<UInt64>
+    "a follower applies committed entries in log order", arguments: 0...3 as ClosedRange<UInt64>
   )
   func followerApplies(commit: UInt64) {
     var member = Lone(of: 3, term: 1)
@@ -216,7 +219,7 @@ import Testing
   }
 
   @Test(
-    "an append is refused unless the log has the entry before it, with a hint where to try",
+    "an append is rejected unless the log has the entry before it, with a hint where to try",
     arguments: [
       (0, 0, "AppendReply index=0"), (1, 1, "AppendReply index=1"), (2, 2, "AppendReply index=2"),
       (1, 2, "AppendRejection index=1 hint=1/1"), (2, 1, "AppendRejection index=2 hint=1/1"),
@@ -277,14 +280,15 @@ import Testing
 
   // MARK: §5.4 Safety
 
-  @Test("a request for a vote says where the candidate's log ends") func voteRequestNamesLastEntry() {
+  @Test("a vote request carries the index and term of the candidate's last log entry") func voteRequestNamesLastEntry()
+  {
     var member = Lone(of: 3, terms: [1, 2, 2])
     member.step(.campaign)
     #expect(member.drain().map(\.gist) == Array(repeating: "Vote last=3/2 term=3", count: 2))
   }
 
   @Test(
-    "a vote is refused to a candidate whose log is less up to date (§5.4.1)",
+    "a vote is rejected to a candidate whose log is less up to date (§5.4.1)",
     arguments: [
       ([1], 1, 1, true), ([1], 2, 1, true), ([1, 1], 1, 1, false), ([1], 1, 2, true), ([1, 1], 1, 2, true),
       ([2], 1, 1, false), ([2], 9, 1, false), ([2, 2], 1, 2, false), ([1, 1], 1, 1, false),
@@ -310,7 +314,7 @@ import Testing
 
   // MARK: §5.5 Crashes
 
-  @Test("requests may come twice: the second changes nothing") func repeatedRequests() {
+  @Test("a duplicate Raft request changes nothing") func repeatedRequests() {
     var member = Lone(of: 3, term: 1)
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1]), commit: 1)
     #expect(member.hear(append, from: 2).map(\.gist) == ["AppendReply index=2 term=1"])
@@ -319,7 +323,7 @@ import Testing
     #expect(member.terms == [1, 1] && member.durable.entries.map(\.index) == [1, 2] && member.applied.count == 1)
   }
 
-  @Test("a late, shorter append does not take back what a later one brought") func lateAppend() {
+  @Test("a delayed, shorter append does not remove entries that a later append added") func lateAppend() {
     var member = Lone(of: 3, term: 1)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1, 1]), commit: 0), from: 2)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1]), commit: 0), from: 2)
@@ -328,7 +332,7 @@ import Testing
 
   // MARK: §6 Membership
 
-  @Test("who has heard from a leader within the least election timeout ignores requests for votes")
+  @Test("a member that heard from a leader within the minimum election timeout ignores vote requests")
   func votesAreIgnoredWithinTheLease() {
     var member = Lone(of: 3, term: 1)
     member.hear(.heartbeat(commit: 0), from: 2)
@@ -342,7 +346,7 @@ import Testing
 
   // MARK: §7 Compaction
 
-  @Test("a snapshot that says something new replaces the log; one that the log agrees with leaves what follows it")
+  @Test("a snapshot with new state replaces the log; one that matches the log keeps the later entries")
   func installSnapshot() {
     let list = RaftMembership<Note>(members: [])
     func snapshot(_ index: UInt64, _ term: UInt64) -> Message.Kind {

@@ -3,9 +3,9 @@ import Testing
 
 @testable import Raft
 
-/// Majorities against counting by hand; small spaces are walked whole.
+/// Compares quorum calculations with simple counting, exhaustively for small inputs.
 @Suite struct RaftQuorumTests {
-  @Test("the committed index is the highest that more than half have reached") func committedIndex() {
+  @Test("the committed index is the highest index that a majority has reached") func committedIndex() {
     for size in 1...5 {
       for number in 0..<(0..<size).reduce(1, { product, _ in product * 4 }) {
         var rest = number
@@ -20,7 +20,7 @@ import Testing
     #expect(RaftQuorum.committedIndex([]) == nil)
   }
 
-  @Test("a vote is won or lost as soon as no answers to come can change it") func tally() {
+  @Test("a vote is decided as soon as the outstanding responses cannot change it") func tally() {
     for voters in 1...7 {
       for granted in 0...voters {
         for refused in 0...voters - granted {

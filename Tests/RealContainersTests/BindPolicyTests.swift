@@ -9,13 +9,13 @@ import Testing
     BindPolicy(RealSettings(host: host, choice: .all, shared: shared, owner: ""), labSockets: ["/srv/labs"])
   }
 
-  @Test("a shared folder covers what is below it, and nothing beside it") func shared() {
+  @Test("a shared folder allows bind mounts of paths below it, but not of its siblings") func shared() {
     let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
     #expect(paths.filter { policy(sharing: ["/srv/app/"]).refusal(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
   }
 
   @Test(
-    "what leads to an engine is refused whatever is shared, without advice to share it",
+    "a bind mount that exposes a Docker engine is always rejected, without advice to share it",
     arguments: [
       "/", "/var", "/run", "/var/run/", "/var/run/docker.sock", "//run/./docker.sock", "/run/containerd/x", "/srv",
       "/srv/engine", "/srv/engine/api", "/srv/labs/lab/manager1.sock", "/proc/1/root", "/home/far/docker.sock",
@@ -27,7 +27,7 @@ import Testing
     }
   }
 
-  @Test("links count by where they lead") func links() throws {
+  @Test("a symbolic link is judged by its target") func links() throws {
     let root = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString).path
     defer { try? FileManager.default.removeItem(atPath: root) }
     for folder in ["share/data", "engine", "private"] {

@@ -7,17 +7,17 @@ import Testing
 ///
 /// Four nodes have a task of `web` each, on one overlay. The fault hits `worker3`.
 @Suite struct FailureTableTests {
-  /// What can be looked at.
+  /// An observation that a test can check.
   enum Sight: Sendable {
     /// How many addresses `tasks.web` has on another node.
     case names(Int)
-    /// The same on the node that is hit.
+    /// How many addresses `tasks.web` has on the faulty node.
     case ownNames(Int)
     /// Whether the task there answers a container of another node.
     case payload(Bool)
-    /// Whether the node's published port answers somebody outside.
+    /// Whether the node's published port answers an external client.
     case entrance(Bool)
-    /// What the managers say of the node.
+    /// The node's status as the managers report it.
     case node(String)
 
     var lines: String {
@@ -106,12 +106,12 @@ import Testing
     return LabRunner(document, file: "fault", on: try InProcessBackend(document, seed: 7)).run()
   }
 
-  @Test("a fault breaks what it breaks on a real swarm, and when", arguments: rows) func breaks(row: Row) throws {
+  @Test("each fault has the same effects and timing as on a real swarm", arguments: rows) func breaks(row: Row) throws {
     let report = try play([row.fault] + row.stages.flatMap { ["$ sleep \($0.wait)"] + $0.sights.map(\.lines) })
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("without connections for gossip, the first container on a network starts late and knows no older name")
+  @Test("with gossip blocked, the first container on a network starts late and cannot resolve existing names")
   func joinsWithoutTable() throws {
     let (manager, worker) = (Self.manager, Self.worker)
     let report = try play([

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Scenario
 
-/// What a real swarm printed, the simulated one prints: recorded transcripts and the product's labs, in process.
+/// Runs recorded transcripts and the bundled labs in process, and checks that the output matches a real swarm's.
 @Suite struct InProcessBackendTests {
   private static let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 
@@ -18,7 +18,7 @@ import Testing
       .filter { $0.hasSuffix(".md") }.sorted()
   }
 
-  @Test("there are transcripts") func some() { #expect(Self.transcripts.count >= 10) }
+  @Test("transcript files are found") func some() { #expect(Self.transcripts.count >= 10) }
 
   private static func run(_ path: String, seed: UInt64) throws -> LabReport {
     let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
@@ -32,7 +32,7 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("what users do end to end ends as it should", arguments: walkthroughs)
+  @Test("end-to-end user scenarios give the expected results", arguments: walkthroughs)
   func goesWell(name: String) throws {
     let report = try InProcessBackendTests.run("Tests/Walkthroughs/\(name)", seed: 7)
     #expect(report.steps.count > 10)
@@ -46,20 +46,20 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("the first lab holds on its own seed, command for command") func firstLab() throws {
+  @Test("the first lab passes with its own seed, command for command") func firstLab() throws {
     let report = try InProcessBackendTests.run("labs/001-a-swarm-in-your-laptop.lab.md", seed: 1)
     #expect(report.steps.count > 20)
     #expect(report.isPassed, "\(report.text)")
   }
 
-  @Test("one seed gives one history, another seed another") func seeds() throws {
+  @Test("the same seed gives the same history, and another seed a different one") func seeds() throws {
     let path = "Tests/Transcripts/\(Self.transcripts[0])"
     let hashes = try [7, 7, 8].map { try InProcessBackendTests.run(path, seed: $0) }
     #expect(hashes[0].summary.traceHash == hashes[1].summary.traceHash)
     #expect(hashes[0].summary.traceHash != hashes[2].summary.traceHash)
   }
 
-  @Test("a quiet rotation prints nothing, and leaves another root") func quietRotation() throws {
+  @Test("a quiet CA rotation prints nothing, and replaces the root certificate") func quietRotation() throws {
     let document = try LabDocument(
       """
       nodes: {managers: 1, workers: 0}

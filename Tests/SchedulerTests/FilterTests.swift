@@ -33,7 +33,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
       many: "cannot fulfill requested CSI volume mounts on 3 nodes"),
   ]
 
-  /// So many nodes and a task that fails the filter on each.
+  /// Returns the given number of nodes, and a task that fails the filter on each.
   func changes(nodes: Int) -> [StoreChange] {
     let service = service(1) { spec in
       var placement = Placement()
@@ -85,7 +85,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
 
 /// Source: moby/swarmkit `manager/scheduler/filter.go`, `pipeline.go`, `scheduler_test.go`.
 @Suite struct FilterTests {
-  @Test("each filter explains itself, for one node and for several", arguments: FilterCase.all)
+  @Test("each scheduler filter has a failure message for one node and for several", arguments: FilterCase.all)
   func explains(filter: FilterCase) {
     #expect(Rig(filter.changes(nodes: 1)).error(1) == "no suitable node (\(filter.one))")
     let rig = Rig(filter.changes(nodes: 3))
@@ -94,7 +94,8 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.task(1)?.nodeID == nil)
   }
 
-  @Test("reasons come with the most frequent first; the first failure alone counts for a node") func order() {
+  @Test("scheduling failure reasons are sorted by frequency, and only a node's first failed filter counts") func order()
+  {
     let web = service(1) {
       $0.task.placement = Placement()
       $0.task.placement?.constraints = ["node.labels.disk == ssd"]
@@ -119,12 +120,12 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
         == "no suitable node (1 node not available for new tasks; scheduling constraints not satisfied on 1 node)")
   }
 
-  @Test("without any node there is nothing to explain") func noNodes() {
+  @Test("with no nodes, the scheduler gives no filter explanation") func noNodes() {
     let web = service(1)
     #expect(Rig([.put(web), .put(task(1, of: web))]).error(1) == "no suitable node")
   }
 
-  @Test("a node that passes resets all counts") func countsReset() {
+  @Test("a node that passes all filters resets the filter failure counts") func countsReset() {
     var nodes = NodeSet()
     nodes.put(Shared(node(1) { $0.spec.availability = .drain }))
     nodes.put(Shared(node(2) { $0.status.state = .unknown }))
@@ -148,7 +149,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.nodeOf(1) == 6)
   }
 
-  @Test("an architecture may go by either of its names, an empty field matches all, an unknown node none")
+  @Test("the platform filter accepts architecture aliases and empty fields, and rejects a node of unknown platform")
   func platforms() {
     let wanted = [
       ("x86_64", "linux", 1), ("amd64", "", 1), ("aarch64", "linux", 2), ("arm64", "linux", 2), ("", "windows", 3),
@@ -192,7 +193,8 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(pluginRig([[("Network", "weaver")]], attach).error(1) == "no suitable node (missing plugin on 1 node)")
   }
 
-  @Test("a log driver counts only where log plugins are told, and not if it is none or unnamed") func logPlugins() {
+  @Test("a log driver is checked only on nodes that report log plugins, and not if it is none or unnamed")
+  func logPlugins() {
     let logging = { (name: String) in
       { (task: inout SwarmTask) in
         var spec = task.serviceSpec.value
@@ -208,13 +210,13 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(pluginRig([nodes[0]], logging("gelf")).error(1) == "no suitable node (missing plugin on 1 node)")
   }
 
-  @Test("a node that told nothing of itself has every plugin") func unknownPlugins() {
+  @Test("a node without a description passes the plugin filter") func unknownPlugins() {
     var changes = FilterCase(filter: .plugin, one: "", many: "").changes(nodes: 1)
     changes.append(.put(node(1) { $0.description = nil }))
     #expect(Rig(changes).nodeOf(1) == 1)
   }
 
-  @Test("constraints that cannot be read constrain nothing") func unreadable() {
+  @Test("constraints that cannot be parsed are ignored") func unreadable() {
     let web = service(1) {
       $0.task.placement = Placement()
       $0.task.placement?.constraints = ["node.role = manager"]
@@ -247,7 +249,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect(rig.nodeOf(1) == 1)
   }
 
-  @Test("no node gets more active tasks of a service than allowed; those to be shut down do not count")
+  @Test("no node exceeds a service's max replicas per node, not counting tasks that are shutting down")
   func maxReplicas() {
     let web = service(1) {
       $0.task.placement = Placement()
@@ -266,7 +268,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     #expect((1...8).count { rig.nodeOf($0) == nil } == 1)
   }
 
-  @Test("each node's verdict on a task can be asked without changing anything", arguments: FilterCase.all)
+  @Test("each node's eligibility for a task can be queried without side effects", arguments: FilterCase.all)
   func verdicts(filter: FilterCase) throws {
     let rig = Rig(filter.changes(nodes: 2))
     let task = try #require(rig.task(1))

@@ -13,7 +13,7 @@ import Testing
     return files
   }
 
-  @Test("a directory lists its own children, and not those of its neighbours or below")
+  @Test("a directory listing contains only its direct children")
   func lists() throws {
     let files = try tree()
     #expect(try files.list("/") == ["a", "a.txt"])
@@ -41,7 +41,7 @@ import Testing
     #expect(throws: FileError.notDirectory) { try files.read("/a/b/f/g") }
   }
 
-  @Test("a refusal says why")
+  @Test("a failed file operation reports its cause")
   func refusals() throws {
     var files = try tree()
     #expect(throws: FileError.isDirectory) { try files.write("/a", [], at: .zero) }
@@ -55,7 +55,7 @@ import Testing
     #expect(files == (try tree()))
   }
 
-  @Test("a directory moves with all that is in it, and goes with all that is in it")
+  @Test("moving or removing a directory includes all of its contents")
   func moves() throws {
     var files = try tree()
     try files.move("/a", to: "/c")
@@ -66,7 +66,7 @@ import Testing
     #expect(try files.list("/") == ["a.txt"])
   }
 
-  @Test("appending keeps what was there, a copy is not touched")
+  @Test("appending to a file keeps its content, and does not affect a copy of the tree")
   func copies() throws {
     var files = try tree()
     let copy = files
@@ -76,7 +76,7 @@ import Testing
     #expect(files.entry("/a/b/f")?.modified == .zero + .seconds(9))
   }
 
-  @Test("nothing changes at or below what is mounted for reading only")
+  @Test("nothing can be changed at or below a read-only mount")
   func readOnly() throws {
     var files = try tree()
     files.readOnly = ["/a/b"]
@@ -91,7 +91,7 @@ import Testing
     #expect(try files.read("/a/b-1") == [1])
   }
 
-  @Test("a tree has a byte form, and nonsense has none")
+  @Test("a file tree round-trips through encoding, and invalid bytes are rejected")
   func archive() throws {
     var files = try tree()
     try files.link("/l", to: "a", at: .zero)

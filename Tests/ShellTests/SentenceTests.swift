@@ -4,7 +4,7 @@ import Testing
 
 @testable import Shell
 
-/// The shell against `Tests/Sentences/shell.txt`: each sentence with what a POSIX `sh` and the GNU tools print for it.
+/// The shell against `Tests/Sentences/shell.txt`: each command with what a POSIX `sh` and the GNU tools print for it.
 @Suite struct SentenceTests {
   struct Sentence: Sendable {
     var script: String
@@ -32,9 +32,9 @@ import Testing
     }
   }()
 
-  @Test("the sentences are there") func present() { #expect(SentenceTests.all.count > 200) }
+  @Test("the recorded shell test cases are found") func present() { #expect(SentenceTests.all.count > 200) }
 
-  @Test("a sentence prints what a real shell prints")
+  @Test("each recorded shell command prints what a real shell prints")
   func sentences() {
     for sentence in SentenceTests.all {
       let run = ShellRunner.run(sentence.script)

@@ -47,7 +47,7 @@ import World
       as: UTF8.self)
   }
 
-  @Test("a node that stops in good order removes its tasks' containers") func stop() throws {
+  @Test("a node that shuts down gracefully removes its tasks' containers") func stop() throws {
     var lab = try swarm()
     try chaos("stop worker1 --for 4s", &lab, then: 3)
     #expect(!lab.world[worker].isUp && lab.world[worker].engine.containerCount == 0)
@@ -55,7 +55,8 @@ import World
     #expect(errors(lab).includes("No such container: web.1.") && curl(&lab) == 0)
   }
 
-  @Test("a killed task ends with 137, and is marked if memory was the cause", arguments: ["kill-task", "oom"])
+  @Test(
+    "a killed task exits with 137, and is marked OOM-killed if memory was the cause", arguments: ["kill-task", "oom"])
   func killedTask(verb: String) throws {
     var lab = try swarm()
     try chaos("\(verb) web.1", &lab, then: 10)
@@ -104,7 +105,7 @@ import World
     #expect(lab.world[HostID(2)].localState == .inactive && curl(&lab) == 7)
   }
 
-  @Test("a narrow link passes small packets only") func mtu() throws {
+  @Test("a link with a small MTU passes only small packets") func mtu() throws {
     var lab = try swarm()
     try chaos("mtu worker1 1350", &lab)
     #expect(curl(&lab) == 0)
@@ -114,7 +115,7 @@ import World
     #expect(curl(&lab) == 28)
   }
 
-  @Test("on a full disk containers go on, while pulls and new tasks fail") func fullDisk() throws {
+  @Test("on a full disk containers keep running, while pulls and new tasks fail") func fullDisk() throws {
     var lab = try swarm()
     try chaos("fill-disk worker1", &lab, then: 30)
     #expect(try curl(&lab) == 0 && pull("httpd", at: worker, &lab).includes("no space left on device"))
@@ -139,7 +140,8 @@ import World
     #expect(lab.world[manager].isLeading && lab.world[manager].store?.configs.count == stored.count)
   }
 
-  @Test("a node whose clock is before its certificate cannot start, and one before the root cannot join") func skew()
+  @Test("a node whose clock predates its certificate cannot start, and one that predates the root CA cannot join")
+  func skew()
     throws
   {
     var lab = try swarm()
@@ -156,7 +158,7 @@ import World
   }
 
   @Test(
-    "a pull fails in the words of what is in its way",
+    "a failed pull has the error message of the fault that blocks it",
     arguments: [
       ("registry-down", "503"), ("registry-limit", "toomanyrequests"), ("cut worker1", "network is unreachable"),
     ])
@@ -167,7 +169,8 @@ import World
     #expect(try pull("ghcr.io/a/b", at: manager, &lab).includes("Downloaded newer image"))
   }
 
-  @Test("a remedy finds the nodes that the same word chose for the fault") func selectors() throws {
+  @Test("healing with a selector targets the nodes that the same selector chose for the fault") func selectors() throws
+  {
     var lab = try swarm(managers: 3)
     for (fault, remedy) in [("kill", "restart"), ("cut", "heal"), ("freeze", "thaw")] {
       for word in ["leader", "workers", "node-of(web.1)", "one(followers)"] {
@@ -179,7 +182,7 @@ import World
     }
   }
 
-  @Test("a label chooses nodes, by the swarm's labels and the engines'") func labels() throws {
+  @Test("a label selector matches both node labels and engine labels") func labels() throws {
     let daemons: Table<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
     var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3, daemons: daemons)
     let node = try lab.call("GET", "/nodes/worker1", at: manager).json
@@ -191,7 +194,7 @@ import World
     #expect(throws: FaultParser.ParseError.self) { try chaos("kill label:zone=b", &lab) }
   }
 
-  @Test("a command that changes nothing says why") func outcomes() throws {
+  @Test("a fault command that has no effect says why") func outcomes() throws {
     var lab = try swarm()
     #expect(try chaos("heal all", &lab) == .needless("there is no such fault to end"))
     try chaos("partition worker1 | manager1", &lab)
@@ -208,7 +211,7 @@ import World
     #expect(lab.now - healed > .seconds(30))
   }
 
-  @Test("every kind of fault reads back from its bytes") func stored() throws {
+  @Test("every kind of fault round-trips through binary encoding") func stored() throws {
     var lab = try swarm()
     let lines = [
       "hang web", "registry-limit ghcr.io", "mtu worker1 900", "skew worker2 -1h", "fill-disk worker2",

@@ -8,7 +8,7 @@ import Synchronization
 import Testing
 
 @Suite struct DockerdPluginTests {
-  /// A plugin for volumes and for networks that writes down what it is asked, and has room for one volume.
+  /// A fake volume and network plugin that records its requests and can hold one volume.
   private final class Plugin: ChannelInboundHandler, Sendable {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test(
-    "a daemon finds a plugin by its spec file, tells it of its volumes' life, and keeps it out of a swarm's networks")
+    "dockerd finds a plugin by its spec file, sends it volume lifecycle calls, and excludes it from swarm networks")
   func legacyPlugin() throws {
     let (command, plugin) = (try Command(), Plugin())
     let server = try ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)

@@ -16,14 +16,14 @@ import Testing
     }
   }
 
-  @Test("no row of the table of faults is wrapped") func faultTable() throws {
+  @Test("no row of the fault table in the help is wrapped") func faultTable() throws {
     let lines = try command.run("chaos", "--help").lines
     let rows = lines.drop { $0 != "Faults:" }.dropFirst().prefix { !$0.hasPrefix("NODES") }
     #expect(rows.count > 20)
     #expect(rows.filter { !$0.hasPrefix("  ") } == [])
   }
 
-  @Test("a terminal gets times as people read them, and a pipe the exact instant", .enabled(if: Command.has("python3")))
+  @Test("times are human-readable on a terminal, and exact in a pipe", .enabled(if: Command.has("python3")))
   func readableTimes() throws {
     let found = try command.script(
       """

@@ -5,7 +5,7 @@ import Testing
 struct Ban: Sendable, CustomStringConvertible {
   let pattern: String
   let instead: String
-  /// Texts of which a line must hold one to be worth a look: a regular expression takes a hundred times as long.
+  /// Substrings that a line must contain before the regular expression, which is a hundred times slower, is tried.
   let needles: [String]
 
   init(_ needles: String..., pattern: String, instead: String) {
@@ -14,7 +14,8 @@ struct Ban: Sendable, CustomStringConvertible {
     self.instead = instead
   }
 
-  /// Tells whether a line has the name. Made once: to compile an expression takes longer than to match it.
+  /// Returns a function that tests a line for the name. Create it once: compiling the expression is slower than
+  /// matching.
   func finder() throws -> (String) -> Bool {
     // Simple word boundaries: Unicode's own see none in `x.hashValue`.
     let regex = try Regex(pattern).wordBoundaryKind(.simple)
@@ -23,7 +24,7 @@ struct Ban: Sendable, CustomStringConvertible {
 
   var description: String { pattern }
 
-  /// Names that bring in what a seed does not decide.
+  /// APIs that introduce nondeterminism.
   static let inSimulatedModules = [
     Ban(
       "import Foundation",
@@ -49,7 +50,7 @@ struct Ban: Sendable, CustomStringConvertible {
 }
 
 @Suite struct NameTests {
-  @Test("simulated modules use no name that a seed does not decide", arguments: Ban.inSimulatedModules)
+  @Test("simulated modules use no nondeterministic API", arguments: Ban.inSimulatedModules)
   func bans(ban: Ban) throws {
     let isFound = try ban.finder()
     for file in Repository.swift where file.isSimulated {
@@ -59,7 +60,7 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
-  @Test("simulated modules walk no Dictionary or Set, whose order changes from process to process")
+  @Test("simulated modules iterate over no Dictionary or Set, whose order changes from process to process")
   func unorderedWalks() throws {
     for file in Repository.swift where file.isSimulated {
       for finding in try UnorderedWalks.find(in: file) {
@@ -69,7 +70,7 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
-  @Test("every ban finds what it is for, and lets comments, texts and its replacement pass")
+  @Test("each banned-API rule matches its target, and ignores comments, strings and the recommended replacement")
   func bansBite() throws {
     let bad = [
       "import Foundation", "let d = Date()", "let u = UUID()", "var g = SystemRandomNumberGenerator()",
@@ -87,7 +88,7 @@ struct Ban: Sendable, CustomStringConvertible {
   }
 
   @Test(
-    "a walk over an unordered collection is seen where it is declared in the same file",
+    "iteration over an unordered collection is detected if it is declared in the same file",
     arguments: [
       ("var a: [String: Int] = [:]\nfor (k, v) in a { }", 1), ("let s: Set<Int> = []\nfor x in s where x > 1 {}", 1),
       ("var a = [String: Int]()\n_ = a.map { $0 }", 1), ("var a: [Int: Int]\nfor k in self.a.keys { }", 1),
@@ -103,7 +104,7 @@ struct Ban: Sendable, CustomStringConvertible {
   }
 }
 
-/// Finds walks over dictionaries and sets, as far as one file shows them.
+/// Finds iteration over dictionaries and sets, as far as a single file shows it.
 enum UnorderedWalks {
   static func find(in file: SourceFile) throws -> [String] {
     let declaration =

@@ -11,7 +11,8 @@ import World
   ]
 
   @Test(
-    "through drawn faults the frames add up to what a newcomer sees, and watching changes nothing", arguments: 1...4)
+    "under random faults, the incremental frames add up to a fresh snapshot, and observing changes nothing",
+    arguments: 1...4)
   func frames(seed: Int) throws {
     var lab = try Onlooker(seed: UInt64(seed))
     var dice = Dice(seed: UInt64(seed), label: "faults")
@@ -31,7 +32,7 @@ import World
     for happening in lab.happenings where !happening.causes.isEmpty { _ = try lab.story(of: happening.text) }
   }
 
-  @Test("a manager that is cut off believes the old number of replicas, until it is back")
+  @Test("a partitioned manager keeps the old replica count until it reconnects")
   func beliefs() throws {
     var lab = try Onlooker()
     try lab.deploy()
@@ -44,7 +45,7 @@ import World
     #expect(lab.rows(.beliefs).isEmpty)
   }
 
-  @Test("who comes when all managers are dead sees the swarm that they left")
+  @Test("a viewer that connects after all managers have died sees the swarm's last state")
   func deadManagers() throws {
     var lab = try Onlooker()
     // A log that is too long to be applied in one piece.
@@ -56,7 +57,7 @@ import World
     for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
   }
 
-  @Test("a quiet swarm makes no frames, and has no next step")
+  @Test("an idle swarm produces no timeline frames, and has no next step")
   func quiet() throws {
     var lab = try Onlooker()
     try lab.deploy()
@@ -65,7 +66,7 @@ import World
     #expect(lab.frames.count == count && lab.chronicler.eventsUntilNews(in: lab.world) == nil)
   }
 
-  @Test("a full film joins quiet frames first, loses its beginning last, and always ends in the same scene")
+  @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")
   func film() throws {
     var lab = try Onlooker()
     try lab.deploy(replicas: 3)
