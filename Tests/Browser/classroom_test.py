@@ -47,7 +47,7 @@ class Class(desk_test.Desk):
     def edit(self, name, text):
         self.type("vi " + name)
         self.shows(".editor-status", "New file")
-        self.page.get_by_label("Text of the file").fill(text)
+        self.page.get_by_label("File contents").fill(text)
         self.review("editor")
         self.click("Save")
         self.shows(".editor-status", "Saved.")
@@ -96,7 +96,7 @@ class Class(desk_test.Desk):
         self.page = teacher
         stuck, done = teacher.locator("tbody tr").nth(0), teacher.locator("tbody tr").nth(1)
         expect(stuck).to_contain_text(MARKUP[:55])
-        expect(stuck).to_contain_text("home-for-db, try 1: ")
+        expect(stuck).to_contain_text("home-for-db, attempt 1: ")
         expect(done).to_contain_text("✓ home-for-db (solution)")
         expect(done).to_contain_text("docker stack ls")
         self.review("teacher")

@@ -21,7 +21,7 @@ class Failures(Stage):
         return self.lab.verb("chaos", "ls")
 
     def test_a_killed_leader_shows_failed_requests_an_election_and_a_task_that_moves(self):
-        self.shows("#standing", "manager1 leads")
+        self.shows("#standing", "manager1 is the leader")
         with self.page.expect_request("**/run"):
             self.click("Send requests to web")
         self.click("Kill manager1")
@@ -31,7 +31,7 @@ class Failures(Stage):
         self.click("+10s ahead")
         self.shows("#networks", re.compile(r"outside → web: \d+ answered, \d+ unanswered"))
         self.advance("3m")
-        self.shows("#standing", re.compile("manager[23] leads"))
+        self.shows("#standing", re.compile("manager[23] is the leader"))
         self.shows("#services", "6/6 running")
 
         slot = self.page.locator("#truth .dead .past").get_attribute("data-task")
@@ -82,7 +82,7 @@ class Failures(Stage):
         self.click("Heal all")
         self.shows("#why", "The partition is healed")
         self.advance("3m")
-        self.shows("#belief", "It has missed nothing")
+        self.shows("#belief", "Its store is up to date")
         self.lab.verb(*shown[1:])
         self.assertIn("partition manager1 worker1 |", self.lasting())
 
@@ -105,7 +105,7 @@ class Failures(Stage):
 
     def test_a_step_goes_to_the_next_thing_that_happens(self):
         self.click("Step")
-        self.shows("#command", "Nothing will happen")
+        self.shows("#command", "No event is due")
         self.click("Cut worker1")
         self.shows("#why", "is pulled")
         self.click("Step")

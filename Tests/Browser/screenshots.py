@@ -67,7 +67,7 @@ class Screenshots(ExperimentStage):
             block.get_by_role("button").click()
             expect(block).to_contain_text("✓ Done")
         page.locator(".tray .task").first.click()
-        self.shows("#why", "Why no node takes it")
+        self.shows("#why", "Why it cannot be scheduled")
         self.shoot("lesson")
 
 

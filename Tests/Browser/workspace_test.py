@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 class Workspace(desk_test.Desk):
     def test_files_are_edited_uploaded_and_downloaded(self):
         self.sit_down()
-        text = self.page.get_by_label("Text of the file")
+        text = self.page.get_by_label("File contents")
         self.type(r"printf '\357\273\277a:\r\n  b: 1\r\n' >f.yml; nano f.yml && wc -c f.yml")
         expect(text).to_have_value("\ufeffa:\n  b: 1\n")
         self.assert_accessible()
@@ -19,7 +19,7 @@ class Workspace(desk_test.Desk):
         self.docker("run", "-v", "/root:/r", "alpine", "sh", "-c", "echo >>/r/f.yml")
         self.page.once("dialog", lambda question: question.dismiss())
         text.press("Control+s")
-        self.shows(".editor-status", "stays as it is")
+        self.shows(".editor-status", "was left unchanged")
         self.page.once("dialog", lambda question: question.accept())
         self.click("Save")
         self.shows(".editor-status", "Saved.")

@@ -1,5 +1,5 @@
 // Moves the key from the address bar into this tab's storage, so that it does not show on a projector.
-// The key is the path's last part, whatever a class or a reverse proxy puts before it.
+// The key is the last path segment, whatever prefix a class or a reverse proxy adds.
 const keylessPath = location.pathname.replace(/[^/]+\/?$/, 'dashboard');
 
 function takeKey() {
@@ -13,5 +13,5 @@ function takeKey() {
   }
 }
 
-// The path that the routes begin with; null in a tab that was never given the key.
+// The prefix of all routes; null in a tab that was never given the key.
 export const labPath = takeKey();

@@ -101,13 +101,13 @@ export class Board {
   #drawMachines(picture) {
     const [tone, words] = picture.standing;
     patch(byId('standing'),
-      this.isPast && this.liveControls && [tag('warn', 'the past'), ' '], el('span', { class: tone }, words));
+      this.isPast && this.liveControls && [tag('warn', 'viewing the past'), ' '], el('span', { class: tone }, words));
     patch(byId('rewind'), this.liveControls?.onRewind());
     patch(byId('faults'), this.controls?.onStage(picture));
     const witness = byId('witness').value;
     const managers = picture.machines.filter(machine => machine.isManager || machine.id === witness);
     patch(byId('witness'),
-      el('option', { value: '' }, 'the lab'), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
+      el('option', { value: '' }, 'actual state'), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
     patch(byId('belief'),
       picture.scene.nodes.has(witness) && beliefView(this, new Picture(picture.scene, witness), picture));
     byId('stage').classList.toggle('cutting', Boolean(this.picked));

@@ -20,7 +20,7 @@ export class Controls {
   constructor(board, desk) {
     [this.board, this.desk] = [board, desk];
     wireKnife(board, side => this.#split(side));
-    this.#say(el('span', { class: 'muted' }, 'Break something: each click shows here the command that does the same.'));
+    this.#say(el('span', { class: 'muted' }, 'Inject a fault. The equivalent command for each click appears here.'));
   }
 
   onClock({ paused, speed }) {
@@ -30,7 +30,7 @@ export class Controls {
     });
     patch(byId('pace'),
       deed(paused ? 'Resume' : 'Pause', () => this.#clock(paused ? 'resume' : 'pause')),
-      el('button', { title: 'Pause, and go to the next thing that happens', onclick: () => this.#step() }, 'Step'),
+      el('button', { title: 'Pause and advance to the next event', onclick: () => this.#step() }, 'Step'),
       el('select', { 'aria-label': 'Speed', onchange: setSpeed },
         speeds.map(value => el('option', { value }, `${value}×`))),
       ['10s', '1m', '1h'].map(span => deed(`+${span}`, () => this.#clock('advance', { for: span }), 'ahead')));
@@ -75,7 +75,7 @@ export class Controls {
       return [
         el('span', { role: 'status' }, board.picked.size > 0
           ? `One side: ${[...board.picked].filter(id => picture.scene.nodes.has(id)).join(', ')}`
-          : 'Draw a line between the nodes, or choose those of one side.'),
+          : 'Draw a line between the nodes, or select the nodes of one side.'),
         deed('Split', () => this.#split(board.picked)), deed('Cancel', () => pick(null)),
       ];
     }
@@ -155,7 +155,7 @@ export class Controls {
     if (!await this.#clock('pause')) return;
     const { events } = await (await fetch(`${labPath}next`)).json();
     if (events > 0) this.#clock('step', { events });
-    else this.#say('Paused. Nothing will happen by itself in the next minute.');
+    else this.#say('Paused. No event is due in the next minute.');
   }
 
   #chaos(...words) { return this.#post('chaos', { words }, ['chaos', ...words]); }
@@ -172,7 +172,7 @@ export class Controls {
     this.board.seek(null);
     const answer = await fetch(labPath + path, { method: 'POST', body: JSON.stringify(body), signal }).then(own => own.json())
       .catch(() => ({ message: !signal?.aborted && 'the lab does not answer' }));
-    const trouble = answer.message || answer.errors || answer.moot && 'that is so already';
+    const trouble = answer.message || answer.errors || answer.moot && 'no effect: the lab is already in that state';
     if (trouble) this.#say(command(), ' ', el('span', { class: 'bad' }, trouble));
     return !trouble;
   }

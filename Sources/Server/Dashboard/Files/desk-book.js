@@ -4,7 +4,7 @@ import { proseBlocks, proseSpans } from './desk-markdown.js';
 import { isKoreanLesson } from './lesson-names.js';
 
 export class DeskBook {
-  element = el('article', { class: 'desk-book', tabindex: '0', 'aria-label': 'Text of the lab' });
+  element = el('article', { class: 'desk-book', tabindex: '0', 'aria-label': 'Lesson text' });
   // The name of the lesson's file.
   id = null;
   #misfit = el('p', { class: 'desk-misfit' });
@@ -39,7 +39,7 @@ export class DeskBook {
   }
 
   showProgress({ misfit, done, scripts }) {
-    const remedy = el('button', { onclick: this.#restart }, 'Make the lab anew for it');
+    const remedy = el('button', { onclick: this.#restart }, 'Recreate the lab for this lesson');
     this.#misfit.replaceChildren(...(misfit ? [misfit, ' ', remedy] : []));
     for (const [line, script] of scripts) this.#scripts.get(line)?.replaceChildren(script);
     const finished = new Set(done);

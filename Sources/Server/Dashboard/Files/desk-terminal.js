@@ -58,7 +58,7 @@ export class DeskTerminal {
 
   // Its shell has ended with the connection.
   lose() {
-    if (this.isBusy) this.hear({ output: btoa('\x1e[hung up]\n'), prompt: '' });
+    if (this.isBusy) this.hear({ output: btoa('\x1e[disconnected]\n'), prompt: '' });
   }
 
   interrupt() {

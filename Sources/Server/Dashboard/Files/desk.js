@@ -7,7 +7,8 @@ import { splitter } from './splitter.js';
 import { TerminalPane } from './terminal-pane.js';
 
 const DESK_LARGEST_FILE = 1 << 20;
-const DESK_HELP = 'Tab completes. On an empty line, or after Escape, it leaves the terminal. Control C interrupts.';
+const DESK_HELP = 'Tab completes the command. '
+  + 'On an empty line, or after Escape, Tab moves the focus out of the terminal. Control C interrupts.';
 
 export class Desk {
   book;
@@ -41,7 +42,7 @@ export class Desk {
       },
       lost: () => {
         for (const pane of this.#panes) pane.lose();
-        this.#tell('The lab does not answer. The terminals go on when it is up again.');
+        this.#tell('The lab does not answer. The terminals reconnect when it is running again.');
       },
     });
     this.book = new DeskBook(this.#link.send, restart);
@@ -54,8 +55,8 @@ export class Desk {
       first, splitter('pane-width', 'Width of the first terminal', 'vertical', () => first, () => row), second);
     const page = () => document.body;
     element.append(
-      this.book.element, splitter('lesson-width', 'Width of the text', 'vertical', () => this.book.element, page),
-      splitter('board-height', 'Height of the nodes', 'horizontal', () => document.querySelector('main'), page),
+      this.book.element, splitter('lesson-width', 'Width of the lesson', 'vertical', () => this.book.element, page),
+      splitter('board-height', 'Height of the node view', 'horizontal', () => document.querySelector('main'), page),
       el('div', { class: 'desk-shells' }, row, this.#notice, el('p', { id: 'desk-help', class: 'sr-only' }, DESK_HELP)));
     addEventListener('beforeunload', (event) => {
       if (this.#panes.some((pane) => pane.hasUnsavedFile)) event.preventDefault();
@@ -90,7 +91,7 @@ export class Desk {
 
   async openFile(file) {
     this.#turnTo(this.#panes[0].place ?? 'laptop');
-    if (file.size > DESK_LARGEST_FILE) return this.#tell(`${file.name} is larger than 1 MiB, too large for a lab.`);
+    if (file.size > DESK_LARGEST_FILE) return this.#tell(`${file.name} is larger than 1 MiB, the limit for a lab file.`);
     this.#link.send({ do: 'open', name: file.name, bytes: toBase64(new Uint8Array(await file.arrayBuffer())) });
   }
 
@@ -138,7 +139,7 @@ export class Desk {
     const shown = this.#panes.filter((pane) => !pane.element.hidden);
     let text = trouble;
     if (this.#isPaused && shown.some((pane) => pane.isBusy)) {
-      text ||= 'The clock is paused. What takes time waits until you resume it; Ctrl+C gives up.';
+      text ||= 'The clock is paused. Commands that take time wait until you resume it. Ctrl+C cancels.';
     }
     const dead = this.#nodes.find(({ name, up }) => !up && shown.some((pane) => pane.place === name))?.name;
     if (dead) text ||= `${dead} is down. To bring it back: swarmlab chaos restart ${dead}`;

@@ -1,4 +1,4 @@
-// The files of one place: a folder's list, a text editor, upload and download.
+// The file browser and text editor of one node or of the laptop, with upload and download.
 import { el, patch } from './dom.js';
 
 const largestFile = 4 << 20;
@@ -6,7 +6,7 @@ const largestFile = 4 << 20;
 export const toBase64 = bytes => btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''));
 export const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
 
-// Null for what is no text. A byte order mark of UTF-8 stays in the text, and so is saved again.
+// Returns null for a binary file. A UTF-8 byte order mark stays in the text, so that saving preserves it.
 function decodeFile(bytes) {
   const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.slice(0, 2).join()] ?? 'utf-8';
   try {
@@ -20,19 +20,19 @@ function decodeFile(bytes) {
 export class FileEditor {
   #path = el('input', { spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off' });
   #text = el('textarea', {
-    wrap: 'off', spellcheck: 'false', autocapitalize: 'off', 'aria-label': 'Text of the file',
+    wrap: 'off', spellcheck: 'false', autocapitalize: 'off', 'aria-label': 'File contents',
     onkeydown: event => this.#keepIndentation(event), oninput: () => this.#tell('Not saved. Ctrl+S saves.'),
   });
   #list = el('ul', { class: 'editor-list' });
   #buttons = el('span', { class: 'bar' });
   #status = el('p', { class: 'editor-status', role: 'status' });
   #picker = el('input', { type: 'file', multiple: '', hidden: '', onchange: () => this.#upload() });
-  // What is shown: the lab's answer, and for a text its decoding and what was last saved.
+  // The open file or folder: the server's response and, for a text file, its encoding and last saved contents.
   #shown = {};
   #ask;
   #onClose;
 
-  // `ask` sends a request about a path, and gives the answer.
+  // `ask` sends a file request and resolves to the response.
   constructor(place, ask, onClose) {
     [this.#ask, this.#onClose] = [ask, onClose];
     const onsubmit = event => {
@@ -62,8 +62,8 @@ export class FileEditor {
     this.#path.value = answer.path;
     this.#draw();
     this.focus();
-    if (!bytes) this.#tell('To make a file, type its path and press Enter.');
-    else if (!decoded) this.#tell('This is no UTF-8 text, so it can only be downloaded.');
+    if (!bytes) this.#tell('To create a file, type its path and press Enter.');
+    else if (!decoded) this.#tell('This file is not UTF-8 text, so it can only be downloaded.');
     else if (decoded.isUTF16) this.#tell('This file is UTF-16, and will be saved as UTF-8.');
     else this.#tell(`${answer.version ? '' : 'New file. '}Ctrl+S saves.`);
   }
@@ -74,7 +74,7 @@ export class FileEditor {
     patch(this.#buttons,
       saved !== undefined && button('Save', () => this.#save(), 'primary'),
       bytes && button('Download', () => this.#download()), names && button('Upload', () => this.#picker.click()),
-      path && path !== '/' && button('Folder up', () => this.open(`${path}/..`)),
+      path && path !== '/' && button('Parent folder', () => this.open(`${path}/..`)),
       button('Close', () => this.#mayDiscard() && this.#onClose()));
     patch(this.#list, names?.length === 0 ? el('li', {}, 'This folder is empty.')
       : names?.map(name => el('li', {}, button(name, () => this.open(`${path}/${name}`), 'plain'))));
@@ -90,12 +90,12 @@ export class FileEditor {
     return new TextEncoder().encode(this.#shown.usesCRLF ? this.#text.value.replaceAll('\n', '\r\n') : this.#text.value);
   }
 
-  // Null if it was not written.
+  // Returns null if the file was not written.
   async #write(path, bytes, version, question) {
     const request = { path, bytes: toBase64(bytes) };
     let answer = await this.#ask('write', { ...request, version });
     if (answer.conflict) {
-      answer = confirm(question) ? await this.#ask('write', request) : { error: `${path} stays as it is.` };
+      answer = confirm(question) ? await this.#ask('write', request) : { error: `${path} was left unchanged.` };
     }
     if (answer.error) this.#tell(`Not saved: ${answer.error}`, 'bad');
     return answer.error ? null : answer;
@@ -103,7 +103,7 @@ export class FileEditor {
 
   async #save() {
     const [shown, text, bytes] = [this.#shown, this.#text.value, this.#encoded()];
-    if (bytes.length > largestFile) return this.#tell('Not saved: a file has 4 MiB at most.', 'bad');
+    if (bytes.length > largestFile) return this.#tell('Not saved: the file is larger than the limit of 4 MiB.', 'bad');
     const question = `${shown.path} has changed since you opened it. Replace it?`;
     const answer = await this.#write(shown.path, bytes, shown.version, question);
     if (!answer) return;
@@ -118,7 +118,7 @@ export class FileEditor {
     if (large) return this.#tell(`Nothing was uploaded: ${large.name} is larger than the limit of 4 MiB.`, 'bad');
     for (const file of files) {
       const bytes = new Uint8Array(await file.arrayBuffer());
-      if (!await this.#write(`${folder}/${file.name}`, bytes, '', `${file.name} is there already. Replace it?`)) return;
+      if (!await this.#write(`${folder}/${file.name}`, bytes, '', `${file.name} already exists. Replace it?`)) return;
     }
     await this.open(folder);
     this.#tell(`Uploaded ${files.map(file => file.name).join(', ')}.`);
@@ -141,7 +141,7 @@ export class FileEditor {
     if (event.key !== 'Enter' || event.isComposing) return;
     const { value, selectionStart } = this.#text;
     const line = value.slice(0, selectionStart).split('\n').at(-1);
-    // Unlike a change of the value, this can be undone.
+    // Unlike assigning to `value`, `insertText` can be undone.
     if (document.execCommand('insertText', false, `\n${line.match(/^[ \t]*/)[0]}`)) event.preventDefault();
   }
 }

@@ -1,4 +1,4 @@
-// Where a student enters a name. The browser keeps the links of the labs that it has joined.
+// The form with which a student joins a class. Links to the labs already joined are saved in local storage.
 import { byId, el, patch } from './dom.js';
 import { delay, requestJSON } from './request.js';
 
@@ -30,7 +30,7 @@ async function join(event) {
   byId('join').disabled = true;
   let answer = await requestJSON(location.pathname, { name });
   for (let tries = 0; answer.status === 429 && tries < 100; tries++) {
-    patch(byId('message'), 'Many are joining at once. It will be your turn in a moment…');
+    patch(byId('message'), 'Many students are joining at once. It will be your turn in a moment…');
     await delay(1000 + 2000 * Math.random());
     answer = await requestJSON(location.pathname, { name });
   }
@@ -56,5 +56,5 @@ patch(byId('class'),
     el('input', { id: 'name', required: '', autocomplete: 'name', dir: 'auto' }),
     el('button', { id: 'join', class: 'primary' }, 'Join')),
   el('p', { id: 'message', class: 'warn', role: 'alert' }));
-// Also when the browser's Back button leads here.
+// `pageshow` also fires when the student returns with the Back button.
 addEventListener('pageshow', offerJoinedLabs);

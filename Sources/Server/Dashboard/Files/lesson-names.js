@@ -1,6 +1,6 @@
-// What the name of a lesson's file says.
+// Reads a lesson's language and number from its file name.
 
 export const isKoreanLesson = id => id.endsWith('.ko.lab.md');
 
-// Its title, behind its number if it has one.
+// The lesson's number, if it has one, followed by its title.
 export const lessonLabel = ({ id, title }) => `${id.match(/^\d*/)[0]} ${title}`.trim();

@@ -1,4 +1,4 @@
-// The dialog that lists, switches and restarts lessons. Each of these makes the lab anew.
+// The dialog that lists, switches and restarts lessons. Switching or restarting recreates the lab.
 import { labPath } from './address.js';
 import { el, patch } from './dom.js';
 import { isKoreanLesson, lessonLabel } from './lesson-names.js';
@@ -36,7 +36,7 @@ export class LessonPicker {
       el('div', { class: 'lesson-lists' },
         el('ul', {}, lessons.filter(({ id }) => !isKoreanLesson(id)).map(item)),
         el('ul', { lang: 'ko' }, lessons.filter(({ id }) => isKoreanLesson(id)).map(item))));
-    this.#tell(message ?? 'A lesson begins with a new lab, which replaces this one.', message && 'bad');
+    this.#tell(message ?? 'Starting a lesson recreates the lab.', message && 'bad');
     if (!this.#dialog.open) this.#dialog.showModal();
   }
 
@@ -45,8 +45,8 @@ export class LessonPicker {
   #tell(text, look = 'muted') { patch(this.#status, el('span', { class: look }, text)); }
 
   async #start(body, question) {
-    if (!confirm(`${question} This lab's services and files are lost.`)) return;
-    this.#tell('Making the lab…');
+    if (!confirm(`${question} This lab's services and files will be lost.`)) return;
+    this.#tell('Recreating the lab…');
     const { message } = await requestJSON(`${labPath}lesson`, body);
     if (!message) return this.#dialog.close();
     await this.open();

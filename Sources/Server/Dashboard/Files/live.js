@@ -67,7 +67,7 @@ class Dashboard {
     const { problem, status, message } = await requestJSON(`${labPath}about`);
     if (feed !== this.#feed || feed.readyState === EventSource.OPEN) return;
     const waitsFor = this.#about.student ? 'when the class is back' : 'after `swarmlab up`; a new lab has a new address';
-    const silence = status === 403 ? message : `The lab does not answer. This page goes on ${waitsFor}.`;
+    const silence = status === 403 ? message : `The lab does not answer. The dashboard reconnects ${waitsFor}.`;
     patch(byId('notice'), problem ?? silence);
     // After an error status, such as a reverse proxy's 502, the browser does not try again by itself.
     await delay(pollInterval);
@@ -80,7 +80,7 @@ class Dashboard {
     this.#nodes.clear();
     this.#tellDesk(scene);
     patch(byId('notice'));
-    board.remarks = ['Replaying what happened before this page was opened…'];
+    board.remarks = ['Replaying what happened before the dashboard was opened…'];
     board.seek(null);
     this.#past?.abort();
     this.#past = new AbortController();
@@ -88,7 +88,7 @@ class Dashboard {
       .catch(() => ({ message: 'the lab did not answer' }));
     if (board.film !== film) return;
     if (past.frames) film.prepend(past.frames);
-    board.remarks = past.remarks ?? [`What happened earlier is missing: ${past.message}.`];
+    board.remarks = past.remarks ?? [`Could not load earlier events: ${past.message}.`];
     board.redraw();
   }
 
@@ -156,6 +156,6 @@ class Dashboard {
 if (labPath) {
   new Dashboard();
 } else {
-  document.body.textContent = 'This tab lacks the key of the lab. '
+  document.body.textContent = 'This tab does not have the lab’s access key. '
     + 'Open your class’s join link again, or the address that `swarmlab dashboard` prints.';
 }

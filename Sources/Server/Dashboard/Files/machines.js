@@ -7,7 +7,7 @@ export const roomyLimit = 16;
 const tileLimit = 600;
 const faultWords = {
   kill: 'killed', 'power-cut': 'no power', stop: 'stopped', wipe: 'wiped', freeze: 'frozen', cut: 'cut off',
-  'fill-disk': 'disk full', hang: 'a task hangs', unhealthy: 'a task is unhealthy',
+  'fill-disk': 'disk full', hang: 'task hung', unhealthy: 'task unhealthy',
 };
 
 // The larger side of a partition is not drawn as broken.
@@ -22,7 +22,7 @@ export function truthView(board, picture) {
   return [
     managers, el('div', { class: 'gap' }, el('span', { class: 'tag muted', 'data-place': '' }, 'outside')), workers,
     picture.machines.length > tileLimit && el('p', { class: 'muted' },
-      `Of ${picture.machines.length} nodes the first ${tileLimit} are shown, and those in trouble.`),
+      `Showing the first ${tileLimit} of ${picture.machines.length} nodes, plus any with a fault.`),
     tray(board, picture),
   ];
 }
@@ -30,7 +30,7 @@ export function truthView(board, picture) {
 export function beliefView(board, belief, truth) {
   const { id, raft } = belief.witness;
   const title = el('h3', {}, `As seen by ${id}`);
-  if (!raft) return [title, el('p', {}, `${id} is no running manager at this time, so it believes nothing.`)];
+  if (!raft) return [title, el('p', {}, `${id} is not a running manager at this time, so it has no view.`)];
   const behind = truth.machines.filter(machine => raft.managers.includes(machine.id))
     .reduce((most, machine) => Math.max(most, machine.raft?.applied ?? 0), 0) - raft.applied;
   const replicas = service => `${service.name} ${service.tasks.filter(task => task.look === 'running').length}`
@@ -38,10 +38,10 @@ export function beliefView(board, belief, truth) {
   return [
     title,
     el('p', {},
-      raft.leader ? `It takes ${raft.leader === id ? 'itself' : raft.leader} for the leader` : 'It knows of no leader',
+      raft.leader ? `It sees ${raft.leader === id ? 'itself' : raft.leader} as the leader` : 'It knows of no leader',
       ` in term ${raft.term}. `,
-      behind > 0 ? `It has missed ${plural(behind, 'decision')}. ` : 'It has missed nothing. ',
-      belief.services.length > 0 && `It counts ${belief.services.map(replicas).join(', ')}.`),
+      behind > 0 ? `Its store is ${plural(behind, 'Raft commit')} behind. ` : 'Its store is up to date. ',
+      belief.services.length > 0 && `Running tasks in its view: ${belief.services.map(replicas).join(', ')}.`),
     ranks(belief, machine => machine.member && believedCard(board, belief, truth, machine)), tray(board, belief),
   ];
 }

@@ -62,9 +62,9 @@ export class Picture {
         .length >= need;
     if (this.machines.every(machine => machine.up && machine.swarm === 'inactive')) return ['muted', 'No swarm yet'];
     const { leader } = this;
-    if (leader && hasQuorum(leader)) return ['good', `${leader.id} leads, term ${leader.raft.term}`];
+    if (leader && hasQuorum(leader)) return ['good', `${leader.id} is the leader, term ${leader.raft.term}`];
     if (managers.some(hasQuorum)) return ['warn', 'No working leader: an election is due'];
-    if (!managers.some(isAwake)) return ['bad', 'No quorum: no manager is at work'];
+    if (!managers.some(isAwake)) return ['bad', 'No quorum: no manager is running'];
     return ['bad', `No quorum: ${need} managers must reach each other`];
   }
 

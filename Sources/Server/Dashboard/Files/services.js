@@ -41,11 +41,11 @@ export function networksView(picture, requests) {
     const talks = groupBy(used.get(network.name) ?? [], route => `${route.from} → ${route.to}`);
     return el('div', { class: 'card', 'data-key': network.name },
       el('div', { class: 'bar' },
-        el('h3', {}, network.name || 'the machines’ own'), el('span', { class: 'muted' }, network.subnets.join(' '))),
-      services.length > 0 && el('p', { class: 'muted' }, 'Joins ', services.map(service => service.name).join(', ')),
+        el('h3', {}, network.name || 'node network'), el('span', { class: 'muted' }, network.subnets.join(' '))),
+      services.length > 0 && el('p', { class: 'muted' }, 'Services: ', services.map(service => service.name).join(', ')),
       cutsIn(network, services, picture).map(fault => el('p', { class: 'bad' }, 'Cut by ', fault.words.slice(0, 120))),
       [...talks.keys()].sort().slice(0, 12)
-        .map(talk => el('p', {}, talk, ': ', outcomes(talks.get(talk)), ' in 10 s')));
+        .map(talk => el('p', {}, talk, ': ', outcomes(talks.get(talk)), ' in the last 10 s')));
   });
 }
 

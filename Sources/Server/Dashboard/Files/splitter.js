@@ -1,8 +1,8 @@
-// A bar between two panes that the pointer or the arrow keys move.
+// A divider between two panes, which can be dragged or moved with the arrow keys.
 import { el } from './dom.js';
 
-// `pane` gives the element before the bar, and `area` the one that the share is of. The CSS variable `--NAME` gets that
-// share in per cent, and the browser keeps it.
+// `pane` returns the element before the divider, and `area` its container. The pane's size, as a percentage of the
+// container, is written to the CSS variable `--NAME` and saved in local storage.
 export function splitter(name, label, orientation, pane, area) {
   const [start, size, pointer] =
     orientation === 'vertical' ? ['left', 'width', 'clientX'] : ['top', 'height', 'clientY'];
@@ -37,6 +37,6 @@ function withStorage(use) {
   try {
     use(localStorage);
   } catch {
-    // Where the browser keeps nothing, sizes last until the page is left.
+    // Without local storage, the sizes last until the tab is closed or reloaded.
   }
 }

@@ -1,11 +1,11 @@
-// The teacher's view: who is where, and what acts on all labs.
+// The teacher's view: each student's progress, and the actions that apply to all labs.
 import { labPath } from './address.js';
 import { byId, el, groupBy, patch } from './dom.js';
 import { lessonLabel } from './lesson-names.js';
 import { delay, requestJSON } from './request.js';
 
 const faultExamples = ['kill leader', 'kill worker1', 'cut leader', 'slow workers 500ms', 'restart all', 'heal all'];
-const renewalWarning = 'Services and files are lost; results stay.';
+const renewalWarning = 'Services and files will be lost. Results are kept.';
 const resultLooks = { passed: ['good', '✓'], failed: ['bad', '✕'], 'not checked': ['muted', '○'] };
 
 class TeacherView {
@@ -47,7 +47,7 @@ class TeacherView {
 
   async #refresh() {
     const roster = await requestJSON(`${labPath}roster`);
-    patch(byId('notice'), roster.message && `${roster.message} This page goes on after \`swarmlab class up\`.`);
+    patch(byId('notice'), roster.message && `${roster.message} This view reconnects after \`swarmlab class up\`.`);
     if (roster.message) return;
     const { students, seats, lessons, lesson, next, open } = roster;
     patch(byId('lesson'), lessons.map(own => el('option', { value: own.id }, lessonLabel(own))));
@@ -59,7 +59,7 @@ class TeacherView {
       `${this.#title(lesson)} · ${students.length} of ${seats} seats`,
       ` · ${students.filter(own => own.online).length} online`,
       !open && ' · closed to new students');
-    const columns = ['Student', 'Where', 'Exercises', 'Last failing check', 'Last command', 'Lab'];
+    const columns = ['Student', 'Section', 'Exercises', 'Last failing check', 'Last command', 'Lab'];
     patch(byId('roster'), students.length === 0 ? 'Nobody has joined yet.' : el('table', {},
       el('thead', {}, el('tr', {}, columns.map(name => el('th', { scope: 'col' }, name)))),
       el('tbody', {}, students.map(student => this.#row(student)))));
@@ -72,7 +72,7 @@ class TeacherView {
     const exercises = student.exercises.filter(own => own.lesson === student.lesson);
     const failing = exercises.find(own => own.name === student.failingExercise);
     const idleMinutes = Math.floor((this.#roster.now - activeAt) / 60);
-    const activity = activeAt === null ? 'not begun' : idleMinutes < 1 ? 'active' : `idle for ${idleMinutes} min`;
+    const activity = activeAt === null ? 'not started' : idleMinutes < 1 ? 'active' : `idle for ${idleMinutes} min`;
     const action = (label, route, question) => el('button', {
       'aria-label': `${label} ${name}`, onclick: () => confirm(question) && this.#post(route, { student: number }),
     }, label);
@@ -83,14 +83,14 @@ class TeacherView {
         student.lessonID !== this.#roster.lesson && el('p', { class: 'muted' }, this.#title(student.lessonID)),
         problem && el('p', { class: 'bad' }, problem)),
       el('td', {}, exercises.map(own => [exerciseTag(own), ' '])),
-      el('td', {}, failing && [el('strong', {}, `${failing.name}, try ${failing.checks}: `), failing.failure]),
+      el('td', {}, failing && [el('strong', {}, `${failing.name}, attempt ${failing.checks}: `), failing.failure]),
       el('td', {}, el('code', {}, student.lastCommand)),
       el('td', {},
         el('a', {
           href: labPath + student.lab, target: '_blank', rel: 'noopener', 'aria-label': `Open the lab of ${name}`,
         }, 'Open'),
         action('Reset', 'reset', `Give ${name} a new lab for this lesson? ${renewalWarning}`),
-        action('Remove', 'remove', `Remove ${name} from the class, with lab and results?`)));
+        action('Remove', 'remove', `Remove ${name} from the class, and delete their lab and results?`)));
   }
 
   #giveLesson() {
@@ -119,4 +119,4 @@ function exerciseTag({ name, result, usedSolution }) {
 
 document.documentElement.classList.toggle('dark', matchMedia('(prefers-color-scheme: dark)').matches);
 if (labPath) new TeacherView();
-else patch(byId('class'), 'This tab lacks the key. Open the teacher’s link that `swarmlab class status` prints.');
+else patch(byId('class'), 'This tab does not have the access key. Open the teacher’s link that `swarmlab class status` prints.');

@@ -1,4 +1,4 @@
-// One of the two panes of terminals: a tab for each place, and that place's terminal or editor.
+// One of the two terminal panes. It has a tab for each place (a node or the laptop), which shows a terminal or an editor.
 import { el } from './dom.js';
 import { DeskTerminal } from './desk-terminal.js';
 import { FileEditor } from './file-editor.js';
@@ -8,19 +8,19 @@ export class TerminalPane {
   #tabs = el('div', { class: 'desk-tabs', role: 'tablist', onkeydown: event => this.#moveAmongTabs(event) });
   #panel = el('div', { class: 'desk-panel', role: 'tabpanel' });
   #terminals = new Map();
-  // By the place of the terminal that they cover.
+  // Open editors, keyed by the place of the terminal that each one covers.
   #editors = new Map();
-  // The file that each terminal's `vi` waits for, as it was last heard.
+  // The file that `vi` has open in each terminal, as last reported by the server.
   #awaitedFiles = new Map();
   #nodes = [];
   #number;
   #link;
   #onTurn;
 
-  // `tools` are more buttons for its bar.
+  // `tools` are extra buttons for the pane's toolbar.
   constructor(number, link, onTurn, tools) {
     [this.#number, this.#link, this.#onTurn] = [number, link, onTurn];
-    this.#tabs.setAttribute('aria-label', number === 0 ? 'Terminals' : 'Second terminals');
+    this.#tabs.setAttribute('aria-label', number === 0 ? 'Terminals' : 'Terminals in the second pane');
     // The keys that a phone's keyboard lacks.
     const key = (text, meaning, press, kind = 'desk-key') => el('button', {
       class: kind, title: meaning, 'aria-label': `${text} ${meaning}`, onclick: () => {
@@ -81,13 +81,13 @@ export class TerminalPane {
     if (isNew) this.#edit(place, editing.place, editing.path);
   }
 
-  // The shells have ended with the connection. Editors keep their text.
+  // Handles a lost connection, which ends the shells. Editors keep their text.
   lose() {
     this.#awaitedFiles.clear();
     for (const terminal of this.#terminals.values()) terminal.lose();
   }
 
-  // The lab is a new one. A file that is not saved stays open.
+  // Clears the pane after the lab was recreated. Editors with unsaved changes stay open.
   reset(place) {
     this.#terminals.clear();
     for (const [own, editor] of this.#editors) if (!editor.isUnsaved) this.#editors.delete(own);

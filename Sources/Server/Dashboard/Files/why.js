@@ -13,7 +13,7 @@ export function whyView(board, picture) {
     const news = film.happenings.slice(Math.max(0, count - 5000), count).filter(own => own.kind !== 'detail');
     return [
       el('h2', { id: 'why-title' }, 'What happened'),
-      el('p', { class: 'muted' }, 'Newest first. Choose a node, a task or a service to read why.'),
+      el('p', { class: 'muted' }, 'Newest first. Select a node, task or service to see its events and their causes.'),
       sentences(board, news.slice(-mostSentences).reverse()), el('p', { class: 'muted' }, board.remarks.join(' ')),
     ];
   }
@@ -22,7 +22,7 @@ export function whyView(board, picture) {
   const name = machine?.id ?? (service ?? task)?.name;
   return [
     el('div', { class: 'bar', 'data-key': 'head' },
-      el('h2', { id: 'why-title' }, name ? `Why: ${name}` : 'Not there at this time'),
+      el('h2', { id: 'why-title' }, name ? `Why: ${name}` : 'Does not exist at this time'),
       el('button', { onclick: () => board.choose(null) }, 'Close')),
     machine && machineFacts(board, picture, machine), service && serviceFacts(board, picture, service),
     task && taskFacts(board, picture, task), name && board.controls?.onExplain(chosen),
@@ -44,7 +44,7 @@ function machineFacts(board, picture, machine) {
   return [
     el('p', {},
       `The machine at ${machine.address} is ${up ? `up, with ${loadOf(machine)}` : 'down'}. `,
-      member && `The swarm has it as a ${member.role}: ${member.status}, ${member.availability}. `,
+      member && `The swarm lists it as a ${member.role}: ${member.status}, ${member.availability}. `,
       member?.status === 'ready' && !up && 'Only a leader can mark it Down, after three missed heartbeats.'),
     labelLine(member?.labels ?? []), el('div', { class: 'bar' }, board.controls?.onMachine(machine, picture)),
     taskChips(board, machine.tasks, 200, 40),
@@ -62,16 +62,16 @@ function serviceFacts(board, picture, service) {
 function taskFacts(board, picture, task) {
   const others = picture.tasks.filter(other => other.name === task.name && other !== task);
   const asides = {
-    dead: 'Its container is gone, and the swarm has not heard of that.',
-    'given up': task.node && 'Its node has not said that it stopped.',
-    'to stop': 'Its container still runs: it is stopping, or its node has not heard the order.',
-    new: 'It waits for an address on each of its networks. If it stays so, one of them has none left.',
-    old: 'It was made before the service’s last change.',
+    dead: 'Its container is gone, but the swarm does not know that yet.',
+    'given up': task.node && 'Its node has not reported that the task stopped.',
+    'to stop': 'Its container is still running: it is stopping, or its node has not been told to stop it.',
+    new: 'It is waiting for an IP address on each of its networks. If this lasts, one of them has run out of addresses.',
+    old: 'It was created before the service’s last update.',
   };
   return [
     el('p', { class: 'muted' }, el('code', {}, task.id.slice(0, 12)), ` · ${task.image}`),
     el('p', {},
-      `The swarm has it as ${task.state}${task.node ? ` on ${task.node}` : ''}, and wants it ${task.desired}. `,
+      `Current state: ${task.state}${task.node ? ` on ${task.node}` : ''}. Desired state: ${task.desired}. `,
       asides[task.word]),
     task.error && el('p', { class: 'bad' }, task.error),
     task.state === 'pending' && !task.isPast && obstacleLines(picture, task.service),
@@ -82,7 +82,7 @@ function taskFacts(board, picture, task) {
 
 function obstacleLines(picture, service) {
   const reasons = picture.scene.obstacles.get(service)?.reasons ?? [];
-  return reasons.length > 0 && [el('h3', {}, 'Why no node takes it'), reasons.map(reason => el('p', {}, reason))];
+  return reasons.length > 0 && [el('h3', {}, 'Why it cannot be scheduled'), reasons.map(reason => el('p', {}, reason))];
 }
 
 function labelLine(labels) {
