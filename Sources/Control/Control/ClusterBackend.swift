@@ -8,33 +8,33 @@ import SimBase
 
 /// A cluster that a lab file can run on: a simulation in this process, a running lab, or real Docker engines.
 ///
-/// Only the tasks of its scheduler call it.
+/// Only tasks of the backend's `scheduler` may call its methods.
 package protocol ClusterBackend: SchedulerClock {
   var scheduler: Scheduler { get }
   /// The date by the cluster's clock.
   var date: Timestamp { get }
-  /// The nodes that there are now, in a fixed order. `docker compose up` may add some.
+  /// The current nodes, in a stable order. `docker compose up` may add nodes.
   var nodes: [ClusterNode] { get }
-  /// The nodes that the lab began with. At the laptop's prompt `docker` means the first of them.
+  /// The names of the lab's initial nodes. At the laptop's prompt, `docker` talks to the first of them.
   var firstNodeNames: [String] { get }
   var summary: RunSummary { get }
-  /// Why nothing more can be done: the lab is gone, or the user has pressed ^C.
+  /// The reason why the backend can no longer be used: the lab is gone, or the user has pressed Ctrl+C.
   var failure: LabError? { get }
 
-  /// Begins a request to the engine of a place.
+  /// Starts an Engine API request to a node's or the laptop's engine.
   func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange
-  /// Carries a command out, and answers as a lab's control API does.
+  /// Performs a control command, and returns the reply of the lab's control API.
   func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON
-  /// Whether a program runs inside the cluster, by `ControlCommand.tool`.
+  /// Returns whether the command runs inside the cluster, through `ControlCommand.tool`.
   func runsItself(_ words: [String]) -> Bool
 
-  /// A node's files; nil where the backend cannot reach them.
+  /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
   func apply(_ changes: FileChanges, to node: String) throws(LabError)
 
-  /// Runs a closure during which a paced clock jumps over what has to be waited for, after a delay of wall time.
+  /// Runs a closure. After `delay` of wall time, a paced clock skips ahead whenever the closure waits.
   func hurrying<Result>(after delay: Duration, _ body: () -> Result) -> Result
-  /// Undoes what must not outlive the run.
+  /// Cleans up whatever must not outlive the run.
   func close()
 }
 
@@ -63,21 +63,21 @@ package struct ClusterNode: Equatable {
   }
 }
 
-/// What a backend has to say about a run so far.
+/// The seed, trace hash, invariant violations and skipped commands of a run so far.
 package struct RunSummary: Sendable, Equatable {
   package var seed: UInt64
-  /// Nil where the run cannot be repeated.
+  /// The hash of the simulation's event trace; nil if the run is not reproducible.
   package var traceHash: String?
   /// Invariants that did not hold: bugs of the simulator.
   package var violations: [String] = []
-  /// What was asked for and cannot be done, oldest first.
+  /// The commands that the backend does not support and has skipped, oldest first.
   package var skips: [Skip] = []
 
   package init(seed: UInt64, traceHash: String? = nil) { (self.seed, self.traceHash) = (seed, traceHash) }
 
   package struct Skip: Sendable, Equatable {
     package let reason: String
-    /// Whether later commands may depend on it, as on a fault.
+    /// Whether the skipped command would have changed the cluster, so that later commands may depend on it.
     package let changesCluster: Bool
 
     package init(_ reason: String, changesCluster: Bool) {
@@ -86,22 +86,22 @@ package struct RunSummary: Sendable, Equatable {
   }
 }
 
-/// What `swarmlab chaos`, `clock`, `wait`, `load`, `explain` and `experiment` ask of a cluster.
+/// A request to a cluster from `swarmlab chaos`, `clock`, `wait`, `load`, `explain` or `experiment`.
 package enum ControlCommand: Equatable {
-  /// Answers with `moot`, and the `reason` where nothing changed.
+  /// Injects or heals a fault, given as the arguments of `swarmlab chaos`.
   case fault([String])
-  /// Answers with `rows`.
+  /// Lists the active faults.
   case listFaults
-  /// Answers with the state of the clock.
+  /// Shows or changes the cluster's clock.
   case clock(Clock)
   case wait(Duration)
-  /// Runs `curl`, `ping`, `load` or their like, which write to the program that asks. Answers with `code`.
+  /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
   case tool([String], at: LabPlace)
-  /// Runs an experiment on swarms of its own, with the files of the program that asks. Answers with `code`.
+  /// Runs an experiment on separate swarms, reading the calling program's files.
   case experiment([String])
-  /// Raises storms over swarms of their own. Answers with `code`.
+  /// Runs `swarmlab chaos storm` on separate swarms.
   case storm([String])
-  /// Answers with the fields of an `Explanation`.
+  /// Explains the state of a service, task or node.
   case explain(String)
 
   package enum Rewind: Equatable {
@@ -127,7 +127,7 @@ package enum ControlCommand: Equatable {
 }
 
 extension CLIHost {
-  /// Writes a file that a tool wants to save, or says why that fails.
+  /// Writes a tool's output file. On failure, prints the reason to standard error and returns false.
   package func save(_ bytes: [UInt8], to path: String) -> Bool {
     do { try writeFile(path, bytes) } catch {
       write(Array("cannot write \(path): \(error.reason)\n".utf8), to: .error)

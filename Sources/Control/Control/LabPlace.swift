@@ -1,11 +1,11 @@
-/// Where a command runs.
+/// The machine on which a command runs: the laptop or a node.
 public enum LabPlace: Sendable, Hashable, Comparable {
-  /// The machine that the lab itself runs on, which has the lab's own verbs.
+  /// The machine that hosts the lab, where the user types `swarmlab` commands.
   case laptop
-  /// A node by its name.
+  /// A node, identified by its host name.
   case node(String)
 
-  /// The name for people.
+  /// The machine's name in prompts and messages.
   public var name: String {
     switch self {
     case .laptop: "laptop"
@@ -13,10 +13,10 @@ public enum LabPlace: Sendable, Hashable, Comparable {
     }
   }
 
-  /// What stands before a command there: `node1#`.
+  /// The machine's shell prompt, such as `node1#`.
   package var prompt: String { name + (self == .laptop ? "$" : "#") }
 
-  /// The laptop first, then nodes by name.
+  /// Orders the laptop first, then the nodes by name.
   public static func < (a: LabPlace, b: LabPlace) -> Bool {
     switch (a, b) {
     case (.laptop, .node): true
@@ -25,7 +25,7 @@ public enum LabPlace: Sendable, Hashable, Comparable {
     }
   }
 
-  /// The error for a node that is not one of these; nil where it is.
+  /// Returns an error message if this is a node that is not in `nodes`, and nil otherwise.
   package func lack(among nodes: [String]) -> String? {
     if self == .laptop || nodes.contains(name) { return nil }
     return "there is no node \(name): the lab has \(nodes.isEmpty ? "none" : nodes.joined(separator: ", "))"

@@ -2,15 +2,15 @@ import NIOConcurrencyHelpers
 import OSSupport
 import SimBase
 
-/// The time that a scheduler's tasks wait in.
+/// The clocks on which a scheduler's tasks wait.
 package protocol SchedulerClock: AnyObject {
-  /// The cluster's clock.
+  /// The current time on the cluster's clock.
   var now: Instant { get }
-  /// The clock of time-outs, which goes on while the cluster's is paused.
+  /// The current time on the timeout clock, which keeps running while the cluster's clock is paused.
   var elapsed: Instant { get }
 
-  /// No task can run. Lets time pass until something may have changed, but not beyond `alarm` on the cluster's clock, or
-  /// `timeout` on the other.
+  /// Called when no task can run. Lets time pass until something may have changed, but not beyond `alarm` on the
+  /// cluster's clock or `timeout` on the timeout clock.
   func idle(until alarm: Instant?, or timeout: Instant?)
 }
 
@@ -27,28 +27,28 @@ package final class Scheduler {
     let condition: () -> Bool
   }
 
-  /// Other threads signal it when a task may be able to go on. A clock that waits for the wall waits on it.
+  /// Signalled by other threads when a task may be able to continue. A real-time clock blocks on it while idle.
   package let wakeup: BinarySemaphore = BinarySemaphore()
   private unowned let clock: any SchedulerClock
   private var queue: [Waiting] = []
 
   package init(_ clock: any SchedulerClock) { self.clock = clock }
 
-  /// Starts a task. It runs once the present one waits.
+  /// Starts a task, which runs once the current task waits.
   package func start(_ body: @escaping () -> Void) {
     let resume = BinarySemaphore()
     queue.append(Waiting(resume: resume) { true })
     var body: (() -> Void)? = body
     startThread { [self] in
       resume.wait()
-      // What the task holds is released while it is still the one that runs.
+      // Release the closure's captures while this task is still the running one.
       body.take()?()
       next().signal()
     }
   }
 
-  /// Lets the others run until a condition holds, the cluster's clock reaches `alarm`, or `span` has elapsed. Returns
-  /// whether the condition holds.
+  /// Lets other tasks run until the condition holds, the cluster's clock reaches `alarm`, or the `atMost` duration has
+  /// elapsed. Returns whether the condition holds.
   @discardableResult
   package func wait(
     until alarm: Instant? = nil, atMost span: Duration? = nil, for condition: @escaping () -> Bool = { false }
@@ -61,7 +61,7 @@ package final class Scheduler {
     return condition()
   }
 
-  /// Lets the others run during a call that blocks. The call must touch nothing that they see.
+  /// Runs a blocking call on its own thread while other tasks run. The call must not touch state shared with them.
   package func offload<Result: Sendable>(_ call: @escaping () -> Result) -> Result {
     let result = NIOLockedValueBox<Result?>(nil)
     startThread { [wakeup] in

@@ -5,7 +5,7 @@ import OSSupport
 import Scenario
 import SimBase
 
-/// What `swarmlab experiment` takes and does wherever it is typed: in a terminal, a lab file or the page.
+/// The options and logic of `swarmlab experiment`, shared by the terminal, lab files and the dashboard.
 package struct ExperimentCommand: ParsableArguments {
   @OptionGroup package var options: ExperimentOptions
   @ArgumentParser.Option(parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend)")
@@ -33,9 +33,9 @@ package struct ExperimentCommand: ParsableArguments {
     } catch { throw ValidationError(error.reason) }
   }
 
-  /// Plans the experiment, has it run, and writes its reports. Returns the exit code.
+  /// Plans the experiment, runs it by calling `run`, and writes its reports. Returns the exit code.
   ///
-  /// `opening` gives the command that opens a run as a lab, by its scenario's title and its seed; none if it gives "".
+  /// `opening` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
   package func conduct(
     in host: any CLIHost, reading input: InputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]

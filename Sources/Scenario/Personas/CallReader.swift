@@ -2,13 +2,13 @@ import SimBase
 import SimServers
 import YAML
 
-/// Reads what a program asks of others: before it answers, or job after job.
+/// Parses the calls that a persona makes to other services, either before it responds or for each queued job.
 struct CallReader {
   private let field: YAMLField
 
   init(_ field: YAMLField) { self.field = field }
 
-  /// Calls by their names, one after the other; each knows what those before it have brought.
+  /// Parses a mapping of named calls. They run in order, and each can use the results of earlier ones in templates.
   func calls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
     var scope = scope
     var calls: [ServiceCall] = []
@@ -60,7 +60,7 @@ struct CallReader {
 
   // MARK: Workers
 
-  /// A program without a port: `takes`, `calls`, `at`, `says`.
+  /// Parses a queue worker, which listens on no port, from the keys `takes`, `calls`, `at` and `says`.
   func worker() throws(YAMLFileError) -> QueueWorker {
     var scope = Template.Scope(hasRequest: false)
     let pairs = try field.pairs()

@@ -9,10 +9,9 @@ import YAML
 public struct PersonaFile: Sendable, Equatable {
   /// The file's name, for error messages.
   public var name: String
-  /// What it says.
+  /// The file's YAML text.
   public var text: String
 
-  /// A file that has been read.
   public init(name: String, text: String) {
     self.name = name
     self.text = text
@@ -20,13 +19,13 @@ public struct PersonaFile: Sendable, Equatable {
 
   /// An image as a file describes it.
   public struct Entry: Sendable, Equatable {
-    /// What it is and does.
+    /// The image's configuration and simulated behaviour.
     public var persona: Persona
-    /// The references under which every machine has it from the start; none where it is pulled when it is needed.
+    /// The references under which the image is preloaded on every node; empty if it is pulled on demand.
     public var atHand: [ImageReference]
   }
 
-  /// The images in the order of the file. Throws at the first thing that cannot be read.
+  /// Parses the images, in file order. Throws at the first error.
   public func entries() throws(YAMLFileError) -> [Entry] {
     let documents = try YAMLField.documents(of: text, file: name)
     if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
@@ -35,7 +34,7 @@ public struct PersonaFile: Sendable, Equatable {
     return entries
   }
 
-  /// The images of several files, in order. Throws where two describe one image.
+  /// Parses the images of several files, in order. Throws if two entries describe the same image and tag.
   public static func entries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
     var all: [Entry] = []
     var seen = Table<String, String>()

@@ -4,7 +4,7 @@ import SimServers
 import Workloads
 import YAML
 
-/// Reads one image from its YAML document: first what it is made from, then what it says of itself, then what it does.
+/// Parses one persona from its YAML document: its base image, then its configuration, then its behaviour.
 struct PersonaReader {
   private let document: YAMLField
   private var persona = Persona("", layers: [])
@@ -19,11 +19,10 @@ struct PersonaReader {
     "programs", "serves", "works",
   ]
 
-  /// The image.
   consuming func entry() throws(YAMLFileError) -> PersonaFile.Entry {
     let pairs = try document.pairs()
     for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknown(PersonaReader.keys) }
-    // The order of the keys in the file is the writer's own; this one is ours.
+    // The fields are read in a fixed order, whatever their order in the file.
     let fields = Fields(pairs: pairs)
     try readIdentity(fields)
     try readConfig(fields)
@@ -33,7 +32,7 @@ struct PersonaReader {
     return PersonaFile.Entry(persona: persona, atHand: try references(fields))
   }
 
-  // MARK: What it is
+  // MARK: Name, base image and layers
 
   private mutating func readIdentity(_ fields: Fields) throws(YAMLFileError) {
     guard let image = fields["image"] else { throw document.trouble("`image` is missing: which name it stands for.") }
@@ -74,12 +73,12 @@ struct PersonaReader {
     do { return try ImageReference(text) } catch { throw field.trouble("'\(text)': \(error.sentence).") }
   }
 
-  // MARK: What it says of itself
+  // MARK: Image configuration
 
   private mutating func readConfig(_ fields: Fields) throws(YAMLFileError) {
-    // Nothing answers unless a program runs, so an image that serves has one, whether somebody gave it a name or not.
-    let isTold = fields["command"] != nil || fields["entrypoint"] != nil
-    if !isTold, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
+    // A server needs a running process, so an image that serves but has no command gets a default one.
+    let hasCommand = fields["command"] != nil || fields["entrypoint"] != nil
+    if !hasCommand, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
       persona.config.command = ["/app"]
       persona.config.entrypoint = nil
     }
@@ -92,7 +91,7 @@ struct PersonaReader {
     if !persona.config.env.contains(where: { $0.hasPrefix("PATH=") }) {
       persona.config.env.insert(Persona.usualPath, at: 0)
     }
-    // As in a Dockerfile, an entry point of one's own makes the base's command meaningless.
+    // As in a Dockerfile, setting an entrypoint clears the base image's command.
     if let entrypoint = fields["entrypoint"] {
       persona.config.entrypoint = try entrypoint.command()
       persona.config.command = nil
@@ -142,7 +141,7 @@ struct PersonaReader {
     throw field.trouble("'\(text)' is no port; write 8080 or 53/udp.")
   }
 
-  // MARK: What is in it
+  // MARK: Tools and files
 
   private mutating func readInsides(_ fields: Fields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
@@ -157,12 +156,12 @@ struct PersonaReader {
     }
   }
 
-  // MARK: What it does
+  // MARK: Servers and programs
 
   private mutating func readServices(_ fields: Fields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
       let service = PersonaService(try self.port(port, at: value).number, try ServerReader(value).server())
-      // What the image begins with may have answered there.
+      // Replace the base image's server on this port, if it has one.
       persona.services.removeAll { $0.port == service.port }
       persona.services.append(service)
       if case .rows(let file) = service.server, !persona.files.contains(where: { $0.path == file }) {
@@ -187,7 +186,7 @@ struct PersonaReader {
     }
     let name = String(first.split(separator: "/").last ?? "")
     if let does = fields["does"] {
-      // A tool does so only when it is called as the image calls it: `sh -c` may be anything else.
+      // For a standard tool, `does` applies only with the image's own arguments: `sh -c` may run anything else.
       var binary = Persona.Binary(name, program: try ProgramReader(does).program())
       if persona.has(tool: name) { binary.arguments = Array(words.dropFirst()) }
       persona.binaries.insert(binary, at: 0)
@@ -202,6 +201,6 @@ struct PersonaReader {
 /// The values of a mapping by their keys.
 private struct Fields {
   let pairs: [(key: String, value: YAMLField)]
-  /// A key without a value is as good as absent.
+  /// Returns the value of a key. A key with a null value counts as absent.
   subscript(key: String) -> YAMLField? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
 }

@@ -4,37 +4,37 @@ import SimBase
 import Workloads
 import YAML
 
-/// The images of a lab: the built-in ones, those that its owner describes, and whether there are any others.
+/// The images available in a lab: the built-in personas, the user's personas, and the policy for unknown images.
 public struct PersonaShelf: Sendable, Equatable {
-  /// The owner's files, in order.
+  /// The user's persona files, in order.
   public let files: [PersonaFile]
-  /// Whether names that nobody described are refused, as Docker Hub would refuse them.
+  /// Whether pulling an image that no persona describes fails, as it would on Docker Hub.
   public let isStrict: Bool
-  /// What the files describe.
+  /// The personas parsed from `files`.
   public let entries: [PersonaFile.Entry]
 
   /// Start-up times that replace those of personas, by persona name.
   public var startups: Table<String, Duration> = [:]
-  /// More images that every machine has from the start.
+  /// Additional images that every node has from the start.
   public var preloaded: [String] = []
   /// File servers and log collectors outside the lab, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
 
-  /// The built-in images, and a generic one for every other name unless it is strict.
+  /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
   public init(isStrict: Bool = false) {
     files = []
     self.isStrict = isStrict
     entries = []
   }
 
-  /// These files' images before the built-in ones. Throws where a file cannot be read or two describe one image.
+  /// Creates a catalog in which these files' images override the built-in ones. Throws on an invalid file or duplicate.
   public init(_ files: [PersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
     self.files = files
     self.isStrict = isStrict
     entries = try PersonaFile.entries(of: files)
   }
 
-  /// What engines of such a lab are like: by default in all but their images.
+  /// The default engine configuration, with this catalog's images and outside servers.
   public var engine: EngineConfig {
     var engine = EngineConfig()
     var library = PersonaLibrary(own: entries.map(\.persona), isStrict: isStrict)

@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 import YAML
 
-/// Reads a program: `start`, `loop`, `exit`, `on-stop`.
+/// Parses a persona's program from the YAML keys `start`, `loop`, `exit` and `on-stop`.
 struct ProgramReader {
   private let field: YAMLField
 

@@ -1,7 +1,7 @@
 import SimServers
 import YAML
 
-/// Reads what a site answers on its paths.
+/// Parses the HTTP routes of a persona's web server.
 ///
 /// The order of the file does not matter: `/users/me` comes before `/users/{id}`, that before `/users/*`, and a path with a
 /// method before the same one without.
@@ -38,7 +38,7 @@ struct RouteReader {
 
   // MARK: Paths
 
-  /// `GET /users/{id}`, `GET POST /vote` or `/`.
+  /// Parses a route's key, such as `GET /users/{id}`, `GET POST /vote` or `/`, into methods and a path.
   private func address(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
     var words = key.split { $0 == " " || $0 == "," }.map(String.init)
     guard let path = words.popLast(), path.hasPrefix("/") else {
@@ -54,7 +54,7 @@ struct RouteReader {
 
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
-  /// What templates call a part of a path; nil where it is a plain one.
+  /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
   private func name(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.trouble("'*' stands for all that follows: alone, after the last '/'.") }
@@ -68,7 +68,7 @@ struct RouteReader {
     throw value.trouble("'\(part)' is no part of a path; {NAME} stands alone between two '/'.")
   }
 
-  // MARK: Answers
+  // MARK: Responses
 
   private func route(_ field: YAMLField, _ path: WebPath, names: [String]) throws(YAMLFileError) -> WebRoute {
     if field.isText {
@@ -103,7 +103,7 @@ struct RouteReader {
     return route
   }
 
-  /// Reads an answer; a text is its body.
+  /// Parses an HTTP response. A plain string is the response's body.
   private func reply(_ field: YAMLField, status: Int, _ scope: Template.Scope, besides others: [String] = [])
     throws(YAMLFileError)
     -> WebReply
@@ -142,7 +142,7 @@ struct RouteReader {
     return reply
   }
 
-  /// What a body is by its first letters; an empty one is nothing.
+  /// Guesses a body's content type from its first characters. Returns "" for an empty body.
   private static func type(of text: String) -> String {
     let letters = text.filter { !$0.isWhitespace }
     if letters.isEmpty { return "" }

@@ -1,7 +1,7 @@
 import SimServers
 import YAML
 
-/// Reads what answers on a port: the name of a known server, or a site with its pages, files, log and end.
+/// Parses the server on a persona's port: a built-in server's name, or a web site with its routes, files, log and crash.
 struct ServerReader {
   private let field: YAMLField
 
@@ -38,7 +38,7 @@ struct ServerReader {
     return .site(site)
   }
 
-  /// The short forms, which say all with one text; else a site without anything.
+  /// Parses the short forms `visits-in` and `page`. Without either, returns an empty site.
   private func plainServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
     if let host = values["visits-in"] { return .visits(in: try host.text()) }
     if let page = values["page"] {
@@ -51,7 +51,7 @@ struct ServerReader {
     return .site(WebSite())
   }
 
-  /// Each with the log that it writes unless it is told otherwise.
+  /// The web servers that `like` can imitate, each with its default access log format.
   private static let styles: [(word: String, value: (WebStyle, WebLog?))] = [
     ("nginx", (.nginx, .nginx)), ("apache", (.apache, .common)), ("python", (.python, .python)),
     ("flask", (.flask, .python)), ("go", (.go, nil)), ("spring", (.spring, nil)), ("express", (.express, nil)),

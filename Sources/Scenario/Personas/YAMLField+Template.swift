@@ -2,7 +2,7 @@ import SimServers
 import YAML
 
 extension YAMLField {
-  /// A text with places to fill.
+  /// Parses the field as a template with `{name}` placeholders, and validates them.
   func template(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
     let text = try text()
     let template = Template(text)
@@ -10,7 +10,7 @@ extension YAMLField {
     return template
   }
 
-  /// Throws where braces in the text mean nothing, for then a name is misspelt.
+  /// Throws if the template has a placeholder that is unknown in the scope, which usually is a typo.
   func check(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
     guard let slip = template.slip(in: scope) else { return }
     if let meant = slip.suggestion { throw trouble("there is no {\(slip.word)}; write {\(meant)}.") }

@@ -23,7 +23,7 @@ package struct Design: Sendable {
     }
   }
 
-  /// The variant's name; empty where there are none.
+  /// The variant's name; empty if the experiment has no variants.
   package var variant: String = ""
   package var managers: Int = 3
   package var workers: Int = 3
@@ -31,20 +31,20 @@ package struct Design: Sendable {
   package var memoryBytes: UInt64?
   package var labels: [Label] = []
   package var stacks: [Stack] = []
-  /// Variables for the stack files, before those of the environment.
+  /// Variables for the stack files. They take precedence over the environment.
   package var variables: Table<String, String> = [:]
   package var personas: String?
-  /// Start-up times by image. The empty name is for all generic stand-ins.
+  /// Start-up times by image name. The empty name applies to all generic stand-ins.
   package var startups: Table<String, Duration> = [:]
   package var rate: Int = 10
   package var timeout: Duration = .seconds(1)
-  /// None means every published port.
+  /// The probes to run. If empty, every published port is probed.
   package var probes: [Probe] = []
-  /// None means the standard set.
+  /// The scenarios to run. If empty, the standard set is used.
   package var scenarios: [FaultScenario] = []
-  /// The files that the standard update deploys; without them it is forced.
+  /// The stack files that the standard rolling update deploys. If empty, it forces an update of the same stack.
   package var updateFiles: [String] = []
-  /// How long a scenario is watched unless it says so itself; nil for until it has settled.
+  /// How long to watch a scenario that sets no duration of its own; nil means until the swarm has settled.
   package var window: Duration?
   package var thresholds: Thresholds = Thresholds()
   package var seeds: Int?
@@ -57,7 +57,7 @@ package struct Design: Sendable {
 
   package init() {}
 
-  /// A node's memory, written as in a stack file: `512M`, `8G`, `8GiB`. Units are powers of 1024.
+  /// Parses a memory size as written in a stack file: `512M`, `8G`, `8GiB`. Units are powers of 1024.
   package static func bytes(ofMemory text: String) -> UInt64? {
     guard let match = text.lowercased().wholeMatch(of: /(\d{1,15}(?:\.\d+)?) ?([kmgt]?)i?b?/),
       let count = Double(match.1)
@@ -67,22 +67,22 @@ package struct Design: Sendable {
   }
 }
 
-/// Requests to a published port, at an even pace.
+/// A stream of requests to a published port at a fixed rate, used to measure availability.
 package struct Probe: Sendable {
   package var port: UInt16
   package var path: String = "/"
   package var hostHeader: String?
-  /// Whether a connection is enough; nil until the steady state has shown whether the port speaks HTTP.
+  /// Whether the probe only opens a TCP connection; nil until a trial has shown whether the port speaks HTTP.
   package var onlyConnects: Bool?
-  /// Whether a redirect or a 4xx counts as lost: for a route of a proxy, such an answer is not the application's.
+  /// Whether a 3xx or 4xx response counts as lost. On a proxy's route, those come from the proxy, not the application.
   package var needsSuccess: Bool = false
   package var rate: Int
   package var timeout: Duration
   /// The service that publishes the port.
   var service: String = ""
-  /// The service to which that one routes the requests.
+  /// The backend service to which the publishing service, a reverse proxy, routes the requests.
   var routedTo: String?
-  /// Whether only the nodes of its tasks have the port.
+  /// Whether the port is published in host mode, and so is open only on nodes that run a task of the service.
   var isHostMode: Bool = false
   var origin: String = ""
 

@@ -12,10 +12,10 @@ package struct ExperimentFile {
     "update-to", "scenarios", "variants",
   ]
 
-  /// Null empties these lists, which a variant may want. Any other key with a null value is as good as absent.
+  /// The keys for which null means an empty list, so that a variant can clear one. Other null values are ignored.
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
-  /// One design for each variant.
+  /// Reads an experiment file, and returns one spec for each variant.
   package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [Design] {
     let text = try input.text(path)
     do throws(YAMLFileError) {
@@ -95,7 +95,7 @@ package struct ExperimentFile {
     }
   }
 
-  /// Names with their files, or only files for the stack `s`.
+  /// Parses a mapping from stack names to files, or a plain list of files for a stack named `s`.
   private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [Design.Stack] {
     guard case .mapping = field.node.content else {
       return [Design.Stack(name: "s", files: try field.texts().map(path))]

@@ -2,7 +2,7 @@ import ArgumentParser
 import SimBase
 import World
 
-/// The flags that say what an experiment is. With a file, they come before what that says.
+/// The flags that define an experiment. They override the settings of an experiment file.
 package struct ExperimentOptions: ParsableArguments {
   @Argument(help: ArgumentHelp("A YAML file that describes the experiment, instead of the options.", valueName: "file"))
   var file: String?
@@ -58,10 +58,10 @@ package struct ExperimentOptions: ParsableArguments {
 
   package init() {}
 
-  /// Whether a flag says what only a simulation can be told.
+  /// Whether any flag is set that applies only to a simulated cluster.
   package var describesSimulation: Bool { cpus != nil || memory != nil || personas != nil || !startup.isEmpty }
 
-  /// The flags as words again, for another process or for a person to type.
+  /// The options as command-line arguments, to pass to another process or to show to the user.
   package var words: [String] {
     let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
       ($0, $1.map { String($0) })
@@ -78,7 +78,7 @@ package struct ExperimentOptions: ParsableArguments {
     return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
   }
 
-  /// A plan for each variant.
+  /// Returns a plan for each variant of the experiment.
   package func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
     var plans: [ExperimentPlan] = []
     for var design in try file.map({ path throws(ExperimentError) in try ExperimentFile.designs(in: path, input) }) ?? [

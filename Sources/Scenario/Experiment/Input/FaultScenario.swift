@@ -1,16 +1,16 @@
 import SimBase
 import World
 
-/// What is done to a stack in its steady state.
+/// A sequence of faults, updates or commands that an experiment applies to a stack in its steady state.
 package struct FaultScenario: Sendable {
   enum Action: Sendable {
-    /// The words of `swarmlab chaos`.
+    /// Injects a fault, given as the arguments of `swarmlab chaos`.
     case fault([String])
     /// Cuts off the leader, as many more managers as leave a majority, and a third of the workers.
     case partition
-    /// Drains the nodes that a selector means; without one, the node with the most tasks.
+    /// Drains the nodes that the selector matches, or if it is nil, the node with the most tasks.
     case drain(String?)
-    /// Deploys other files, or without any forces an update of every service.
+    /// Deploys the given stack files, or if nil, forces an update of every service.
     case update(Design.Stack?)
     case command(String)
   }
@@ -20,13 +20,13 @@ package struct FaultScenario: Sendable {
     case below(service: String, count: Int)
   }
 
-  /// Steps follow each other. Each waits for its time, then its trigger, then its delay.
+  /// One step of a scenario. Steps run in order; each waits for its time, then its trigger, then its delay.
   struct Step: Sendable {
     var action: Action
     var time: Duration = .zero
     var trigger: Trigger?
     var delay: Duration = .zero
-    /// Its file and line, if it has one.
+    /// The file and line that define the step, if it comes from a file.
     var origin: String?
   }
 
@@ -57,7 +57,7 @@ package struct FaultScenario: Sendable {
 }
 
 extension FaultScenario {
-  /// A scenario of `--fault`: faults that come at once, with `;` between them.
+  /// Parses a `--fault` value: one or more simultaneous faults, separated by `;`.
   package init(faults line: String) throws(ExperimentError) {
     name = line.trimmed()
     for part in line.split(separator: ";") where !part.allSatisfy(\.isWhitespace) {
@@ -70,7 +70,7 @@ extension FaultScenario {
 }
 
 extension FaultScenario.Action {
-  /// A fault's words, or `drain NODES`. Only the verb can be checked before there is a swarm.
+  /// Parses a fault's arguments, or `drain NODES`. Only the verb can be validated before the swarm exists.
   init(fault line: String) throws(FaultParser.ParseError) {
     let words = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
     let verbs = FaultParser.verbs.map(\.word)

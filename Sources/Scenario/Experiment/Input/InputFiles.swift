@@ -2,8 +2,8 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The files and variables of the user's machine that an experiment has read. With these alone it can run again, on another
-/// thread or another machine.
+/// A record of the user's files and environment variables that an experiment has read. It is enough to repeat the
+/// experiment on another thread or machine.
 package struct InputFiles: Sendable, Archivable {
   package var workingDirectory: String = "/"
   var files: Table<String, [UInt8]> = [:]
@@ -20,7 +20,7 @@ package struct InputFiles: Sendable, Archivable {
   }
 }
 
-/// Reads from the user's machine and records what it has read, or reads from such a record alone.
+/// Reads an experiment's input, either from the user's machine while recording it, or from an earlier recording.
 package final class InputReader {
   package private(set) var recorded: InputFiles
   private let machine: (any CLIHost)?
@@ -46,12 +46,12 @@ package final class InputReader {
     return bytes
   }
 
-  /// Nil for what is larger, or is no plain file: a socket, say.
+  /// Reads a file. Returns nil if it is larger than `limit` bytes, or is not a regular file.
   func read(_ path: String, atMost limit: Int) -> [UInt8]? {
     size(absolute(path)) ?? .max <= limit ? try? read(path) : nil
   }
 
-  /// A YAML file's text, however it was saved.
+  /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
   func text(_ path: String) throws(ExperimentError) -> String {
     let saved: SavedText
     do { saved = SavedText(try read(path)) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
@@ -61,7 +61,7 @@ package final class InputReader {
     return saved.text
   }
 
-  /// The names in a folder; nil where there is no such folder.
+  /// Returns the names of a folder's entries, or nil if the folder does not exist.
   func list(_ folder: String) -> [String]? {
     let folder = absolute(folder)
     if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.list(folder) }
@@ -74,7 +74,7 @@ package final class InputReader {
   }
 }
 
-/// Why an experiment, or one run of it, gives no result.
+/// The reason why an experiment, or one of its runs, has no result.
 package enum ExperimentError: Error, Sendable, Equatable {
   /// A file or flag is wrong, whatever the swarm does.
   case badInput(String)

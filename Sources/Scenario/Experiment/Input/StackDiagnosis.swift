@@ -1,7 +1,7 @@
 import SimBase
 import YAML
 
-/// Adds a file, a line and a remedy to what docker says of a stack file.
+/// Adds a file name, a line number and a remedy to docker's error message about a stack file.
 struct StackDiagnosis {
   let complaint: String
   let files: [(path: String, text: String)]
@@ -33,7 +33,7 @@ struct StackDiagnosis {
     return nil
   }
 
-  /// The entry whose path of keys has the most words of the complaint, and ends in one.
+  /// The file and line of the YAML entry whose key path shares the most words with the error, and ends in one of them.
   private var placeOfKeys: String {
     let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, place: files[0].path)

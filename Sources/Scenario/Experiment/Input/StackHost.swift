@@ -3,20 +3,20 @@ import EngineTypes
 import SimBase
 import SimServers
 
-/// What the built-in docker runs in during an experiment: the experiment's files and variables, and one engine.
+/// The environment of the built-in docker CLI during an experiment: the experiment's files and variables, and one engine.
 ///
 /// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
 final class StackHost: CLIHost {
   private let input: InputReader
   private let variables: Table<String, String>
   private let engine: (any EngineClient)?
-  /// Files as docker is to read them, by absolute path.
+  /// File contents that docker reads in place of the user's files, by absolute path.
   var substitutes: Table<String, [UInt8]>
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []
   private var errors: [UInt8] = []
 
-  /// Without an engine it reads stack files, and notes what they lack.
+  /// Without an `engine`, the host only reads stack files, and records the missing files and variables.
   init(
     _ input: InputReader, variables: Table<String, String>, substitutes: Table<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil
@@ -24,7 +24,7 @@ final class StackHost: CLIHost {
     (self.input, self.variables, self.substitutes, self.engine) = (input, variables, substitutes, engine)
   }
 
-  /// Runs a docker command; throws its last complaint.
+  /// Runs a docker command. If it fails, throws the last line of its standard error.
   func docker(_ words: [String]) throws(ExperimentError) {
     errors = []
     if DockerCommandLine.run(words, in: self) == 0 { return }

@@ -47,7 +47,7 @@ package struct ClusterPlan: Sendable {
   private let sizeFlags: [String]
   /// The node labels that divide the cluster into zones.
   private(set) var zoneKeys: [String] = []
-  /// What was supplied, a line each.
+  /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
   private(set) var assumptions: [String] = []
 
   init(_ design: Design, services: [JSON], supplies: Bool) throws(ExperimentError) {
@@ -119,7 +119,8 @@ package struct ClusterPlan: Sendable {
     nodes[index].name = rule.value
   }
 
-  /// One node for a single replica. For more, all that fit, or their share where the stacks want several values of a label.
+  /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
+  /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
   private mutating func supplyLabels(for rules: [Rule], replicas: Int, besides given: [String], among all: [Rule]) {
     func isOpen(_ rule: Rule) -> Bool { rule.wantsEqual && rule.label != nil && !given.contains(rule.subject) }
     let wanted = rules.filter(isOpen)
@@ -149,7 +150,7 @@ package struct ClusterPlan: Sendable {
     }
   }
 
-  /// A label that a service spreads over, and that no node has, divides the nodes into three zones.
+  /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
   private mutating func findZones(_ services: [JSON]) {
     let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
       $0["spread"].string

@@ -2,21 +2,21 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// An experiment that is ready to run: its stacks are read, and what they expect is supplied. Its runs depend on nothing else
-/// but their seeds.
+/// An experiment that is ready to run: its stacks are parsed and their prerequisites are planned. A run depends only on
+/// this plan and its seed.
 package struct ExperimentPlan: Sendable {
   package let design: Design
   package let cluster: ClusterPlan
   package let images: ImagePlan
   package private(set) var scenarios: [FaultScenario] = []
-  /// Whether it runs on real engines, with real images.
+  /// Whether the experiment runs on real engines, with real images.
   let isReal: Bool
   let supplies: Supplies
-  /// The services that are to keep running: no jobs, and none without replicas.
+  /// The names of the long-running services. Jobs and services with zero replicas are excluded.
   let services: [String]
   private(set) var probes: [Probe] = []
   private(set) var assumptions: [String] = []
-  /// What the experiment does not look at, a line each.
+  /// The lines of the report's "Not covered" section.
   private(set) var gaps: [String] = []
   private let files: InputFiles
   private let substitutes: Table<String, [UInt8]>
@@ -63,7 +63,7 @@ package struct ExperimentPlan: Sendable {
     }
   }
 
-  /// The name that reports give a scenario.
+  /// Returns the scenario's title in reports, which includes the variant's name.
   package func title(of scenario: FaultScenario) -> String {
     design.variant.isEmpty ? scenario.name : "\(design.variant): \(scenario.name)"
   }

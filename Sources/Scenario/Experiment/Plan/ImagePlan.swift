@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 import YAML
 
-/// What stands in for the images of an experiment's stacks.
+/// The simulated images that replace the real images of an experiment's stacks.
 package struct ImagePlan: Sendable {
   struct StandIn: Sendable {
     enum Kind: String {
@@ -19,7 +19,7 @@ package struct ImagePlan: Sendable {
     let startup: Duration
   }
 
-  /// How long a program of which nothing is known takes to listen. It is long enough to show a missing health check.
+  /// How long a generic stand-in takes to start listening. It is long enough to reveal a missing health check.
   static let genericStartup: Duration = .seconds(2)
 
   package private(set) var shelf: PersonaShelf

@@ -2,8 +2,8 @@ import EngineTypes
 import SimBase
 
 extension Probe {
-  /// A probe for each router in the services' Traefik labels, on each port that a Traefik publishes. The steady state shows
-  /// which of them lead to the service.
+  /// Returns a probe for each router in the services' Traefik labels, on each port that Traefik publishes. A trial in
+  /// the steady state later shows which of these probes reach the service.
   static func ofTraefikRoutes(in services: [(key: String, value: JSON)], through published: [Probe]) -> [Probe] {
     let proxies = services.filter { (try? ImageReference($0.value["image"].string ?? ""))?.lastComponent == "traefik" }
     let ports = published.filter { probe in proxies.contains { $0.key == probe.service } }

@@ -5,22 +5,22 @@ import Shell
 import SimBase
 import SimServers
 
-/// What stack files expect to exist before they are deployed, other than nodes.
+/// The networks, secrets, configs, files and servers that must exist before the stack files are deployed.
 struct Supplies: Sendable {
   private(set) var networks: [String] = []
   private(set) var secrets: [String] = []
   private(set) var configs: [String] = []
   /// The sources of bind mounts, for every node.
   private(set) var files: FileChanges = FileChanges()
-  /// File servers and log collectors that the stacks need and do not have.
+  /// The external file servers and log collectors that the stacks use.
   private(set) var servers: [String] = []
-  /// What was supplied, a line each.
+  /// One line for the report about each prerequisite that the experiment provides.
   private(set) var assumptions: [String] = []
 
   /// How much of the user's files a bind source may bring to the nodes.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
-  /// Real nodes get no files: what they have is up to their owner.
+  /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
   init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader, reachesNodes: Bool) {
     let descriptions = stacks.map(\.description)
     func external(_ section: KeyPath<StackDescription, Table<String, JSON>>, besides known: [String] = []) -> [String] {
@@ -74,7 +74,7 @@ struct Supplies: Sendable {
           assumptions.append("bind source \(path) is on no node: \(error.sentence.lowercased())")
           continue
         }
-        // Only what lies beside the stack file is taken to be on the nodes too.
+        // Only files in the stack file's folder are assumed to exist on the nodes too.
         var budget = Self.copyLimit
         if path.hasPrefix(folder + "/") || path == folder, Self.copy(path, from: input, to: &tree, within: &budget) {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
@@ -91,7 +91,7 @@ struct Supplies: Sendable {
     files = FileChanges(from: EngineDisk.freshMachine, to: tree)
   }
 
-  /// Returns whether there is something at the path.
+  /// Copies a file or folder into `tree`, within the budget. Returns whether anything readable exists at the path.
   private static func copy(
     _ path: String, from input: InputReader, to tree: inout FileTree, within budget: inout (files: Int, bytes: Int)
   ) -> Bool {

@@ -6,7 +6,7 @@ import SimBase
 import SimServers
 import World
 
-/// The report for programs. docs/EXPERIMENTS.md lists the keys.
+/// The machine-readable report formats. docs/EXPERIMENTS.md lists the keys.
 extension ExperimentReport {
   package var json: JSON {
     let images = plans.flatMap { plan in
@@ -35,7 +35,7 @@ extension ExperimentReport {
     ]
   }
 
-  /// A line for each probe and service of each run.
+  /// The report as CSV, with a line for each probe and service of each run.
   package var csv: String {
     var lines = ["scenario,seed,kind,name,outage_seconds,outage_ended,requests,requests_lost,short_seconds,recovered"]
     for section in sections {
@@ -54,7 +54,8 @@ extension ExperimentReport {
     return lines.joined(separator: "\r\n") + "\r\n"
   }
 
-  /// A test case for each scenario: a broken threshold is a failure, and "cannot tell" an error.
+  /// The report as JUnit XML, with a test case for each scenario. A broken threshold is a failure, and an inconclusive
+  /// scenario is an error.
   package var junit: String {
     let cases = sections.map { section in
       let failures =
@@ -111,7 +112,7 @@ extension Spread {
 }
 
 extension String {
-  /// As text in XML or HTML, also inside an attribute.
+  /// The string escaped for XML or HTML text and attribute values.
   var markupEscaped: String { String(decoding: FormText.html(Array(printable.utf8)), as: UTF8.self) }
 
 }

@@ -1,7 +1,7 @@
 import SimBase
 import World
 
-/// The report as one page, without scripts or other files.
+/// The report as a self-contained HTML page without scripts.
 extension ExperimentReport {
   package var html: String {
     func list(_ title: String, _ lines: [String]) -> String {
@@ -47,7 +47,8 @@ extension ExperimentReport {
 }
 
 extension ExperimentReport.Section {
-  /// A row for each port and service that was hurt: the worst run's timeline on the left, a dot for each seed on the right.
+  /// Returns an SVG chart with a row for each affected port and service: the worst run's timeline on the left, and a
+  /// dot for each seed on the right.
   fileprivate func charts(longestOutage: Double) -> String {
     guard let run = worstRun else { return "" }
     let hurt = (ports + services).filter { $0.outage.max > 0 || $0.samples.contains { !$0.measure.shortages.isEmpty } }

@@ -4,7 +4,7 @@ import SimBase
 import World
 
 extension ExperimentReport {
-  /// The table of results with its head, worst first.
+  /// The cells of the results table: the header row, then the results, worst first.
   var table: [[String]] {
     var lines = [["SCENARIO", "SERVICE", "OUTAGE MEDIAN", "P95", "MAX", "REQUESTS LOST", "FULL STRENGTH"]]
     for section in sections where !section.runs.isEmpty {
@@ -18,7 +18,7 @@ extension ExperimentReport {
         ])
       }
       for row in rows {
-        // An outage without an end is longer than the time for which it was watched.
+        // An outage that did not end is longer than measured, so it is marked with ">".
         let shortestEndless =
           row.samples.filter(\.measure.endsInOutage).map(\.measure.outages.length.inSeconds).min() ?? .infinity
         let times = [row.outage.median, row.outage.p95, row.outage.max].map {

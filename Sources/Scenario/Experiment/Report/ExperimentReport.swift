@@ -8,20 +8,26 @@ package struct ExperimentReport {
     case failed
     case cannotTell = "cannot tell"
 
-    package var exitCode: Int32 { self == .passed ? 0 : self == .failed ? 1 : 2 }
+    package var exitCode: Int32 {
+      switch self {
+      case .passed: 0
+      case .failed: 1
+      case .cannotTell: 2
+      }
+    }
   }
 
-  /// One probe, or one service, in one scenario.
+  /// The measurements of one probe or one service in one scenario.
   struct Row {
     let name: String
     let service: String
     let isPort: Bool
-    /// One for each seed that gave a result.
+    /// A measurement for each seed that gave a result.
     let samples: [(seed: UInt64, measure: RunResult.Measure)]
 
     var outage: Spread { Spread(samples.map { $0.measure.outages.length.inSeconds }) }
     var lost: Spread { Spread(samples.map { Double($0.measure.lost) }) }
-    /// In how many runs the outage had no end.
+    /// The number of runs in which the outage lasted until the end.
     var endless: Int { samples.count(where: \.measure.endsInOutage) }
   }
 
@@ -33,12 +39,15 @@ package struct ExperimentReport {
     let runs: [RunResult]
     let ports: [Row]
     let services: [Row]
-    /// Why some runs, or all, gave none.
+    /// The reason why some or all runs gave no result.
     let undecided: String?
-    /// The worst breach of each row.
+    /// A description of the worst threshold violation of each row.
     let breaches: [String]
 
-    var verdict: Verdict { !breaches.isEmpty ? .failed : undecided != nil ? .cannotTell : .passed }
+    var verdict: Verdict {
+      if !breaches.isEmpty { return .failed }
+      return undecided == nil ? .passed : .cannotTell
+    }
     var worstRun: RunResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
 
     /// How many of a storm's faults were skipped, with the first as an example; nil if none was.
@@ -50,7 +59,7 @@ package struct ExperimentReport {
         + first.skippedSteps[0]
     }
 
-    /// The time from the first missing replica until none was missing any more; nil where some never came back.
+    /// Returns the seconds from the first missing replica to full recovery, or nil if any run never recovered.
     func fullStrength(of service: String? = nil) -> Spread? {
       let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
       if measures.joined().contains(where: \.endsShort) { return nil }
@@ -62,7 +71,7 @@ package struct ExperimentReport {
     }
   }
 
-  /// A weakness, with the run that shows it best.
+  /// A finding aggregated over all runs, with the run that shows it best.
   struct Weakness {
     let finding: Finding
     let variant: String
@@ -74,11 +83,11 @@ package struct ExperimentReport {
 
   let plans: [ExperimentPlan]
   let seeds: [UInt64]
-  /// Worst first.
+  /// A section for each scenario, worst first.
   let sections: [Section]
   let weaknesses: [Weakness]
 
-  /// `command` gives the line that opens a run, by its scenario's title and its seed.
+  /// `command` maps a scenario's title and a seed to the command that opens that run as a lab.
   package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
     let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
     let unsorted = scenarios.enumerated().map { index, pair in
@@ -114,7 +123,7 @@ package struct ExperimentReport {
     [.failed, .cannotTell].first { verdict in sections.contains { $0.verdict == verdict } } ?? .passed
   }
 
-  /// Lines of all variants, each once.
+  /// Merges the lines of all variants without duplicates. A line that not all variants have gets its variant's name.
   func merged(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in
@@ -123,7 +132,7 @@ package struct ExperimentReport {
     }.filter { seen.insert($0).inserted }
   }
 
-  /// What was not looked at.
+  /// The lines of the report's "Not covered" section.
   var gaps: [String] {
     merged { plan in
       plan.gaps
@@ -151,7 +160,7 @@ package struct ExperimentReport {
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(counted(sections.count, "scenario")), \(counted(seeds.count, "seed")) each."
   }
 
-  /// The verdict and its reasons, each reason once.
+  /// The verdict's summary line and its distinct reasons.
   var conclusion: (summary: String, reasons: [String]) {
     var undecided: [String] = []
     for reason in sections.compactMap(\.undecided) {
@@ -209,7 +218,7 @@ extension ExperimentReport.Section {
     return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, fullStrength()?.max ?? .infinity]
   }
 
-  /// The rows worth showing, worst first: ports that lost requests, and services without a probe that were down or stayed short.
+  /// The rows to show, worst first: ports that lost requests, and other services that were down or did not recover.
   var troubledRows: [ExperimentReport.Row] {
     let shown = ports.filter { $0.lost.max > 0 }
     let others = services.filter { row in
@@ -219,7 +228,7 @@ extension ExperimentReport.Section {
   }
 }
 
-/// The least, middle and greatest of some figures. Ranks are nearest ranks, so each is one that was measured.
+/// The minimum, median, 95th percentile and maximum of a sample. The nearest-rank method yields only measured values.
 struct Spread {
   let min: Double
   let median: Double
@@ -234,7 +243,7 @@ struct Spread {
 }
 
 extension Duration {
-  /// To the millisecond.
+  /// The duration in seconds, with millisecond precision.
   var inSeconds: Double { Double(milliseconds) / 1_000 }
 }
 

@@ -4,13 +4,13 @@ import SimBase
 import SimKernel
 import World
 
-/// A weakness that a run has shown.
+/// A weakness of the stack or cluster that an experiment run has revealed.
 struct Finding: Sendable, Archivable {
   /// A fixed word for programs: `single-replica`.
   var kind: String = ""
-  /// The service; empty for the swarm itself.
+  /// The affected service's name; empty if the finding concerns the whole swarm.
   var service: String = ""
-  /// What happened.
+  /// A description of what was observed.
   var evidence: String = ""
   var remedy: String = ""
 
@@ -22,7 +22,7 @@ struct Finding: Sendable, Archivable {
   }
 }
 
-/// What the steps of a run did, as far as findings depend on it.
+/// The effects of a run's steps that `Analysis` needs to derive findings.
 struct Causes {
   var lostNodes: Set<String> = []
   /// The label by which nodes were chosen: `zone=a`.
@@ -41,16 +41,16 @@ struct Causes {
   }
 }
 
-/// Explains a run. Every finding rests on harm that was measured, never on the stack file alone.
+/// Derives the findings of a run. Every finding rests on measured harm, never on the stack file alone.
 struct Analysis {
   let plan: ExperimentPlan
   let steady: SteadyState
-  /// Nil where the swarm ended without a leader.
+  /// The swarm's state at the end of the run; nil if it had no leader.
   let after: SwarmView?
   let result: RunResult
   let observation: Observation
   let causes: Causes
-  /// Why a service lacks replicas at the end, as `explain` says it.
+  /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
   let explain: (_ service: String) -> [String]
 
   var findings: [Finding] {
@@ -91,7 +91,7 @@ struct Analysis {
       remedy: "Set `deploy.replicas: 2` or more, if the program can run twice.")
   }
 
-  /// All replicas were on the nodes that failed.
+  /// Reports a service whose replicas were all on the failed nodes.
   private func sharedFate(_ service: RunResult.Measure) -> Finding? {
     let nodes = steady.view.nodes(of: service.name)
     guard steady.replicas[service.name] ?? 0 > 1, !service.outages.isEmpty, !service.endsInOutage,
@@ -108,7 +108,7 @@ struct Analysis {
           : "Run more than \(causes.lostNodes.count) replicas, if it must survive the loss of so many nodes at once."))
   }
 
-  /// Replicas were still missing at the end, although the swarm had a leader.
+  /// Reports a service that still lacked replicas at the end, although the swarm had a leader.
   private func notReplaced(_ service: RunResult.Measure) -> Finding? {
     guard let after, service.endsShort, !observation.isProgressing else { return nil }
     let (name, spec) = (service.name, spec(of: service))

@@ -1,9 +1,9 @@
 import SimBase
 
 extension ExperimentPlan {
-  /// Runs every scenario on one seed. The stacks are deployed once where the testbed can go back, else anew for each.
+  /// Runs every scenario on one seed. The stacks are deployed once if the testbed has checkpoints, otherwise each time.
   ///
-  /// `prepare` gives a formed swarm of the plan's nodes; `done` is called after each scenario.
+  /// `prepare` returns a formed swarm of the plan's nodes. `done` is called after each scenario.
   package func run(seed: UInt64, prepare: () throws -> any Testbed, done: () -> Void) rethrows -> [RunResult] {
     var results: [RunResult] = []
     while results.count < scenarios.count {
@@ -23,7 +23,7 @@ extension ExperimentPlan {
     return results
   }
 
-  /// Runs one scenario as `run(seed:)` does, and calls `beforeFirstFault` at that moment.
+  /// Runs one scenario as `run(seed:)` does, and calls `beforeFirstFault` just before the first fault is injected.
   package func run(
     _ scenario: FaultScenario, seed: UInt64, on testbed: any Testbed, beforeFirstFault: @escaping () -> Void
   ) throws(ExperimentError) -> RunResult {

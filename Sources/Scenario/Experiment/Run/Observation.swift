@@ -16,14 +16,14 @@ final class Observation {
     let running: any RunningProbe
   }
 
-  /// The first node that no fault has hit. Managers come first.
+  /// The node from which the cluster is observed: the first that no fault has hit. Managers come first.
   private(set) var observer: HostID = HostID(0)
   private(set) var census: Census
-  /// For each probe.
+  /// The lost requests of each probe.
   private(set) var losses: [[Loss]]
   /// For each service, the times in which a task got traffic before it listened.
   private(set) var notListeningTimes: [[Outage]]
-  /// When something was last amiss.
+  /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
   private(set) var lastTrouble: Duration = .zero
   private(set) var lastLoss: Duration?
   private let testbed: any Testbed
@@ -47,7 +47,7 @@ final class Observation {
 
   var elapsed: Duration { testbed.now - began }
   var isAtFullStrength: Bool { !services.contains(where: \.endsShort) }
-  /// Whether the swarm is at work on a recovery or an update.
+  /// Whether a recovery or an update is in progress.
   var isProgressing: Bool { census.isUpdating || census.services.contains { $0.notListening + $0.awaitingHealth > 0 } }
 
   func serving(_ service: String) -> Int { names.firstIndex(of: service).map { census.services[$0].serving } ?? 0 }
@@ -92,7 +92,7 @@ final class Observation {
 
   func stop() { for sender in senders { sender?.running.stop() } }
 
-  /// Waits for the requests under way, and returns what was measured.
+  /// Waits for the requests in flight, and returns the measurements.
   func finish() throws(ExperimentError) -> RunResult {
     var result = RunResult()
     (result.window, result.services, result.gaps) = (lastSample, services, steady.gaps)

@@ -1,9 +1,9 @@
 import SimBase
 import World
 
-/// What one scenario came to on one seed. Times count from its beginning.
+/// The result of one scenario on one seed. Times are relative to the scenario's start.
 package struct RunResult: Sendable, Archivable {
-  /// A step as it was carried out, as a command that a person can type.
+  /// A step that was performed, written as a command that a user can type.
   package struct PerformedStep: Sendable, Archivable {
     package var time: Duration = .zero
     package var command: String = ""
@@ -17,17 +17,17 @@ package struct RunResult: Sendable, Archivable {
     }
   }
 
-  /// What a probe of a port, or the census of a service, has measured.
+  /// The availability measured for one port by its probe, or for one service by counting its replicas.
   struct Measure: Sendable, Archivable {
     var name: String = ""
     var service: String = ""
-    /// For a service, the times in which it had no replica.
+    /// The intervals in which a port lost requests, or a service had no serving replica.
     var outages: [Outage] = []
-    /// Whether the last of them lasted until the end.
+    /// Whether the last outage lasted until the end of the run.
     var endsInOutage: Bool = false
     var requests: Int = 0
     var lost: Int = 0
-    /// For a service, the times in which it had fewer replicas than it should.
+    /// The intervals in which a service had fewer replicas than desired.
     var shortages: [Outage] = []
     var endsShort: Bool = false
 
@@ -47,7 +47,7 @@ package struct RunResult: Sendable, Archivable {
   package var performedSteps: [PerformedStep] = []
   /// For each of a storm's faults that could not be injected, the reason.
   var skippedSteps: [String] = []
-  /// Why there is no result.
+  /// The reason why the run is inconclusive; nil if it has a result.
   package var undecided: String?
   var window: Duration = .zero
   var hadEffect: Bool = false

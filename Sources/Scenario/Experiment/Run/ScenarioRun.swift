@@ -8,7 +8,7 @@ import World
 
 /// Carries out the steps of a scenario from the steady state, and watches until the swarm has settled.
 final class ScenarioRun {
-  /// Called once, just before the first step that is no command.
+  /// Called once, just before the first step that is not a shell command.
   var beforeFirstFault: (() -> Void)?
   private let plan: ExperimentPlan
   private let scenario: FaultScenario
@@ -24,11 +24,11 @@ final class ScenarioRun {
   /// The nodes that the probes keep away from.
   private var victims: Set<HostID> = []
   private var firstLeader: HostID?
-  /// When the last step ended, or will with its fault's `--for`.
+  /// The time at which the last step ended, or at which its fault's `--for` duration will end.
   private var busyUntil: Duration = .zero
-  /// Whether all steps so far show their whole effect promptly, so that a calm swarm stays calm.
+  /// Whether no step so far can have a delayed effect, so that the run may end once the swarm is stable.
   private var hasOnlyImmediateEffects: Bool = true
-  /// Whether a step has had an effect that leaves no lasting fault to ask.
+  /// Whether a step has had an effect that `Testbed.haveFaultsHadEffect` does not count, such as a drain or an update.
   private var hadEffect: Bool = false
 
   /// How long a scenario is watched after its last step, unless it has settled before or is still recovering.
@@ -171,7 +171,7 @@ final class ScenarioRun {
     }
   }
 
-  /// Moves the probes away from the nodes that lasting faults have hit, and those that these will.
+  /// Moves the probes away from the nodes that active faults affect, and those that the `coming` faults will affect.
   private func spare(from coming: [Fault]) {
     victims = drained
     for fault in testbed.faultContext.lastingFaults.map(\.fault) + coming {
@@ -236,7 +236,7 @@ final class ScenarioRun {
     }
   }
 
-  /// Runs a line in the simulated shell of a surviving manager, while the watching goes on.
+  /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
   private func runCommand(_ line: String) throws(ExperimentError) {
     spare(from: [])
     note(line)

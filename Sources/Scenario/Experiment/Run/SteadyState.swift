@@ -6,11 +6,11 @@ import SimBase
 import SimKernel
 import SimServers
 
-/// The stacks of an experiment, deployed and at rest: where every scenario begins.
+/// The deployed and stable state of an experiment's stacks, from which every scenario starts.
 struct SteadyState {
-  /// The services that run, with how many replicas. Those whose tasks have completed are left out.
+  /// The replica count of each running service. Services whose tasks have completed are left out.
   private(set) var replicas: Table<String, Int> = [:]
-  /// Each knows whether its port speaks HTTP.
+  /// The usable probes, each with `onlyConnects` determined by a trial.
   private(set) var probes: [Probe] = []
   /// The ports and routes that turned out not to be measurable, a line each.
   private(set) var gaps: [String] = []
@@ -26,7 +26,7 @@ struct SteadyState {
     nodeNames = try Self.labelNodes(plan, on: testbed)
     try Self.deploy(plan, on: testbed)
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
-    // So that faults meet every phase of the swarm's timers.
+    // A random delay makes faults meet every phase of the swarm's timers.
     var rng = Dice(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
     try testbed.pass(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
@@ -36,14 +36,14 @@ struct SteadyState {
     gaps += testbed.unmodelled.filter { !$0.hasSuffix(Gap.standIn) }
   }
 
-  /// The node at which a probe comes in: the first that is spared, and in host mode has a task.
+  /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.
   func entry(of probe: Probe, sparing victims: Set<HostID>, on testbed: any Testbed) -> HostID {
     let (names, holders) = (testbed.firstNodeNames, view.nodes(of: probe.service))
     let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
     return candidates.first { !victims.contains($0) } ?? candidates.first ?? Self.manager
   }
 
-  /// Returns the nodes' names by ID.
+  /// Adds the planned labels to the nodes. Returns the nodes' names by ID.
   private static func labelNodes(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) -> Table<
     String, String
   > {

@@ -7,7 +7,7 @@ struct SwarmView {
   struct Task {
     let id: String
     let service: String
-    /// Its node's name; empty before it has one.
+    /// The name of the task's node; empty while the task is unassigned.
     let node: String
     let state: String
     let isWanted: Bool
@@ -16,12 +16,12 @@ struct SwarmView {
     var isRunning: Bool { isWanted && state == "running" }
   }
 
-  /// The services' objects, by name.
+  /// The services as the Engine API returns them, by name.
   let services: Table<String, JSON>
-  /// Oldest first.
+  /// All tasks, least recently updated first.
   let tasks: [Task]
 
-  /// `nodeNames` are by node ID.
+  /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
   init(on testbed: any Testbed, at manager: HostID, nodeNames: Table<String, String>) throws(ExperimentError) {
     let objects = try testbed.call("GET", "/services", at: manager).array ?? []
     services = Table(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
@@ -37,10 +37,10 @@ struct SwarmView {
 
   func tasks(of service: String) -> [Task] { tasks.filter { $0.service == service } }
 
-  /// The nodes on which a service's tasks run, in order, each once.
+  /// Returns the sorted, distinct names of the nodes that run a service's tasks.
   func nodes(of service: String) -> [String] { Set(tasks(of: service).filter(\.isRunning).map(\.node)).sorted() }
 
-  /// The latest error among a service's tasks; those that are still wanted come first.
+  /// Returns the latest error of a service's tasks, preferring tasks whose desired state is running or ready.
   func lastError(of service: String) -> String? {
     let failing = tasks(of: service).filter { !$0.error.isEmpty }
     return (failing.last(where: \.isWanted) ?? failing.last)?.error

@@ -9,34 +9,34 @@ import World
 /// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
 package protocol Testbed: ClusterBackend {
   var faultContext: any FaultContext { get }
-  /// How often a census is worth taking.
+  /// How often the replicas are counted during a scenario.
   var samplingInterval: Duration { get }
-  /// Whether any fault so far has stopped, delayed or refused something. True where that cannot be known.
+  /// Whether any fault so far has stopped, delayed or refused something. Always true if the backend cannot know.
   var haveFaultsHadEffect: Bool { get }
-  /// What is in use there and not modelled, a line each.
+  /// A line for each feature that the cluster uses and the simulator does not model.
   var unmodelled: [String] { get }
 
-  /// Why a service lacks replicas, as `explain` says it; nothing on real engines.
+  /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
   func causes(of service: String) -> [String]
   func inject(_ order: FaultParser.Order) throws(LabError)
-  /// What works now, as far as a node can reach it.
+  /// Counts the working replicas of each service that are reachable from the `observer` node.
   func census(of services: [String], from observer: HostID) -> Census
-  /// Begins to send requests from outside to a node's port, until the probe is stopped.
+  /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.
   func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe
-  /// Returns a function that brings back the present state; nil where time cannot go back.
+  /// Returns a function that restores the current state, or nil if the backend cannot rewind.
   func checkpoint() -> (() -> Void)?
 }
 
 package protocol RunningProbe: AnyObject {
-  /// The requests that were found to be lost since the last call, by their numbers from 0.
+  /// Removes and returns the requests lost since the last call. Requests are numbered from 0.
   func takeLosses() -> [(number: Int, reason: String)]
   func stop()
 }
 
-/// The replicas that really work, whatever the managers believe.
+/// A count of the replicas that actually work, which may differ from the state that the managers report.
 package struct Census: Equatable {
   package struct Service: Equatable {
-    /// How many replicas the leader wants; nil where nobody can ask it.
+    /// The desired number of replicas; nil if no leader is reachable.
     package var desired: Int?
     package var serving: Int = 0
     /// Tasks that get traffic although their server does not listen yet.
@@ -46,7 +46,7 @@ package struct Census: Equatable {
     package init() {}
   }
 
-  /// In the order in which they were asked for.
+  /// The counts of each service, in the order of the requested names.
   package var services: [Service]
   /// The leader, if it has a majority.
   package var leader: HostID?
@@ -55,7 +55,7 @@ package struct Census: Equatable {
   package init(services count: Int) { services = Array(repeating: Service(), count: count) }
 }
 
-/// Lets a command line of the experiment itself wait in a testbed's time.
+/// Lets the experiment's own docker commands wait on the testbed's clock.
 final class TestbedWaiter: Waiter {
   private let testbed: any Testbed
 
@@ -78,7 +78,7 @@ extension Testbed {
     }
   }
 
-  /// Asks a node's engine; throws its refusal.
+  /// Sends an Engine API request to a node, and returns the JSON response. Throws on a status of 400 or above.
   @discardableResult
   func call(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError) -> JSON {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
@@ -92,7 +92,7 @@ extension Testbed {
     return answer
   }
 
-  /// Lets time pass; throws where the user has interrupted the experiment.
+  /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
   func pass(until instant: Instant) throws(ExperimentError) {
     scheduler.wait(until: instant)
     if let failure { throw .cannotTell("\(failure)") }
