@@ -1,12 +1,12 @@
 import SimBase
 
-/// What network commands leave to chance: how long a packet took, which hardware address was drawn, in which order a
-/// resolver gave the addresses of a name. None of it tells two swarms apart.
+/// Normalises the parts of command output that vary at random: packet timings, MAC addresses, and the order of DNS
+/// answers. These differences do not matter when output is compared with a lab file.
 enum ChanceWords {
-  /// The lines of an output without what a `docker run` first fetched, and with the addresses of each name in order.
+  /// Removes the image pulls of `docker run` from the output, and sorts the DNS answers of each name.
   static func settled(_ lines: [String]) -> [String] { sortedAnswers(withoutPulls(lines)) }
 
-  /// `Unable to find image 'alpine:latest' locally` and the pull that follows it.
+  /// Removes each `Unable to find image 'alpine:latest' locally` line and the pull output that follows it.
   private static func withoutPulls(_ lines: [String]) -> [String] {
     var kept: [String] = []
     var isPulling = false
@@ -18,7 +18,7 @@ enum ChanceWords {
     return kept
   }
 
-  /// `Name: web` and `Address: 10.0.1.5`, line after line, in the order of the addresses.
+  /// Sorts consecutive `Name: web` and `Address: 10.0.1.5` pairs of `nslookup` output by address.
   private static func sortedAnswers(_ lines: [String]) -> [String] {
     var lines = lines
     var at = 0
@@ -31,14 +31,14 @@ enum ChanceWords {
       }
       if end > at + 2 {
         let answers = stride(from: at + 1, to: end, by: 2).map { lines[$0] }.sorted()
-        for (place, answer) in answers.enumerated() { lines[at + 1 + 2 * place] = answer }
+        for (index, answer) in answers.enumerated() { lines[at + 1 + 2 * index] = answer }
       }
       at = max(end, at + 1)
     }
     return lines
   }
 
-  /// A line with what was measured or drawn made equal.
+  /// Replaces timings, interface numbers and random MAC addresses in a line with fixed placeholders.
   static func tidy(_ line: String) -> String {
     if line.includes(" dockerd: "), let time = line.firstMatch(of: /^.* dockerd: time="[^"]*"/) {
       return "<time>" + line[time.range.upperBound...]
@@ -60,7 +60,7 @@ enum ChanceWords {
     {
       return "<n>" + line[name.lowerBound..<at.upperBound] + "<n>" + line[at.upperBound...].drop { $0.isNumber }
     }
-    // That of an overlay follows from the address; others are drawn.
+    // An overlay interface's MAC address is derived from its IP address. Other MAC addresses are random.
     let trimmed = line.trimmed()
     if trimmed.hasPrefix("link/ether "), !trimmed.hasPrefix("link/ether 02:42:") {
       return "link/ether <drawn>" + trimmed.dropFirst("link/ether ".count + 17)

@@ -6,41 +6,41 @@ import SimBase
 
 /// A lab: a Markdown file that reads as a tutorial and runs as a test.
 public struct LabDocument: Sendable, Equatable {
-  /// What a lab is about: its title, from the front matter or the first heading.
+  /// The lab's title, from the front matter or the first heading.
   public var title: String
-  /// The machines that it runs on.
+  /// The nodes that the lab starts with.
   public var nodes: LabNodes
-  /// The seed that its transcript holds on; nil where the lab does not say.
+  /// The seed on which the lab's transcript is expected to match; nil if the file sets none.
   public var seed: UInt64?
-  /// Whether images that nobody has heard of are refused, as Docker Hub would: `images: strict`.
+  /// Whether pulling an unknown image fails, as it would on Docker Hub: `images: strict`.
   public var hasStrictImages = false
-  /// Whether any exercise may be left out, and stays done once it is: `exercises: independent`.
+  /// Whether each exercise can be skipped, and stays passed once it is solved: `exercises: independent`.
   public var hasIndependentExercises = false
-  /// Where the lab's own images are described, seen from its file: `personas:`. Nil where it has none.
+  /// The path of the lab's persona files, relative to the lab file: `personas:`. Nil if it has none.
   public var personas: String?
-  /// What the engines of nodes are started with, by the nodes' names: `dockerd:`.
+  /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = Table<String, DaemonFlags>()
-  /// What is to be done, in the order of the file.
+  /// The lab's commands, files, checks and solutions, in file order.
   public var items: [LabItem]
-  /// The file as it is saved, for showing and rewriting it.
+  /// The lab file's original text, for display and for rewriting.
   public var source: SavedText
-  /// The lines, from 1, that are there to be read: all but the head, commands, outputs, checks and notes.
+  /// The 1-based numbers of the prose lines: all but the front matter, commands, outputs, checks and notes.
   public var prose: [Int] = []
-  /// Its `##` sections, in the order of the file.
+  /// The `##` sections, in file order.
   public var sections: [LabSection] = []
-  /// What only a presenter reads, in the order of the file.
+  /// The presenter's notes, in file order.
   public var notes: [LabNote] = []
 
   /// The checks, in the order of the file.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
 
-  /// The solution of a check; nil where the author gives none.
+  /// Returns the solution of a check, or nil if the lab file has none.
   public func solution(of check: LabCheck) -> LabScript? {
     for case .solution(let script) in items where script.name == check.name { return script }
     return nil
   }
 
-  /// The wrong solutions of a check.
+  /// Returns the deliberately wrong solutions of a check, after which the check must still fail.
   public func wrongSolutions(of check: LabCheck) -> [LabScript] {
     items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
   }
@@ -51,17 +51,17 @@ public struct LabDocument: Sendable, Equatable {
   }
 }
 
-/// The machines of a lab.
+/// The nodes that a lab starts with.
 public enum LabNodes: Sendable, Equatable {
-  /// Named machines with their addresses and no swarm yet; an address that is missing is for the host to choose.
+  /// Named nodes that are not yet in a swarm. A node without an address gets a default one.
   case bare([LabNode])
   /// A swarm that is formed already.
   case formed(managers: Int, workers: Int)
 
-  /// How many of them are managers from the start.
+  /// The number of nodes that start as managers.
   public var managers: Int { if case .formed(let managers, _) = self { managers } else { 0 } }
 
-  /// All machines, with the usual addresses where the file gives none.
+  /// The names and addresses of all nodes, with default addresses where the file gives none.
   public var all: [(name: String, address: String)] {
     switch self {
     case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.usualAddress($0)) }
@@ -73,61 +73,60 @@ public enum LabNodes: Sendable, Equatable {
     }
   }
 
-  /// So many bare machines `node1`, `node2`, … at 10.99.0.11 and up.
+  /// Returns `count` nodes without a swarm, named `node1`, `node2`, …, at 10.99.0.11 and up.
   public static func count(_ count: Int) -> LabNodes {
     .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.usualAddress($0)) })
   }
 }
 
-/// One machine of a lab.
+/// A node that a lab file declares.
 public struct LabNode: Sendable, Equatable {
-  /// Its host name.
+  /// The node's host name.
   public var name: String
-  /// Its address; nil where the host is to choose one.
+  /// The node's IPv4 address; nil for the default address.
   public var address: String?
 
-  /// A machine.
   public init(name: String, address: String? = nil) {
     self.name = name
     self.address = address
   }
 
-  /// The address of a bare machine that is given none, by its place from 0.
+  /// Returns the default address of the node at a 0-based index, in a lab that starts without a swarm.
   package static func usualAddress(_ place: Int) -> String { "10.99.0.\(11 + place)" }
 }
 
-/// Something that a lab does, or asks of the student.
+/// An executable element of a lab file: a command, a file to write, a check, or a check's solution.
 public enum LabItem: Sendable, Equatable {
-  /// A command with the output that it is expected to have.
+  /// A command with its expected output.
   case command(LabCommand)
-  /// A file that is written: a path on the laptop, or `node:path`.
+  /// A file to write, at a path on the laptop or at `node:path`.
   case file(LabFile)
-  /// Goals over the cluster's state.
+  /// An exercise's check: conditions that the cluster's state must meet.
   case check(LabCheck)
   /// Commands that reach a check's goals.
   case solution(LabScript)
-  /// Commands that a check must not fall for.
+  /// A wrong solution: commands after which a check must still fail.
   case wrong(LabScript)
 }
 
-/// A command of a lab with what it is expected to print.
+/// A command in a lab file, with its expected output.
 public struct LabCommand: Sendable, Equatable {
-  /// The line of the file on which it begins, from 1.
+  /// The 1-based line on which the command begins.
   public var line: Int
-  /// Where it runs.
+  /// The machine on which the command runs.
   public var place: LabPlace
-  /// The script as the shell gets it: prompts and continuation marks taken off.
+  /// The command's text for the shell, without prompts and continuation markers.
   public var script: String
-  /// The lines that follow it, `[exit 1]` included.
+  /// The expected output lines, including a status line such as `[exit 1]`.
   public var expected: [String]
-  /// The lines of the file on which those stand, from 1.
+  /// The 1-based line numbers of the expected output.
   public var expectedLines: Range<Int>
-  /// Whether its lines may come in any order: `# any order` at its end.
+  /// Whether the output lines may come in any order. Set by a trailing `# any order` comment.
   public var isUnordered: Bool
-  /// Whether its output must agree on every seed: `# always` at its end.
+  /// Whether the output must match on every seed. Set by a trailing `# always` comment.
   public var isRequired: Bool
 
-  /// A script without the words at its end that are meant for `lab test`.
+  /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
   package static func withoutRemark(_ script: String) -> String {
     guard ["always", "any order"].contains(Prompt.remark(script)), let mark = script.lastIndex(of: "#") else {
       return script
@@ -137,62 +136,60 @@ public struct LabCommand: Sendable, Equatable {
   }
 }
 
-/// A fence that writes a file.
+/// A `file` code block, which writes a file when the lab runs.
 public struct LabFile: Sendable, Equatable {
-  /// The line of the fence, from 1.
+  /// The 1-based line of the opening fence.
   public var line: Int
-  /// Where the file is written.
+  /// The machine on which the file is written.
   public var place: LabPlace
-  /// Its path, seen from the place's own directory.
+  /// The file's path, relative to the working directory of that machine's shell.
   public var path: String
-  /// What it will hold.
+  /// The file's contents.
   public var text: String
 }
 
-/// A fence with words for whoever presents the lab, not for the audience.
+/// A `note` code block, which is shown to the presenter and not to the audience.
 public struct LabNote: Sendable, Equatable {
-  /// The line of the fence, from 1.
+  /// The 1-based line of the opening fence.
   public var line: Int
-  /// What stands in it.
+  /// The note's text.
   public var lines: [String]
 }
 
-/// What a student is to reach: goals, each a question to the cluster with the answer that it must give.
+/// An exercise's check: a list of goals, each a command with the output that it must print.
 public struct LabCheck: Sendable, Equatable {
-  /// The line of the fence, from 1.
+  /// The 1-based line of the opening fence.
   public var line: Int
-  /// The name that joins a check with its solutions.
+  /// The name that links the check to its solutions.
   public var name: String
-  /// What must hold, in order; never empty.
+  /// The goals that must all be met, in order; never empty.
   public var goals: [LabGoal]
 }
 
 /// One goal of a check.
 public struct LabGoal: Sendable, Equatable {
-  /// The question and its answer: a command that looks and changes nothing, with what it must print.
+  /// A read-only command, with the output that it must print.
   public var command: LabCommand
-  /// What a student reads while the goal is not reached: `else: …`.
+  /// The hint that a student sees while the goal is not met: the text after `else:`.
   public var sentence: String
 }
 
-/// The commands of a solution, or of a wrong one; what they print does not count.
+/// The commands of a correct or wrong solution. Their output is not compared.
 public struct LabScript: Sendable, Equatable {
-  /// The line of the fence, from 1.
+  /// The 1-based line of the opening fence.
   public var line: Int
-  /// The check that it belongs to.
+  /// The name of the check that the solution belongs to.
   public var name: String
-  /// What it does.
   public var commands: [LabCommand]
 }
 
-/// Why a file is no lab.
+/// An error in a lab file, with its line number.
 public struct LabFileError: Error, Sendable, Equatable {
-  /// The line, from 1.
+  /// The 1-based line number.
   public var line: Int
   /// What is wrong, and what to write instead.
   public var message: String
 
-  /// An error at a line.
   public init(line: Int, _ message: String) {
     self.line = line
     self.message = message.printable

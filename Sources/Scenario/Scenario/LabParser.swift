@@ -4,10 +4,10 @@ import Shell
 import SimBase
 import YAML
 
-/// Reads a lab's Markdown: front matter, headings, fences.
+/// Parses a lab file's Markdown: front matter, headings and fenced code blocks.
 ///
-/// Everything outside fences is the tutorial's prose and is left alone, but for the first heading, which names a lab
-/// without front matter, and a line `nodes: 4`. Fences of other kinds (`yaml`, `text`) are prose too.
+/// Text outside code blocks is prose. The exceptions, in a lab without front matter, are the first heading, which
+/// gives the title, and a line `nodes: 4`. Code blocks of other kinds (`yaml`, `text`) are prose too.
 struct LabParser {
   private let lines: [String]
   private var at = 0
@@ -48,7 +48,7 @@ struct LabParser {
     try checkNames()
   }
 
-  /// A solution must belong to a check, and a name to one check.
+  /// Verifies that check names are unique, and that every solution names an existing check.
   private func checkNames() throws(LabFileError) {
     var names: [String] = []
     for check in document.checks {
@@ -94,7 +94,7 @@ struct LabParser {
           at += 1
         }
       }
-      // A setting without a value is as good as absent.
+      // A setting without a value is ignored.
       if value.isEmpty, inner.isEmpty, Self.settings.contains(key) { continue }
       switch key {
       case "title": document.title = unquoted(value)
@@ -131,7 +131,7 @@ struct LabParser {
     at += 1
   }
 
-  /// `key: value`, where a quoted key may hold colons.
+  /// Parses `key: value`. A quoted key may contain colons.
   private func pair(_ line: String) -> (key: String, value: String)? {
     if let quote = line.first, quote == "\"" || quote == "'", let end = line.dropFirst().firstIndex(of: quote) {
       let rest = line[line.index(after: end)...]
@@ -150,7 +150,7 @@ struct LabParser {
     return String(text.dropFirst().dropLast())
   }
 
-  /// `4`, `[manager, worker01=10.0.0.2]` or `{managers: 1, workers: 3}`.
+  /// Parses a `nodes:` value: `4`, `[manager, worker01=10.0.0.2]` or `{managers: 1, workers: 3}`.
   private func nodes(_ value: String, line: Int) throws(LabFileError) -> LabNodes {
     if let count = Int(value) {
       guard (0...10_000).contains(count) else { throw LabFileError(line: line, "not a number of nodes: \(value)") }
@@ -246,21 +246,21 @@ struct LabParser {
     return LabFile(line: line, place: place, path: path, text: inside.map { $0 + "\n" }.joined())
   }
 
-  // MARK: Consoles
+  // MARK: Checks and console blocks
 
-  /// A check: commands with their answers, each followed by `else:` and the sentence for whoever has not got there.
+  /// Parses a check: commands with their expected output, each followed by an `else:` line with a hint for the student.
   private func check(_ name: String, _ range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
     var goals: [LabGoal] = []
     var start = range.lowerBound
-    for place in range where lines[place].hasPrefix("else:") {
-      let found = commands(in: start..<place)
+    for index in range where lines[index].hasPrefix("else:") {
+      let found = commands(in: start..<index)
       guard found.count == 1, let command = found.first else {
-        throw LabFileError(line: place + 1, "an else: belongs to one command, but there are \(found.count) before it")
+        throw LabFileError(line: index + 1, "an else: belongs to one command, but there are \(found.count) before it")
       }
-      let sentence = lines[place].dropFirst(5).trimmed()
-      if sentence.isEmpty { throw LabFileError(line: place + 1, "the sentence after else: is empty") }
+      let sentence = lines[index].dropFirst(5).trimmed()
+      if sentence.isEmpty { throw LabFileError(line: index + 1, "the sentence after else: is empty") }
       goals.append(LabGoal(command: command, sentence: sentence))
-      start = place + 1
+      start = index + 1
     }
     if let rest = commands(in: start..<range.upperBound).first {
       throw LabFileError(line: rest.line, "this goal lacks its sentence: a line `else: …` after what it must print")
@@ -269,7 +269,7 @@ struct LabParser {
     return LabCheck(line: line, name: name, goals: goals)
   }
 
-  /// The commands of these lines with what follows each.
+  /// Parses the commands in a range of lines, each with the expected output that follows it.
   private func commands(in range: Range<Int>) -> [LabCommand] {
     var found: [LabCommand] = []
     var place = range.lowerBound
@@ -303,7 +303,7 @@ struct Prompt: Equatable {
   var place: LabPlace
   var command: String
 
-  /// Reads a line; nil if it shows no prompt.
+  /// Parses a line. Returns nil if the line does not begin with a prompt.
   init?(_ line: String, _ prompts: [(prefix: String, place: LabPlace)] = []) {
     for (prefix, place) in prompts where line.hasPrefix(prefix) {
       self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
@@ -321,7 +321,7 @@ struct Prompt: Equatable {
     self.command = command
   }
 
-  /// `[root@manager1 ~]# docker node ls`.
+  /// Parses a prompt of the form `[root@manager1 ~]# docker node ls`.
   private static func bracketed(_ line: String) -> Prompt? {
     guard line.hasPrefix("["), let at = line.firstIndex(of: "@"), let end = line[at...].firstIndex(of: "]"),
       isName(line[line.index(after: line.startIndex)..<at])
@@ -332,7 +332,7 @@ struct Prompt: Equatable {
     return Prompt(place: .node(String(inside[0])), command: rest.dropFirst().trimmed())
   }
 
-  /// `docker@manager:~$ docker node ls`, perhaps after a `> `.
+  /// Parses a prompt of the form `docker@manager:~$ docker node ls`, optionally after `> `.
   private static func colon(_ line: String) -> Prompt? {
     let text = line.hasPrefix("> ") ? line.dropFirst(2) : line[...]
     guard let at = text.firstIndex(of: "@"), let colon = text[at...].firstIndex(of: ":"),
@@ -343,7 +343,7 @@ struct Prompt: Equatable {
     return Prompt(place: .node(name), command: text[text.index(after: end)...].trimmed())
   }
 
-  /// `(base) ➜ accountservice docker build .`, with or without the directory.
+  /// Parses a zsh prompt such as `(base) ➜ accountservice docker build .`, with or without the directory.
   private static func arrow(_ line: String) -> Prompt? {
     guard let arrow = line.firstIndex(of: "➜") else { return nil }
     let before = line[..<arrow].trimmed()
@@ -361,7 +361,7 @@ struct Prompt: Equatable {
       || ShellText.ownCommands.contains(word)
   }
 
-  /// `$ docker ps`, `$docker ps` and `> docker ps`.
+  /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.
   private static func sign(_ line: String) -> Prompt? {
     if line == "$" || line == ">" { return nil }
     if line.hasPrefix("$ ") || line.hasPrefix("> ") {
@@ -375,7 +375,7 @@ struct Prompt: Equatable {
     !text.isEmpty && text.allSatisfy { $0.isLetter || $0.isNumber || "._-".contains($0) }
   }
 
-  /// A line that goes on with the command above it, without the mark that a shell puts before such lines.
+  /// Removes the shell's continuation prompt, such as `> ` or `dquote> `, from a later line of a command.
   static func continuation(_ line: String) -> String {
     let mark = line.prefix { $0.isLowercase }
     let rest = line.dropFirst(mark.count)
@@ -389,7 +389,7 @@ struct Prompt: Equatable {
     return isMark && rest.hasPrefix("> ") ? String(rest.dropFirst(2)) : line
   }
 
-  /// The comment at a command's end.
+  /// Returns the text of the shell comment at the end of a command, or "" if there is none.
   static func remark(_ script: String) -> String {
     guard let last = script.split(separator: "\n").last, let mark = last.lastIndex(of: "#"), mark > last.startIndex,
       last[last.index(before: mark)] == " "
@@ -399,9 +399,9 @@ struct Prompt: Equatable {
 }
 
 extension LabDocument {
-  /// Reads a lab's Markdown.
+  /// Parses a lab file's Markdown.
   public init(_ text: SavedText) throws(LabFileError) { self = try LabParser.parse(text) }
 
-  /// Reads a lab that is in no file.
+  /// Parses a lab's Markdown from a string.
   public init(_ text: String) throws(LabFileError) { try self.init(SavedText(Array(text.utf8))) }
 }

@@ -1,42 +1,41 @@
 import Control
 import SimBase
 
-/// A command that was run, and how it was judged.
+/// The result of running one command of a lab file and comparing its output.
 public struct LabStep: Sendable, Equatable {
-  /// How a step was judged.
+  /// The outcome of comparing a command's output with the expected output.
   public enum Verdict: Sendable, Equatable {
-    /// It printed what was expected.
+    /// The output matched.
     case passed
-    /// It did not.
+    /// The output differed.
     case failed
-    /// The backend cannot do what it asks for, and says why.
+    /// The backend does not support the command, for the given reason.
     case skipped(String)
   }
 
-  /// The lab's file.
+  /// The path of the lab file.
   public var file: String
-  /// The line of its command.
+  /// The line on which the command begins.
   public var line: Int
-  /// Where it ran.
+  /// The machine on which the command ran.
   public var place: LabPlace
-  /// The command as it ran, with what earlier output has bound.
+  /// The command as it ran, with the lab file's IDs and tokens replaced by this run's.
   public var script: String
-  /// What was expected, with the same replaced.
+  /// The expected output, with the lab file's IDs and tokens replaced by this run's.
   public var expected: [String]
-  /// What it printed, `[exit 1]` included.
+  /// The actual output, including a status line such as `[exit 1]`.
   public var actual: [String]
-  /// Its exit status; nil where it was hung up on.
+  /// The command's exit status; nil if it timed out.
   public var status: Int?
-  /// The judgement.
   public var verdict: Verdict
 
-  /// Whether `lab bless` writes its output down: it differs, or the lab does not show what its own verb has printed.
+  /// Whether `lab bless` writes this output into the file: it differs, or is `swarmlab` output that the file omits.
   public var needsBlessing: Bool {
     verdict == .failed
       || verdict == .passed && Unifier.tidy(expected).isEmpty && !Unifier.tidy(actualWithoutOptionalLines).isEmpty
   }
 
-  /// The step as a reader of a failure needs it: where, what, and the lines that differ.
+  /// The step as text for a report: its location, its command, and a diff if it failed.
   public var text: String {
     let head = "\(file):\(line): \(place.prompt) \(script)"
     if verdict == .passed { return head }
@@ -46,13 +45,13 @@ public struct LabStep: Sendable, Equatable {
   }
 }
 
-/// What a lab's run came to.
+/// The result of running a lab file.
 public struct LabReport: Sendable, Equatable {
   /// The lab's title.
   public var title: String
-  /// The lab's file.
+  /// The path of the lab file.
   public var file: String
-  /// What was run, in order.
+  /// The commands that ran, in order.
   public var steps: [LabStep]
   package var summary: RunSummary
 
@@ -64,7 +63,7 @@ public struct LabReport: Sendable, Equatable {
   /// Whether no step failed and every invariant held.
   public var isPassed: Bool { failed == 0 && summary.violations.isEmpty }
 
-  /// Failures with their differences, what was skipped, the counts, and which history this was.
+  /// The report as text: failures with diffs, skipped commands, totals, and the trace hash and seed.
   public var text: String {
     let lines =
       steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
@@ -78,11 +77,11 @@ public struct LabReport: Sendable, Equatable {
   }
 }
 
-/// The lines that differ, as `diff` shows them.
+/// Computes a line diff of expected and actual output.
 enum Difference {
-  /// `-` before what was expected and is missing, `+` before what was not expected, a blank before what both have.
+  /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
   static func lines(_ expected: [String], _ actual: [String]) -> [String] {
-    // Lines that agree but for drawn names are shown as common.
+    // Lines that differ only in generated IDs are shown as common.
     let (wanted, found) = (expected.map(shape), actual.map(shape))
     var common = Array(repeating: Array(repeating: 0, count: found.count + 1), count: wanted.count + 1)
     for i in wanted.indices.reversed() {
@@ -90,7 +89,7 @@ enum Difference {
         common[i][j] = wanted[i] == found[j] ? common[i + 1][j + 1] + 1 : max(common[i + 1][j], common[i][j + 1])
       }
     }
-    // Where nothing else differs, the names do: then they are what must be shown.
+    // If only the IDs differ, show those differences.
     if wanted == found {
       return zip(expected, actual).flatMap { one, other -> [String] in
         one == other ? ["  " + one] : ["- " + one, "+ " + other]
@@ -119,9 +118,9 @@ enum Difference {
 }
 
 extension LabDocument {
-  /// The file with the outputs of these steps in place of those that it shows: `lab bless`.
+  /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
   ///
-  /// A step that passed keeps its lines, so that dots, ages and the author's own names stay.
+  /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
   public func blessed(with steps: [LabStep]) throws(LabFileError) -> SavedText {
     var text = source
     for command in commands.reversed() {

@@ -3,22 +3,22 @@ import OSSupport
 import Shell
 import SimBase
 
-/// Keeps how far a lab file has come on a lab that outlives the runner.
+/// Persists a lab file's progress on a running lab, which outlives the runner.
 package protocol ProgressStore: AnyObject {
-  /// What the file's IDs and tokens are called in this lab, as far as a text needs them.
+  /// Returns a unifier that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
   func unifier(for text: String) -> Unifier
-  /// An item has been carried out. A file has no step.
+  /// Records that an item was run. `step` is nil for a file.
   func note(_ item: LabItem, _ step: LabStep?)
 }
 
-/// Runs a lab file on a backend, one command after another, and judges what each prints.
+/// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
 ///
-/// Every prompt is a shell that goes on from command to command. A command that has not ended after its time limit is hung
-/// up on, as by ^C, and counts as `[no answer]`. Background jobs go on while time passes; what they print stands before the
-/// next output of their prompt.
+/// Each machine has a shell that persists between commands. A command that exceeds its time limit is interrupted as by
+/// Ctrl+C, and its output counts as `[no answer]`. Background jobs keep running, and their output appears before the
+/// next command's output on the same machine.
 package final class LabRunner {
   package struct Options: Sendable {
-    /// How long a command may take before it is hung up on.
+    /// How long a command may run before it is interrupted.
     package var commandTimeout: Duration = .seconds(90)
 
     package init() {}
@@ -27,18 +27,18 @@ package final class LabRunner {
   package let document: LabDocument
   package let prompts: Prompts
   package let options: Options
-  /// What checks have asked that the backend cannot do.
+  /// A message for each check that was skipped because the backend does not support one of its commands.
   private(set) var skippedChecks: [String] = []
   private let file: String
   private weak var progress: (any ProgressStore)?
   private var unifier: Unifier = Unifier()
   private var next: Int = 0
   private var steps: [LabStep] = []
-  /// As it was at `close`. Nil before that, and for ever where the prompts are somebody else's.
+  /// The backend's summary at `close`. Nil before then, and always nil if the runner does not own its prompts.
   private var finalSummary: RunSummary?
   private var ownsPrompts: Bool = false
 
-  /// A run with prompts of its own, on a backend that has its nodes already.
+  /// Creates a runner with its own shells, on a backend whose nodes already exist.
   package convenience init(
     _ document: LabDocument, file: String, on backend: any ClusterBackend, options: Options = Options()
   ) {
@@ -65,26 +65,26 @@ package final class LabRunner {
     backend.close()
   }
 
-  /// Runs the whole lab and closes it; `each` sees every step when it is done.
+  /// Runs the whole lab and closes the runner. `each` is called after every command.
   package func run(each: (LabStep) -> Void = { _ in }) -> LabReport {
     while let step = step() { each(step) }
     close()
     return report
   }
 
-  /// What has been done so far.
+  /// The report of the commands run so far.
   package var report: LabReport {
     LabReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
   }
 
-  /// Runs the next command, and writes the files before it; nil at the end.
+  /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
   package func step() -> LabStep? {
     let count = steps.count
     while steps.count == count, next < document.items.count, backend.failure == nil { advance(toItem: next + 1) }
     return steps.count > count ? steps.last : nil
   }
 
-  /// Does what comes before the item of this index.
+  /// Runs the remaining commands and writes the remaining files before the item at `index`.
   func advance(toItem index: Int) {
     while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {
@@ -98,13 +98,13 @@ package final class LabRunner {
 
   // MARK: Commands and files
 
-  /// A command with what earlier output has bound.
+  /// Returns a command's text, with the lab file's IDs and tokens replaced by this run's.
   package func script(of command: LabCommand) -> String { bindings(for: command.script).substituted(command.script) }
 
-  /// Runs a command at its prompt and judges it, wherever the lab stands.
+  /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
   package func run(_ command: LabCommand) -> LabStep { run(command, limit: options.commandTimeout) }
 
-  /// The same with another time limit, or as somebody has typed it.
+  /// Runs a command with the given time limit. `typed` is the user's own text for the command, if any.
   package func run(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabStep {
     var bound = bindings(for: command.script)
     let step = run(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
@@ -129,7 +129,7 @@ package final class LabRunner {
     return step
   }
 
-  /// Writes a file at its place, wherever the lab stands. Returns the error, if there is one.
+  /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
   @discardableResult
   package func write(_ file: LabFile) -> String? {
     let session = prompts.session(at: file.place)
@@ -145,10 +145,10 @@ package final class LabRunner {
 
   // MARK: Checks
 
-  /// Asks a check's questions, and tells which goals are not reached. One that has to wait makes a paced clock jump.
+  /// Runs a check's commands, and returns the goals that are not met. After `delay`, waits fast-forward a paced clock.
   package func judge(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> LabFinding {
-    // What a question binds or sets is forgotten: a check that is asked twice must mean the same twice, and a student
-    // may be busy at the prompt itself.
+    // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
+    // using the real shell.
     var unifier = bindings(for: check.goals.map(\.command.script).joined(separator: "\n"))
     var copies: [LabPlace: PromptSession] = [:]
     var finding = LabFinding(name: check.name, line: check.line, goals: check.goals.count, failures: [])
@@ -169,6 +169,6 @@ package final class LabRunner {
     return finding
   }
 
-  /// Does what a solution says; what it prints does not count.
+  /// Runs a solution's commands, ignoring their output.
   func perform(_ script: LabScript) { for command in script.commands where backend.failure == nil { _ = run(command) } }
 }

@@ -1,25 +1,25 @@
 import OSSupport
 import SimBase
 
-/// A place in a lab that people can name, a STEP: a `##` section, an exercise, or the end.
+/// A position in a lab that a STEP argument can name: a `##` section, an exercise, or the end.
 public struct LabSection: Sendable, Equatable {
-  /// Its heading without the marks, the exercise's name, or `end`.
+  /// The section's heading without `##`, the exercise's name, or `end`.
   public var title: String
-  /// The line of the file on which it begins, from 1; for the end, the one after the last.
+  /// The 1-based line on which the section begins. For `end`, the line after the last.
   public var line: Int
-  /// The index of its first item: all items before it lead here. The number of items where none follows.
+  /// The index of the section's first item, or the number of items if none follows.
   public var firstItem: Int
 }
 
-/// A name that means no step of a lab, or several.
+/// A STEP argument that matches no section of a lab, or several.
 public struct UnknownStep: Error, Sendable, Equatable {
-  /// What is wrong, and the steps that there are, a line each.
+  /// The error message, followed by a list of the valid steps.
   public var message: String
 }
 
 extension LabDocument {
-  /// The step that somebody means, in any letter case: a section by its number from 1, an exercise by its name, `end`,
-  /// or a section by its heading or a part that no other heading has. The first of these that fits counts.
+  /// Resolves a STEP argument, ignoring case. It tries in order: a 1-based section number, an exercise's name, `end`,
+  /// a whole heading, and a substring that only one heading contains.
   public func section(_ step: String) throws(UnknownStep) -> LabSection {
     let wanted = step.trimmed().lowercased()
     if let number = Int(wanted), number >= 1, number <= sections.count { return sections[number - 1] }
@@ -28,7 +28,7 @@ extension LabDocument {
     }
     if wanted == "end" { return LabSection(title: "end", line: source.lines.count + 1, firstItem: items.count) }
     var found = sections.filter { $0.title.lowercased() == wanted }
-    // A number beyond the last section is a slip, and must not lead to a heading that happens to have the digit.
+    // A number that is out of range is a typo, and must not match a heading that happens to contain it.
     if found.isEmpty, !wanted.isEmpty, Int(wanted) == nil {
       found = sections.filter { $0.title.lowercased().includes(wanted) }
     }

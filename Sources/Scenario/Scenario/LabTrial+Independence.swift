@@ -1,14 +1,14 @@
 import Control
 
 extension LabTrial {
-  /// Tells where a lab that says `exercises: independent` does not keep its word.
+  /// Returns a message for each way in which a lab marked `exercises: independent` is not independent.
   ///
-  /// Students leave exercises out, and ask for all checks at any time. So no check may pass on a fresh lab, each solution
-  /// must work alone, and the transcript must do without any. That takes several more runs, and is asked on one seed only.
+  /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
+  /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.
   static func dependences(of document: LabDocument, fresh: () throws -> LabRunner) rethrows -> [String] {
     let untouched = try fresh()
     let (file, seed) = (untouched.report.file, untouched.report.summary.seed)
-    var faults = document.checks.filter { untouched.judge($0).isPassed }
+    var problems = document.checks.filter { untouched.judge($0).isPassed }
       .map { "\(file):\($0.line): check \($0.name) passes on a fresh lab (seed \(seed))" }
     untouched.close()
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
@@ -16,12 +16,12 @@ extension LabTrial {
       let alone = try fresh()
       alone.advance(toItem: index)
       alone.perform(solution)
-      faults += require(check, on: alone, "without the earlier exercises")
+      problems += require(check, on: alone, "without the earlier exercises")
       alone.close()
     }
     for step in try fresh().run().failures {
-      faults.append("\(file):\(step.line): differs without the exercises (seed \(seed))\n\(step.text)")
+      problems.append("\(file):\(step.line): differs without the exercises (seed \(seed))\n\(step.text)")
     }
-    return faults
+    return problems
   }
 }

@@ -1,78 +1,77 @@
 import Control
 import SimBase
 
-/// What a check found.
+/// The result of evaluating an exercise's check.
 public struct LabFinding: Sendable, Equatable {
-  /// A goal that is not reached.
+  /// A goal that is not met.
   public struct Failure: Sendable, Equatable {
-    /// What the student reads.
+    /// The hint shown to the student.
     public var sentence: String
-    /// The question, and what the cluster answered.
+    /// The goal's command and its actual output.
     public var step: LabStep
   }
 
   /// The check's name.
   public var name: String
-  /// The line of its fence.
+  /// The line on which the check begins.
   public var line: Int
-  /// How many goals it has.
+  /// The number of goals in the check.
   public var goals: Int
-  /// The goals that are not reached, in order.
+  /// The goals that are not met, in order.
   public var failures: [Failure]
 
-  /// Why the backend cannot tell of some goal.
+  /// The reason why the backend could not evaluate one of the goals.
   public var skipReason: String?
 
-  /// Whether all goals are reached.
+  /// Whether all goals are met.
   public var isPassed: Bool { failures.isEmpty && skipReason == nil }
 
-  /// One line for a check that is passed; else a sentence for each goal that is not reached.
+  /// The result as text: one line for a passed check, otherwise a hint for each goal that is not met.
   public var text: String {
     let sentences = isPassed ? ["done"] : failures.map(\.sentence) + (skipReason.map { ["skipped: " + $0] } ?? [])
     return sentences.map { "\(name): \($0)" }.joined(separator: "\n")
   }
 }
 
-/// Proves a lab: its transcript holds on its own seed, and its checks mean something on every seed.
+/// The result of `lab test`, which verifies a lab's transcript on its own seed, and its checks on every seed.
 ///
-/// A check must fail before its solution, pass after it, and fail after each wrong solution; so none is vacuous. The
-/// transcript itself depends on times and draws, so over many seeds it is only measured: how often each command agrees,
-/// and on which seeds it does not. A command that says `# always` must agree on all.
+/// A check must fail before its solution, pass after it, and fail after each wrong solution. The transcript depends on
+/// timing and randomness, so on other seeds the test only reports how often each command matches. A command marked
+/// `# always` must match on all seeds.
 public struct LabTrial: Sendable, Equatable {
-  /// How one command of the transcript fared over the seeds.
+  /// How often one command's output matched the transcript, over all seeds.
   public struct Agreement: Sendable, Equatable {
-    /// The command.
     public var command: LabCommand
-    /// On how many seeds it was run.
+    /// The number of seeds on which the command ran.
     public var runs: Int
-    /// The seeds on which it printed something else, in the order tried.
+    /// The seeds on which the output differed, in the order tried.
     public var differing: [UInt64]
-    /// The step on the first of those seeds.
+    /// The command's result on the first seed on which it differed.
     public var firstDifference: LabStep?
   }
 
-  /// The lab's file.
+  /// The path of the lab file.
   public var file: String
   /// The transcript's run on the lab's own seed.
   public var transcript: LabReport
-  /// What is wrong with the checks: a line each, with file, line and seed.
+  /// A message for each defective check or broken invariant, with its file, line and seed.
   public var faults: [String]
-  /// The commands of the transcript over all seeds.
+  /// The match statistics of each command in the transcript.
   public var agreements: [Agreement]
 
-  /// The checks that the backend cannot ask, a line each.
+  /// A message for each check that the backend cannot evaluate.
   public var skippedChecks: [String] = []
 
-  /// Where a solution does not make up for a wrong one. These do not fail the lab.
+  /// A message for each solution that does not work after a wrong solution. Warnings do not fail the lab.
   public var warnings: [String] = []
 
-  /// Whether the lab holds.
+  /// Whether the transcript matches, all checks are sound, and every `# always` command matches on all seeds.
   public var isPassed: Bool {
     transcript.failed == 0 && faults.isEmpty && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
   }
 
-  /// Tries a lab on these seeds, the first of which is the transcript's own. Each run gets a backend of its own, once
-  /// the one before is closed.
+  /// Tests a lab on the given seeds, of which the first is the transcript's own. Each run gets a new backend, after
+  /// the previous one is closed.
   package static func run(
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
@@ -109,11 +108,11 @@ public struct LabTrial: Sendable, Equatable {
         }
       }
       if asksIndependence { faults += try dependences(of: document, fresh: fresh) }
-      for (place, step) in report.steps.enumerated() {
-        agreements[place].runs += 1
+      for (index, step) in report.steps.enumerated() {
+        agreements[index].runs += 1
         if step.verdict != .failed { continue }
-        agreements[place].differing.append(seed)
-        agreements[place].firstDifference = agreements[place].firstDifference ?? step
+        agreements[index].differing.append(seed)
+        agreements[index].firstDifference = agreements[index].firstDifference ?? step
       }
       transcript = transcript ?? report
     }
@@ -123,25 +122,25 @@ public struct LabTrial: Sendable, Equatable {
       warnings: warnings)
   }
 
-  /// Runs the whole lab, with every check's solution in the check's place, and tells what is wrong with the checks.
+  /// Runs the whole lab, solving each exercise in turn. Returns a message for each defect of a check.
   private static func prove(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
-    var faults: [String] = []
+    var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.advance(toItem: index)
       let head = "\(file)\(check.line): check \(check.name)"
-      if runner.judge(check).isPassed { faults.append("\(head) passes before its solution (\(seed))") }
+      if runner.judge(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {
-        faults.append("\(head) has no solution")
+        problems.append("\(head) has no solution")
         continue
       }
       runner.perform(solution)
-      faults += require(check, on: runner, "after its solution")
+      problems += require(check, on: runner, "after its solution")
     }
     runner.advance(toItem: runner.document.items.count)
-    return faults
+    return problems
   }
 
-  /// A line for each goal of a check that is not reached.
+  /// Evaluates a check, and returns a message for each goal that is not met.
   static func require(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
     let (file, seed) = (runner.report.file, runner.report.summary.seed)
     return runner.judge(check).failures.map {
@@ -149,17 +148,17 @@ public struct LabTrial: Sendable, Equatable {
     }
   }
 
-  /// Brings a fresh run to where a check stands, earlier checks solved.
+  /// Runs a fresh lab up to the item at `index`, solving the earlier exercises.
   private static func replay(_ document: LabDocument, before index: Int, on runner: LabRunner) {
-    for (place, item) in document.items[..<index].enumerated() {
+    for (position, item) in document.items[..<index].enumerated() {
       guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }
-      runner.advance(toItem: place)
+      runner.advance(toItem: position)
       runner.perform(solution)
     }
     runner.advance(toItem: index)
   }
 
-  /// What is wrong, the share of agreement where it is not whole, and a verdict.
+  /// The result as text: the problems, the match rate of commands that differ on some seeds, and the totals.
   public var text: String {
     var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + warnings + faults
     for agreement in agreements where !agreement.differing.isEmpty && agreement.runs > 1 {

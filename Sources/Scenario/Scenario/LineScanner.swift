@@ -1,14 +1,14 @@
 import SimBase
 
-/// A piece of a line: plain text, or a name that a swarm has drawn.
+/// A piece of an output line: plain text, or a randomly generated ID or token.
 enum LinePiece: Equatable, Sendable {
   case text(String)
   case variable(String)
 }
 
-/// Finds the names that a swarm draws: tokens, keys, digests, IDs long and short.
+/// Finds the randomly generated values in Docker output: join tokens, unlock keys, digests, and long and short IDs.
 enum Variables {
-  /// The line taken apart, left to right.
+  /// Splits a line into plain text and generated values, from left to right.
   static func pieces(of line: String) -> [LinePiece] {
     let scalars = Array(line.unicodeScalars)
     var pieces: [LinePiece] = []
@@ -34,7 +34,7 @@ enum Variables {
     return String(view)
   }
 
-  /// How long the name is that begins here; nil if none does.
+  /// Returns the length of the generated value that begins at the given index, or nil if none begins there.
   private static func length(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
     if scalars[at] == "S" { return tokenLength(scalars, at) }
     guard isLowerOrDigit(scalars[at]) else { return nil }
@@ -93,12 +93,12 @@ enum Variables {
   }
 }
 
-/// Looks at a line for what does not count: progress, ages, times, the width of gaps.
+/// Recognises the parts of an output line that comparisons ignore: progress, ages, timestamps and column widths.
 enum LineScanner {
-  /// What a packaged engine adds to its version.
+  /// The suffix that Debian's package adds to the engine's version.
   private static let packageMark = "+dfsg4"
 
-  /// Whether a line shows progress, or nothing.
+  /// Returns whether a line is progress output or blank.
   static func isProgress(_ line: String) -> Bool {
     for beginning in [
       "overall progress:", "active tasks:", "job progress:", "verify: Waiting", "verify: Detected", "1/1:",
@@ -112,7 +112,7 @@ enum LineScanner {
     return isCount(scalars) || isTaskState(scalars)
   }
 
-  /// `3/5: running`.
+  /// Returns whether a line is a numbered progress line, such as `3/5: running`.
   private static func isCount(_ scalars: [UnicodeScalar]) -> Bool {
     let first = scalars.prefix(while: Variables.isDigit).count
     guard first > 0, first < scalars.count, scalars[first] == "/" else { return false }
@@ -120,14 +120,14 @@ enum LineScanner {
     return second > 0 && Variables.starts(scalars, first + 1 + second, ": ")
   }
 
-  /// `w9jbv1owdt78: preparing`, a task's or a layer's, but not an error with that name before it.
+  /// Returns whether a line is a task's or layer's progress, such as `w9jbv1owdt78: preparing`, and not its error.
   private static func isTaskState(_ scalars: [UnicodeScalar]) -> Bool {
     let name = scalars.prefix { ("a"..."z").contains($0) || Variables.isDigit($0) }.count
     return (10...25).contains(name) && Variables.starts(scalars, name, ": ")
       && !Variables.starts(scalars, name, ": error")
   }
 
-  /// The line with ages, times and gaps made equal.
+  /// Replaces ages and timestamps in a line with placeholders, and collapses runs of whitespace.
   static func tidy(_ line: String) -> String {
     var scalars = Array(line.replacing(packageMark, with: "").unicodeScalars)
     scalars = replaced(scalars, "<age>", ageLength)
@@ -166,16 +166,16 @@ enum LineScanner {
   private static let wordyAges = ["less than a second", "about a minute", "about an hour"]
   private static let units = ["second", "minute", "hour", "day", "week", "month", "year"]
 
-  /// `5 seconds ago`, `About a minute`, in any case.
+  /// Returns the length of an age at the given index, such as `5 seconds ago` or `About a minute`, ignoring case.
   private static func ageLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    func starts(_ text: String, _ place: Int) -> Bool {
-      // Most places differ in their first letter, whatever its case.
-      if place < scalars.count, let first = text.utf8.first, scalars[place].value | 32 != UInt32(first | 32) {
+    func starts(_ text: String, _ index: Int) -> Bool {
+      // Fast path: most positions already differ in the first letter.
+      if index < scalars.count, let first = text.utf8.first, scalars[index].value | 32 != UInt32(first | 32) {
         return false
       }
       let wanted = Array(text.unicodeScalars)
-      guard place + wanted.count <= scalars.count else { return false }
-      return zip(scalars[place...], wanted).allSatisfy {
+      guard index + wanted.count <= scalars.count else { return false }
+      return zip(scalars[index...], wanted).allSatisfy {
         $0 == $1 || $0.properties.lowercaseMapping == String(Character($1))
       }
     }
@@ -194,13 +194,14 @@ enum LineScanner {
     return end.map { starts(" ago", $0) ? $0 + 4 - at : $0 - at }
   }
 
-  /// `2026-11-21T03:40:53.726339361Z`, `2026-11-21 03:40:53 +0000 UTC`.
+  /// Returns the length of a timestamp at the given index, such as `2026-11-21T03:40:53.726339361Z` or
+  /// `2026-11-21 03:40:53 +0000 UTC`.
   private static func timeLength(_ scalars: [UnicodeScalar], _ at: Int) -> Int? {
-    func fits(_ pattern: String, _ place: Int) -> Int? {
-      var place = place
+    func fits(_ pattern: String, _ index: Int) -> Int? {
+      var index = index
       for mark in pattern.unicodeScalars {
-        guard place < scalars.count else { return nil }
-        let scalar = scalars[place]
+        guard index < scalars.count else { return nil }
+        let scalar = scalars[index]
         let isFit =
           switch mark {
           case "0": Variables.isDigit(scalar)
@@ -209,9 +210,9 @@ enum LineScanner {
           default: scalar == mark
           }
         if !isFit { return nil }
-        place += 1
+        index += 1
       }
-      return place
+      return index
     }
     guard var end = fits("0000-00-00T00:00:00", at) else { return nil }
     if end < scalars.count, scalars[end] == "." {

@@ -1,22 +1,21 @@
 import SimBase
 
-/// Decides whether what a command printed is what was expected, where names that a swarm draws are variables.
+/// Matches a command's output against the expected output, treating randomly generated IDs as variables.
 ///
-/// IDs, tokens, digests and drawn suffixes of the expected text are variables: the first meeting binds one, every later
-/// one must agree, and no two may be bound to one name. A short ID is bound with its long form, whichever is met first.
-/// Ages and times are equal to any age or time, runs of blanks are equal, progress lines and empty lines do not count;
-/// nor does what a network leaves to chance (`ChanceWords`).
-/// `...` stands for anything within a line, alone for any number of lines.
+/// Each ID, token, digest or random suffix in the expected text is a variable. Its first match binds it, later matches
+/// must agree, and two variables cannot have the same value. A short ID and its long form are bound together.
+/// Any age or timestamp matches any other, and so do runs of spaces. Progress lines, empty lines and random network
+/// details (`OutputNoise`) are ignored.
+/// `...` matches any text within a line, or any number of lines if it stands alone.
 public struct Unifier: Sendable {
-  /// What the expected text calls a thing, to what it is called here.
+  /// Maps each ID in the expected text to the actual ID in this run.
   private var names = Table<String, String>()
-  /// The way back.
+  /// Maps each actual ID to the ID in the expected text.
   private var expectedNames = Table<String, String>()
 
-  /// Nothing bound yet.
   public init() {}
 
-  /// The text with every variable that is bound replaced: a transcript's later commands.
+  /// Returns the text with every bound variable replaced by its actual value. Used for a transcript's later commands.
   public func substituted(_ text: String) -> String {
     var result = ""
     for piece in Variables.pieces(of: text) {
@@ -28,7 +27,7 @@ public struct Unifier: Sendable {
     return result
   }
 
-  /// Whether the lines agree; what they bind stays bound, up to the first that does not.
+  /// Returns whether the output matches. Variables stay bound up to the first line that does not match.
   public mutating func agrees(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let (wanted, found) = (Unifier.tidy(expected), Unifier.tidy(actual))
     return isUnordered ? agreeUnordered(wanted, found) : agreeOrdered(wanted[...], found[...])
@@ -36,7 +35,7 @@ public struct Unifier: Sendable {
 
   private mutating func agreeOrdered(_ wanted: ArraySlice<String>, _ found: ArraySlice<String>) -> Bool {
     let head = wanted.prefix { $0 != "..." }
-    // Without a line of dots the counts must be equal, which is cheaper to see first.
+    // Cheap test first: without a `...` line, the line counts must be equal.
     if head.count > found.count || head.count == wanted.count && head.count != found.count { return false }
     for (line, other) in zip(head, found) where !agree(line, other) { return false }
     if head.count == wanted.count { return true }
@@ -60,7 +59,7 @@ public struct Unifier: Sendable {
 
   // MARK: Lines
 
-  /// Whether two tidy lines agree; binds what they bind only if they do.
+  /// Returns whether two normalised lines match. Binds their variables only if they do.
   private mutating func agree(_ wanted: String, _ found: String) -> Bool {
     let saved = self
     if agree(Variables.pieces(of: wanted)[...], Variables.pieces(of: found)[...]) { return true }
@@ -78,7 +77,7 @@ public struct Unifier: Sendable {
       guard let dots = text.firstRange(of: "...") else {
         guard case .text(let other)? = found.first, other.hasPrefix(text) else { return false }
         let rest = other.dropFirst(text.count)
-        // What is left of a text can only be followed by more of the expected line.
+        // The rest of the actual text must match the rest of the expected line.
         return agree(wanted.dropFirst(), rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
       let before = String(text[..<dots.lowerBound])
@@ -93,7 +92,7 @@ public struct Unifier: Sendable {
     }
   }
 
-  /// Tries the rest of the expected line at every place of what is left of the found one.
+  /// Matches the expected line after a `...` at every position in the rest of the actual line.
   private mutating func agreeAfterDots(_ wanted: ArraySlice<LinePiece>, _ found: ArraySlice<LinePiece>) -> Bool {
     var rest = found
     while true {
@@ -129,9 +128,9 @@ public struct Unifier: Sendable {
     return true
   }
 
-  // MARK: Tidying
+  // MARK: Normalisation
 
-  /// The lines that count, with ages, times and blanks made equal.
+  /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
   public static func tidy(_ lines: [String]) -> [String] {
     ChanceWords.settled(lines).filter { !LineScanner.isProgress($0) }.map { LineScanner.tidy(ChanceWords.tidy($0)) }
   }

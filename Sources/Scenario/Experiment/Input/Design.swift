@@ -15,7 +15,7 @@ package struct Design: Sendable {
     let nodes: String
     let key: String
     let value: String
-    /// Where it was written, for messages.
+    /// The flag, or the file and line, that set the label. Used in error messages.
     let origin: String
 
     package init(nodes: String, key: String, value: String, origin: String) {

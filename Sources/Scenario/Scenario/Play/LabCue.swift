@@ -1,28 +1,28 @@
 import OSSupport
 import SimBase
 
-/// One thing that happens when a lab is played: a passage is read, a command runs, an exercise is set or ends.
+/// One event in `lab play`: showing prose, running a command, writing a file, or starting or checking an exercise.
 struct LabCue {
   enum Kind {
     /// Prose, up to the next item or section.
     case passage([String])
     /// A command of the transcript.
     case command(LabCommand)
-    /// A file is written, which the passage before it has shown.
+    /// Writes a file, whose contents the preceding passage has shown.
     case file(LabFile)
-    /// An exercise is set. The cues of its solution follow, and then its verdict.
+    /// Starts an exercise. The cues of its solution follow, and then its verdict.
     case exercise(LabCheck)
     /// A command of a solution.
     case solution(LabCommand)
-    /// The check, once its solution has run.
+    /// Evaluates an exercise's check after its solution has run.
     case verdict(LabCheck)
   }
 
   var kind: Kind
-  /// Its line of the file; for all cues of an exercise, that of the check.
+  /// The cue's line in the lab file. All cues of an exercise have the line of its check.
   var line: Int
 
-  /// Whether a presenter does something here, and so may want to go back to it.
+  /// Whether the presenter acts at this cue, which makes it a target for stepping back.
   var isStop: Bool {
     switch kind {
     case .command, .exercise, .solution: true
@@ -32,7 +32,7 @@ struct LabCue {
 }
 
 extension LabDocument {
-  /// The lab as it is played, every solution in the place of its check.
+  /// The lab's cues in playing order, with each solution placed at its check.
   var cues: [LabCue] {
     var cues: [LabCue] = []
     var unread = prose[...]
@@ -52,8 +52,8 @@ extension LabDocument {
       switch item {
       case .command(let command): add([.command(command)], line: command.line)
       case .check(let check):
-        let way = (solution(of: check)?.commands ?? []).map(LabCue.Kind.solution)
-        add([.exercise(check)] + way + [.verdict(check)], line: check.line)
+        let solutionCues = (solution(of: check)?.commands ?? []).map(LabCue.Kind.solution)
+        add([.exercise(check)] + solutionCues + [.verdict(check)], line: check.line)
       case .file(let file):
         let closingFence = file.line + file.text.utf8.count { $0 == UInt8(ascii: "\n") } + 1
         read(before: closingFence + 1)
@@ -65,7 +65,7 @@ extension LabDocument {
     return cues
   }
 
-  /// The heading of the section that a line is in, and all notes of that section: a presenter reads them ahead.
+  /// Returns the heading and all presenter notes of the section that contains a line.
   func notes(around line: Int) -> [String] {
     let count = sections.count { $0.line <= line }
     let lines = (count > 0 ? sections[count - 1].line : 0)..<(count < sections.count ? sections[count].line : .max)

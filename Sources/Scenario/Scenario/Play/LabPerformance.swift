@@ -2,57 +2,57 @@ import Control
 import OSSupport
 import SimBase
 
-/// A lab that is being played: where it stands among its cues, and the way back onto its script.
+/// The state of `lab play`: the position among a lab's cues, and the means to step back or undo ad hoc commands.
 ///
-/// The same cues on the same seed give the same history. So going back is running a fresh cluster up to an earlier cue,
-/// and a performance that has strayed from its rehearsal is mended in the same way. A running lab is rewound instead.
+/// The same cues on the same seed give the same history. So stepping back replays a fresh cluster up to an earlier cue,
+/// and so does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
 public final class LabPerformance {
-  /// What a cue came to.
+  /// The result of playing a cue.
   struct Outcome {
-    /// What there is to show.
+    /// The output to show.
     var lines: [String] = []
-    /// How it departs from the file; nil where it does not.
+    /// A description of how the output differs from the lab file; nil if it matches.
     var difference: String?
-    /// Whether the presenter's own commands had to be undone for it.
+    /// Whether the presenter's ad hoc commands had to be undone to play the cue as rehearsed.
     var isRecovered = false
   }
 
   private let cues: [LabCue]
   /// The index of the cue that comes next.
   private(set) var position = 0
-  /// Whether it is played on a running lab.
+  /// Whether the cues are played on a running lab.
   var isLive: Bool { live != nil }
-  /// Gets the notes of each section as it begins.
+  /// Called with the presenter notes of each section when the section begins.
   public var prompter: ([String]) -> Void = { _ in }
-  /// Undoes on the running lab what was done from a line of the file on.
+  /// Rewinds the running lab to before the given line of the lab file.
   public var rewindLive: ((_ line: Int) throws -> Void)?
   private let live: LabRunner?
-  /// The simulated cluster; it stays at its beginning where there is a running lab.
+  /// The runner of the simulated cluster. It does not advance when a running lab is used.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
-  /// By cue; empty without a rehearsal.
+  /// The outcome of each cue in the rehearsal; empty if there was none.
   private var rehearsed: [Outcome] = []
   private var hasStrayed = false
   private var prompted: [String] = []
 
-  /// A performance before its first cue, on a running lab if one is given. `fresh` makes a simulated cluster, the same
-  /// one every time.
+  /// Creates a playback at the first cue, on the running lab `live` if given. `fresh` must create an identical
+  /// simulated cluster on every call.
   package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
     (self.live, self.fresh, runner) = (live, fresh, try fresh())
     cues = runner.document.cues
   }
 
-  /// Plays it all unseen, on a cluster of its own, and tells what will not be as the file has it.
+  /// Plays all cues silently on a separate cluster, and returns the differences from the lab file.
   public func rehearse() throws -> [String] {
-    let understudy = try fresh()
-    rehearsed = cues.map { Self.play($0, on: understudy) }
+    let rehearsal = try fresh()
+    rehearsed = cues.map { Self.play($0, on: rehearsal) }
     return rehearsed.compactMap(\.difference?.printable)
   }
 
-  /// Plays unseen all that comes before a step. A running lab must have been brought there.
+  /// Silently plays all cues before a section. A running lab must already have been advanced to that section.
   public func skip(to step: LabSection) { skip(to: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
-  /// The cue that comes next, of whose section the prompter has then been told; nil at the end.
+  /// Returns the next cue, or nil at the end. Calls `showNotes` if the cue begins a new section.
   func nextCue() -> LabCue? {
     guard position < cues.count else { return nil }
     if notes != prompted { prompter(notes) }
@@ -60,10 +60,10 @@ public final class LabPerformance {
     return cues[position]
   }
 
-  /// The heading and the notes of the present section.
+  /// The heading and the presenter notes of the current section.
   var notes: [String] { runner.document.notes(around: position < cues.count ? cues[position].line : .max) }
 
-  /// A command as it will run, without its prompt.
+  /// Returns a command's text as it will run, without its prompt.
   func script(of command: LabCommand) -> String {
     (live ?? runner).script(of: command).printable
   }
@@ -82,7 +82,7 @@ public final class LabPerformance {
     return outcome
   }
 
-  /// Goes to the last command or exercise before a cue; false where there is none.
+  /// Steps back to the last command or exercise before the cue at `index`. Returns false if there is none.
   func goBack(before index: Int) throws -> Bool {
     guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
     guard isLive else {
@@ -96,7 +96,7 @@ public final class LabPerformance {
     return true
   }
 
-  /// Runs a line of the presenter's own at a place, or at the prompt that the line begins with: `worker1# docker ps`.
+  /// Runs a presenter's ad hoc command on a machine, or on the one that its prompt names: `worker1# docker ps`.
   func improvise(_ line: String, at place: LabPlace) -> [String] {
     var own = LabCommand(
       line: 0, place: place, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
@@ -109,9 +109,9 @@ public final class LabPerformance {
     return (live ?? runner).run(own).actual.map(\.printable)
   }
 
-  /// Asks whether the exercise that was just set is done, and if it is, passes over its solution.
+  /// Evaluates the current exercise's check, and skips its solution if the check passes.
   func attempt(_ check: LabCheck) -> LabFinding {
-    // Even looking takes time, and so makes another history.
+    // Even read-only commands take virtual time, and so change the history.
     hasStrayed = true
     let finding = (live ?? runner).judge(check)
     while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
@@ -119,7 +119,7 @@ public final class LabPerformance {
   }
 
   private func isAsRehearsed(_ outcome: Outcome) -> Bool {
-    // What the file leaves open with dots may differ.
+    // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
     if case .command = cues[position].kind, outcome.difference == nil { return true }
     var unifier = Unifier()
     return unifier.agrees(expected: rehearsed[position].lines, actual: outcome.lines)
@@ -141,11 +141,11 @@ public final class LabPerformance {
     case .file(let file): return Outcome(lines: runner.write(file).map { [$0] } ?? [])
     case .command(let command):
       let step = runner.run(command)
-      // A running lab has a history of its own, so there only a failure counts as a difference from the file.
+      // A running lab has a different history, so only an unexpected exit status counts as a difference.
       let isForeseen = isLive ? command.ends(with: step.status) : step.verdict != .failed
       return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
     case .exercise(let check):
-      // `lab test` asks here too: what is played is the very history that it has proved.
+      // `lab test` also evaluates the check here, so playback has exactly the history that was tested.
       if !isLive { _ = runner.judge(check) }
       return Outcome()
     case .solution(let command): return Outcome(lines: runner.run(command).actual)

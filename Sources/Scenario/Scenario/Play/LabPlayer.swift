@@ -2,23 +2,22 @@ import Control
 import OSSupport
 import SimBase
 
-/// Plays a lab line by line, where there is no terminal: each command stands typed until an empty line runs it.
+/// Plays a lab line by line when there is no terminal. Each command is shown, and an empty input line runs it.
 ///
-/// Any other line runs at the same prompt, and the lab's command waits on. At an exercise an empty line asks what is
-/// still missing, and `solve` does what the author would. What a command prints is shown and never judged. When the
-/// input ends, the rest plays by itself.
+/// Any other input line runs as a command on the same machine. At an exercise, an empty line evaluates the check, and
+/// `solve` runs the solution. Output is shown but not compared. When the input ends, the rest plays without pauses.
 public struct LabPlayer {
   private let performance: LabPerformance
   private let show: (String) -> Void
   private let listen: () -> String?
   private var hasQuit = false
 
-  /// A player that shows lines, and listens for one; nil is the end of the input.
+  /// Creates a player that prints with `show` and reads input with `listen`, which returns nil at the end of input.
   public init(_ performance: LabPerformance, show: @escaping (String) -> Void, listen: @escaping () -> String?) {
     (self.performance, self.show, self.listen) = (performance, show, listen)
   }
 
-  /// Plays the lab to its end, or until somebody types `quit`.
+  /// Plays the lab to its end, or until the user types `quit`.
   public mutating func play() throws {
     while !hasQuit, let cue = performance.nextCue() {
       switch cue.kind {
@@ -58,7 +57,7 @@ public struct LabPlayer {
     }
   }
 
-  /// The next line; nil at the end of the input, and at `quit`.
+  /// Reads the next input line. Returns nil at the end of input and for `quit`.
   private mutating func hear() -> String? {
     let line = listen()?.trimmed()
     hasQuit = line == "quit"

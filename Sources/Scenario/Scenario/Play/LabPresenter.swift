@@ -2,22 +2,22 @@ import Control
 import OSSupport
 import SimBase
 
-/// Plays a lab on a terminal, before an audience: whichever keys the presenter hits, the prepared command appears.
+/// Presents a lab to an audience on a terminal. Whichever keys the presenter presses, the prepared command is typed.
 ///
-/// Nothing runs and nothing scrolls away without a key. Prose waits too, since it often answers what the audience is
-/// still looking at.
+/// Nothing runs or scrolls without a key press. Prose waits too, since it often explains output that the audience is
+/// still reading.
 public struct LabPresenter {
-  /// How a presentation came to its end.
+  /// How a presentation ended.
   public enum Ending: Sendable {
     /// The lab was played through.
     case finished
-    /// By ^D or `quit`.
+    /// The presenter pressed Ctrl+D or typed `quit`.
     case quit
-    /// By ^C.
+    /// The presenter pressed Ctrl+C.
     case interrupted
   }
 
-  /// The keys, for a presenter to read.
+  /// The help text that lists the presenter's keys.
   public static let legend = [
     "Any key types, Tab types the rest, Enter runs; → does the next of these.",
     "← a step back    ! a command of your own    ^N notes    ^D quit",
@@ -28,16 +28,16 @@ public struct LabPresenter {
   private let performance: LabPerformance
   private var stage: LabStage
   private var ending: Ending?
-  /// The prompt that was last shown.
+  /// The machine whose prompt was shown last.
   private var place = LabPlace.laptop
   private var ownLines: [String] = []
 
-  /// A presenter for a performance, wherever that stands.
+  /// Creates a presenter that starts at the playback's current cue.
   public init(_ performance: LabPerformance, on stage: LabStage) {
     (self.performance, self.stage) = (performance, stage)
   }
 
-  /// Rehearses, says what will differ from the file, and plays.
+  /// Rehearses the lab, shows the differences from the lab file, and then presents it.
   public mutating func play() throws -> Ending {
     let differences = try performance.rehearse()
     let verdict =
@@ -80,7 +80,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Waits for a key; false where that leads elsewhere than onward.
+  /// Waits for a key. Returns true to continue, and false if the presenter stepped back or quit.
   private mutating func pause(_ sign: String, endsAtAnyKey: Bool) throws -> Bool {
     while true {
       stage.type("", after: sign, .faint)
@@ -93,7 +93,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Types a command key by key; true once it is entered.
+  /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
   private mutating func type(_ command: LabCommand) throws -> Bool {
     place = command.place
     let script = LabCommand.withoutRemark(performance.script(of: command))
@@ -114,7 +114,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Sets an exercise, until it is done or its solution is asked for.
+  /// Runs an exercise interactively, until it is solved or the presenter asks for the solution.
   private mutating func set(_ check: LabCheck) throws {
     let start = performance.position
     try advance()
@@ -133,7 +133,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Obeys the keys that mean the same everywhere; true where the present cue is left.
+  /// Handles the keys that work at every cue. Returns true if the key leaves the current cue.
   private mutating func leaves(by key: StageKey, from cue: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit
@@ -153,7 +153,7 @@ public struct LabPresenter {
     return ending != nil
   }
 
-  /// A line of the presenter's own, up to Enter; or, while it is empty, up to any key that does not edit it.
+  /// Reads an ad hoc command up to Enter. While the line is empty, any non-editing key also ends the read.
   private mutating func readLine() -> (line: String, last: StageKey) {
     var (line, earlier) = ("", ownLines)
     while true {
@@ -178,7 +178,7 @@ public struct LabPresenter {
     if line == "quit" { ending = .quit } else { show(output: performance.improvise(line, at: place)) }
   }
 
-  /// Leaves out the progress of a service, which a terminal would have drawn over and which is past by now.
+  /// Shows a command's output without the intermediate progress lines, which a terminal would have overwritten.
   private mutating func show(output: [String]) {
     let last = output.lastIndex { $0.hasPrefix("overall progress:") }
     stage.show(

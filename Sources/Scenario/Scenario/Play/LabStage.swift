@@ -1,8 +1,8 @@
 import DockerCLI
 
-/// The terminal that a lab is presented on: lines that stay, and below them one that is being typed.
+/// The terminal on which a lab is presented: finished lines, and below them the line that is being typed.
 public struct LabStage {
-  /// How text is set off; the numbers are the terminal's.
+  /// A text style. The raw values are ANSI SGR codes.
   enum Style: Int {
     case plain = 0, strong = 1, faint = 2, stressed = 3, prompt = 32, remark = 33, code = 36
   }
@@ -13,11 +13,11 @@ public struct LabStage {
   private let hasStyles: Bool
   /// The line that is being typed, prompt included.
   private var typed = ""
-  /// Whether the last line that stays is empty.
+  /// Whether the last finished line is empty.
   private(set) var endsWithGap = false
 
-  /// A stage on a terminal that neither echoes nor gathers lines. `read` gives its next byte: nil when it is gone or,
-  /// unless it `waits`, when none follows at once.
+  /// Wraps a terminal in raw mode. `read` returns the next input byte, or nil if the terminal is closed. When `waits`
+  /// is false, it also returns nil if no byte is available.
   public init(
     hasStyles: Bool, columns: @escaping () -> Int, read: @escaping (_ waits: Bool) -> UInt8?,
     write: @escaping (String) -> Void
@@ -31,13 +31,13 @@ public struct LabStage {
     hasStyles && style != .plain ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
   }
 
-  /// Shows lines for good, in place of the one that was being typed.
+  /// Prints finished lines, replacing the line that was being typed.
   mutating func show(_ lines: [String], _ style: Style = .plain) {
     write(erasure + lines.map { styled($0, style) + "\n" }.joined())
     (typed, endsWithGap) = ("", lines.last?.isEmpty ?? endsWithGap)
   }
 
-  /// Shows the line that is being typed as it is now.
+  /// Redraws the line that is being typed.
   mutating func type(_ text: String, after prompt: String, _ style: Style = .prompt) {
     let text = text.map { $0 == "\t" ? "    " : String($0) }.joined()
     let line = "\(prompt) \(text)"
@@ -46,13 +46,13 @@ public struct LabStage {
     typed = line
   }
 
-  /// Leaves the typed line standing.
+  /// Ends the typed line, and leaves it on the screen.
   mutating func enter() {
     write("\n")
     (typed, endsWithGap) = ("", false)
   }
 
-  /// What takes the typed line off the screen, however many rows it has come to fill.
+  /// The escape sequence that erases the typed line, including any rows onto which it has wrapped.
   private var erasure: String {
     if typed.isEmpty { return "" }
     let columns = columns

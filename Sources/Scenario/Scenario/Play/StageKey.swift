@@ -1,33 +1,33 @@
 import OSSupport
 
-/// What a presenter means by a key.
+/// A key press during a presentation.
 enum StageKey: Equatable {
   case letter(Character)
   case enter, tab, backspace
-  /// → or Page Down, which is what a remote control sends.
+  /// Right Arrow or Page Down, which presentation remotes send.
   case forward
-  /// ← or Page Up.
+  /// Left Arrow or Page Up.
   case back
-  /// ↑.
+  /// Up Arrow: recalls an earlier ad hoc command.
   case recall
-  /// ^U.
+  /// Ctrl+U.
   case clear
   /// Escape.
   case cancel
-  /// ^N.
+  /// Ctrl+N: shows the presenter notes.
   case notes
-  /// ^C.
+  /// Ctrl+C.
   case interrupt
-  /// ^D, or the terminal is gone.
+  /// Ctrl+D, or the terminal has closed.
   case quit
-  /// A key without a meaning.
+  /// Any key that has no function.
   case other
 }
 
-/// Makes keys of what a terminal sends. What comes early waits its turn.
+/// Decodes a terminal's input bytes into key presses, one at a time.
 struct StageKeys {
   private let read: (_ waits: Bool) -> UInt8?
-  /// The byte after an Escape that turned out to be a key of its own.
+  /// A byte that was read after Escape but began no escape sequence. It is the next key.
   private var held: UInt8?
 
   init(read: @escaping (_ waits: Bool) -> UInt8?) { self.read = read }

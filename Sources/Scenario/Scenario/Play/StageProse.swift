@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// Sets a lab's Markdown for a terminal: paragraphs filled to its width, tables in columns, marks turned into styles.
+/// Renders a lab's Markdown for a terminal: wraps paragraphs, aligns tables, and turns markup into styles.
 struct StageProse {
   private typealias Letter = (character: Character, style: LabStage.Style)
 
@@ -9,7 +9,7 @@ struct StageProse {
   /// Longer lines are hard to read, however wide the screen.
   private var width: Int { min(stage.columns, 100) }
 
-  /// The lines to show, with no empty one at either end.
+  /// Renders a passage as terminal lines, without leading or trailing empty lines.
   func lines(of passage: [String]) -> [String] {
     var shown: [String] = []
     var rest = passage[...]
@@ -43,7 +43,7 @@ struct StageProse {
 
   private static func isHeading(_ line: String) -> Bool { line.hasPrefix("#") && line.drop { $0 == "#" }.first == " " }
 
-  /// What stands before the text of a list's item or a quotation: `  - `, `1. `, `> `. Empty for other lines.
+  /// Returns the marker of a list item or quotation, such as `  - `, `1. ` or `> `. Returns "" for other lines.
   private static func bullet(of line: String) -> String {
     let indent = line.prefix { $0 == " " }
     let mark = line.dropFirst(indent.count).prefix { $0 != " " }
@@ -84,7 +84,7 @@ struct StageProse {
     }
   }
 
-  /// A text without its marks. One that is never closed is an ordinary character, and of a link the words are left.
+  /// Parses inline Markdown into styled characters. Unclosed markup stays literal, and a link becomes its text.
   private func letters(_ text: String, _ style: LabStage.Style = .plain) -> [Letter] {
     var found: [Letter] = []
     var rest = text[...]

@@ -1,21 +1,21 @@
 import Control
 import EngineTypes
 
-/// Where the output of a prompt goes, and what its programs know of whoever sits there.
+/// The terminal of a shell session: it collects the output, and tells programs whether the session is interactive.
 package final class Console {
-  /// Is shown all that is written.
+  /// Called with all bytes that are written.
   package var show: ([UInt8]) -> Void = { _ in }
-  /// The size of the terminal; nil where there is none, and nobody types.
+  /// The terminal's size; nil if the session is not interactive.
   package var size: (columns: Int, rows: Int)?
-  /// Whether the present command is a lab file's, whose programs find their input at its end.
+  /// Whether the current command comes from a lab file, so that its programs read end-of-file from the terminal.
   package var isScripted: Bool = false
-  /// The program with a terminal of its own, which has the keys for now: `docker exec -it`.
+  /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
   package internal(set) var partner: (any EngineStream)?
   /// The file that `vi` or `nano` has open. The program waits until this is nil again.
   package var editedFile: (place: LabPlace, path: String)? { didSet { show([]) } }
-  /// Whether its commands are the questions of a check, which leave faults and the clock alone.
+  /// Whether the session runs a check's commands, which must not inject faults or change the clock.
   var onlyLooks: Bool = false
-  /// Whether a program has written as to a terminal, moving the cursor.
+  /// Whether a program has written terminal output, which may contain cursor movements.
   var wasDrawnOn: Bool = false
 
   private var printed: [UInt8] = []
@@ -26,7 +26,7 @@ package final class Console {
     show(bytes)
   }
 
-  /// Takes out what was written since the last command, as a person would see it in the end.
+  /// Removes and returns the output since the last command, with cursor movements applied.
   func takeOutput() -> [UInt8] {
     defer { (printed, wasDrawnOn) = ([], false) }
     return wasDrawnOn || size != nil ? Screen.text(of: printed) : printed

@@ -13,7 +13,7 @@ struct NodeExec {
     guard words.count > 2 else { return nil }
     var rest = words.dropFirst()
     if words[0] == "docker-machine" {
-      // What is left of the options, such as --native-ssh, changes how one gets there and not what runs.
+      // Options such as --native-ssh affect only the connection, not the command.
       rest = rest.drop { $0.hasPrefix("--") }
       guard rest.popFirst() == "ssh", let name = rest.popFirst(), !rest.isEmpty else { return nil }
       node = name
@@ -33,7 +33,7 @@ struct NodeExec {
       case "-i", "-it", "-ti", "--interactive": takesInput = true
       case "-t", "--tty", "--privileged": break
       default:
-        // A detached or misspelt exec is the engine's own business.
+        // Leave a detached exec or an unknown option to the docker CLI.
         if !word.hasPrefix("--env=") && !word.hasPrefix("--workdir=") { return nil }
         let (name, value) = (word.prefix { $0 != "=" }, String(word.drop { $0 != "=" }.dropFirst()))
         if name == "--env" { environment.append(value) } else { directory = value }
@@ -44,7 +44,7 @@ struct NodeExec {
     command = Array(rest)
   }
 
-  /// Its process, on a node whose prompt has these settings.
+  /// Returns the shell process that runs the command, based on the configuration of the node's shell.
   func process(like prompt: ShellProcess.Configuration) -> ShellProcess {
     var configuration = prompt
     configuration.isSession = false

@@ -3,10 +3,10 @@ import OSSupport
 import Shell
 import SimBase
 
-/// The files that the shells and programs of a place work on.
+/// The file system that the shells and programs of one machine use.
 ///
-/// A node's are a view, which `sync` keeps up to date; the node gets only what is written to it. The laptop's exist only here: a lab file reaches
-/// none of the user's.
+/// For a node it is a local copy, which `sync` refreshes and `push` writes back. The laptop's files exist only here, so
+/// a lab file cannot reach the user's real files.
 package final class PlaceFiles {
   package var tree: FileTree
   /// Why the last change could not be stored.
@@ -23,7 +23,7 @@ package final class PlaceFiles {
     self.tree.room = sizeLimit - self.tree.size()
   }
 
-  /// The files of a place where the backend has none.
+  /// Returns the initial files of a machine whose files the backend does not provide.
   package static func first(at place: LabPlace, _ now: Instant) -> FileTree {
     var files = FileTree()
     for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
@@ -31,13 +31,13 @@ package final class PlaceFiles {
     return files
   }
 
-  /// Takes the files that another process has stored.
+  /// Replaces the tree with one that another process has stored.
   func replace(with stored: FileTree) {
     tree = stored
     tree.room = sizeLimit - stored.size()
   }
 
-  /// Writes a file, with the folders above it. Returns the error, if there is one.
+  /// Writes a file, creating its parent folders. Returns an error message on failure.
   package func write(_ bytes: [UInt8], to path: String) -> String? {
     sync()
     do {
@@ -48,7 +48,7 @@ package final class PlaceFiles {
     return error.take()?.description
   }
 
-  /// Sends the node what was written here.
+  /// Sends the local writes to the node.
   func push() {
     guard isView else { return }
     let changes = tree.takeWrites()
@@ -57,7 +57,7 @@ package final class PlaceFiles {
     do { try backend.apply(changes, to: place.name) } catch { self.error = error }
   }
 
-  /// Does that, and fetches what others have changed.
+  /// Sends the local writes to the node, and then fetches the node's current files.
   package func sync() {
     push()
     guard place != .laptop, let fresh = backend.files(of: place.name), !tree.isCopy(of: fresh) else { return }

@@ -4,7 +4,7 @@ import Shell
 import SimBase
 
 extension LabPlace {
-  /// The programs that only the page's terminals have.
+  /// The programs that exist only in the dashboard's terminals.
   package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
 }
 

@@ -10,14 +10,14 @@ import Shell
 import SimBase
 import Workloads
 
-/// A built-in program that a prompt's shell has called. It reaches its place's files and the backend, nothing else.
+/// A running built-in program, started by a prompt's shell. It can access only its machine's files and the backend.
 final class Program {
   let id: ExternalID
   let command: ExternalCommand
   let shell: ShellDriver
   var isFullyFed: Bool = false
   private(set) var isInterrupted: Bool = false
-  /// Whether nobody waits for it any more.
+  /// Whether the shell has stopped waiting for the program.
   private(set) var isAbandoned: Bool = false
   private var exchanges: [any EngineExchange] = []
   private var fed: [UInt8] = []
@@ -42,7 +42,7 @@ final class Program {
   private var place: LabPlace { shell.place }
   private var words: [String] { command.arguments }
 
-  /// Runs it to its end; nil where there is no such program.
+  /// Runs the program, and returns its exit status, or nil if there is no such program.
   func run() -> Int? {
     let (name, rest, prompts) = (words.first ?? "", Array(words.dropFirst()), shell.prompts)
     if isVerb {
@@ -50,7 +50,7 @@ final class Program {
         rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.onlyLooks)
     }
     if place == .laptop, let exec = NodeExec(words), backend.firstNodeNames.contains(exec.node) { return run(exec) }
-    // A command's cost is its first program's. Each further one, as in a loop, starts anew.
+    // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
     prompts.startedPrograms += 1
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: Prompts.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
@@ -67,13 +67,13 @@ final class Program {
     case "clear": return say("\u{1B}[H\u{1B}[2J")
     case "hostname" where rest.isEmpty: return say(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
     default:
-      // What knows the node from inside, such as `ip` and `ps`, runs where `swarmlab exec` runs it.
+      // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]
       return place == .laptop ? nil : docker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
     }
   }
 
-  /// Whether it is a node's init script, or came with a package.
+  /// Returns whether the program is an init script on the node, or was installed there by a package.
   private func isOnNode(_ name: String) -> Bool {
     NodeTools.command(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
   }
@@ -88,7 +88,7 @@ final class Program {
     }
   }
 
-  /// Runs a command in a shell of its own on a node.
+  /// Runs a command in a new shell on a node.
   private func run(_ exec: NodeExec) -> Int {
     let node = shell.prompts.session(at: .node(exec.node))
     var settings = node.place.shellSettings(on: backend, for: shell.console)
@@ -116,8 +116,8 @@ final class Program {
 
   // MARK: Interrupts
 
-  /// Whether it may still change things after ^C, as `compose up` stops its containers. Others have a second for a last
-  /// look and a last word.
+  /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does to stop its containers. Other
+  /// programs get one second for final read-only requests and output.
   private var tidiesUp: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
 
   func interrupt() {
@@ -137,8 +137,9 @@ final class Program {
 
   // MARK: Engines
 
-  /// A node asks itself, whatever address is given. The laptop asks the node with that address; without one the first
-  /// node, or its own Docker where the lab began without nodes or `docker cp` names one.
+  /// Returns a client for an engine. On a node it is always the node's own engine. On the laptop it is the node with the
+  /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
+  /// `docker cp` names a node.
   func client(for address: String?) throws(EngineUnreachable) -> any EngineClient {
     if address == Self.laptopAddress { return client(of: .laptop) }
     if place != .laptop { return client(of: place) }
@@ -176,7 +177,7 @@ extension Program: Waiter {
   }
 
   func sleep(_ span: Duration) {
-    // An interrupted program does not wait for a paused clock, and one that loops must let the others run.
+    // An interrupted program must not wait for a paused clock, but must still yield to other tasks if it loops.
     if isInterrupted {
       scheduler.wait(atMost: min(span, .milliseconds(isAbandoned ? 1 : 200)))
     } else {
@@ -190,7 +191,7 @@ extension Program: Waiter {
 extension Program: CLIHost {
   var terminalSize: (columns: Int, rows: Int)? { shell.console.size }
 
-  /// Whether it is `docker exec -it` or the like. Who types that has a terminal, even if a lab file has none.
+  /// Whether the command asks for a TTY, like `docker exec -it`. Its input then counts as a terminal, even in a lab file.
   private var asksForTerminal: Bool {
     guard words.contains("exec") || words.contains("run") else { return false }
     return words.contains {
@@ -202,13 +203,13 @@ extension Program: CLIHost {
 
   func write(_ bytes: [UInt8], to stream: CLIStream) {
     if isInterrupted {
-      // The shell has let go of it. Its last words are shown, but not its complaints about the connection that ^C has cut.
+      // After Ctrl+C, show the program's final output, but not its errors about the closed connection.
       if !isAbandoned, stream == .output || tidiesUp, terminals.contains(stream) { shell.console.write(bytes) }
       return
     }
     var bytes = bytes
     if shell.console.size == nil, asksForTerminal {
-      // A transcript has plain lines, also where they go into a pipe.
+      // Turn CRLF into LF, because a transcript has plain lines even when the output goes into a pipe.
       bytes = bytes.indices.filter { !bytes[$0...].starts(with: [13, 10]) }.map { bytes[$0] }
       shell.console.wasDrawnOn = true
     }
@@ -240,7 +241,7 @@ extension Program: CLIHost {
     scheduler.start { [self] in
       while !isInterrupted, let more = readInput() {
         stream.write(more)
-        // Bytes take time, or an endless input would never let the container start.
+        // Large writes take virtual time. Otherwise an endless input would never let the container start.
         if more.count >= 4_096 { scheduler.wait(atMost: .nanoseconds(Int64(more.count) * 100)) { self.isInterrupted } }
       }
       if !isAbandoned { stream.closeWriting() }
@@ -255,7 +256,7 @@ extension Program: CLIHost {
 }
 
 extension LabPlace {
-  /// The programs beside the shell's own.
+  /// The programs available on this machine, besides the shell's built-in commands.
   package var programs: [String] { self == .laptop ? Self.laptopPrograms : Self.nodePrograms }
 
   private static let common: [String] = ["clear", "docker", "docker-compose", "hostname", "swarmlab"] + NetTool.names

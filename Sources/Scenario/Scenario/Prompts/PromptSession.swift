@@ -3,9 +3,9 @@ import Shell
 import SimBase
 import Workloads
 
-/// What a prompt remembers from command to command, in a form that outlives the process.
+/// The state of a shell session that is persisted between processes.
 package struct PromptState: Equatable {
-  /// The laptop's files. Those of a node are the node's own.
+  /// The laptop's files. Nil for a node, which stores its own files.
   package var files: FileTree?
   package var directory: String?
   /// A script that sets the variables.
@@ -16,12 +16,12 @@ package struct PromptState: Equatable {
   package init() {}
 }
 
-/// The prompt of a place: a shell that goes on from command to command.
+/// An interactive shell session on one machine, which keeps its state between commands.
 package final class PromptSession {
   package let place: LabPlace
   package let console: Console = Console()
   package private(set) var files: PlaceFiles
-  /// None before the first command, and after ^D: a shell's input ends only once.
+  /// The session's shell. Nil before the first command, and after Ctrl+D, because a shell's input can end only once.
   package private(set) var shell: ShellDriver?
   package private(set) var isBusy: Bool = false
   private let prompts: Prompts
@@ -35,7 +35,7 @@ package final class PromptSession {
 
   package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }
 
-  /// To set it ends an idle shell, and the next command finds what was set.
+  /// The session's persistent state. Setting it closes an idle shell, so that the next command uses the new state.
   package var state: PromptState {
     get {
       var state = stored
@@ -50,14 +50,14 @@ package final class PromptSession {
     }
   }
 
-  /// A second shell on the same files. Its variables and directory are not stored.
+  /// Returns a second session on the same files. Its variables and working directory are not persisted.
   package func sibling() -> PromptSession {
     let sibling = PromptSession(at: place, state, among: prompts)
     sibling.files = files
     return sibling
   }
 
-  /// A prompt like this one, for questions whose variables are not to stay.
+  /// Returns a read-only copy of this session for a check, so that the check's variables do not persist.
   func copyForCheck() -> PromptSession {
     let copy = PromptSession(at: place, state, among: prompts)
     copy.console.onlyLooks = true
@@ -72,14 +72,14 @@ package final class PromptSession {
     shell.take()?.close()
   }
 
-  /// Says that nothing more is typed for the present command.
+  /// Sends end-of-file to the current command, as Ctrl+D does.
   package func endInput() {
     hasInputEnded = true
     shell?.send(.endOfInput)
   }
 
-  /// Runs a command. Returns what the prompt has printed since the last one, and the status: nil where the command was
-  /// hung up on at its time limit.
+  /// Runs a command. Returns the session's output since the previous command, and the exit status, which is nil if the
+  /// command was interrupted at its time limit.
   package func run(_ script: String, limit: Duration?) -> (output: [UInt8], status: Int?) {
     if let lack = place.lack(among: prompts.backend.nodeNames) {
       console.write(Array((lack + "\n").utf8))
@@ -131,7 +131,7 @@ extension LabPlace {
       environment: environment, directory: firstDirectory, processID: 100, isSession: true, isBash: true,
       zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
     settings.isMachine = true
-    // A transcript shows what a real machine says.
+    // Only interactive terminals get hints. A transcript must show what a real machine prints.
     if self != .laptop, console.size != nil { settings.advice = { NodeTools.advice(for: $0) } }
     return settings
   }

@@ -1,21 +1,21 @@
 import Control
 import SimBase
 
-/// The prompts of a cluster, one for the laptop and for each node, and what their programs share.
+/// The shell sessions of a cluster, one for the laptop and one for each node, and the state that they share.
 package final class Prompts {
   package let backend: any ClusterBackend
-  /// The name by which `--name` may call the lab.
+  /// The lab's name, which `--name` may give at a prompt.
   let labName: String?
-  /// What a prompt begins with where it has not been used here yet.
+  /// Returns the persisted state with which a machine's session starts, if there is one.
   package var storedState: (LabPlace) -> PromptState? = { _ in nil }
-  /// How many bytes the files of a place may take.
+  /// The maximum total size of one machine's files, in bytes.
   package var fileSpace: Int = 256 << 20
   package private(set) var sessions: [LabPlace: PromptSession] = [:]
-  /// How many programs run now, and how many the present command has started.
+  /// The number of programs that are running, and the number that the current command has started.
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
 
-  /// What starting a command costs, and each further program in it: the start of a CLI.
+  /// The virtual time that starting a command costs, and each further program in it. It models a CLI's start-up.
   package static let startTime: Duration = .milliseconds(40)
 
   package init(on backend: any ClusterBackend, labName: String? = nil) {
@@ -34,7 +34,7 @@ package final class Prompts {
   package func close() {
     for place in sessions.keys.sorted() { sessions[place]?.close() }
     scheduler.wait(atMost: .seconds(1)) { self.runningPrograms == 0 }
-    // The tasks that only waited for a shell end, too.
+    // Let the tasks that were only waiting for a shell finish too.
     scheduler.wait(atMost: .zero)
     sessions = [:]
   }

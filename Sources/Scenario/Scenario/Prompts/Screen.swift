@@ -1,12 +1,12 @@
-/// What a terminal shows in the end of what was written to it: progress that draws over itself leaves its last state.
+/// A minimal terminal emulator that computes the final text of output, such as progress bars, that overwrites itself.
 ///
-/// It knows what Docker's programs use: lines up and down, a line wiped, the beginning of a line. Colours are left out.
+/// It supports the sequences that Docker uses: cursor up, down and to a column, and erase line. Colours are dropped.
 package struct Screen {
   private var lines: [[UInt8]] = [[]]
   private var row = 0
   private var column = 0
 
-  /// The text that bytes with such orders leave behind.
+  /// Returns the text that remains on the screen after the bytes are written.
   package static func text(of bytes: [UInt8]) -> [UInt8] {
     guard bytes.contains(0x1B) || bytes.contains(0x0D) else { return bytes }
     var screen = Screen()

@@ -2,7 +2,7 @@ import Control
 import Shell
 import SimBase
 
-/// Drives a shell on a backend: each of its programs is a task of the scheduler, so jobs and pipelines run side by side.
+/// Runs a shell on a backend. Each program is a scheduler task, so that jobs and pipelines run concurrently.
 package final class ShellDriver {
   let place: LabPlace
   let files: PlaceFiles
@@ -12,17 +12,17 @@ package final class ShellDriver {
   private let write: (ShellStream, [UInt8]) -> Void
   private var programs: [ExternalID: Program] = [:]
   private var dice: Dice = Dice(seed: 1, label: "labbook")
-  /// How far the shell's clock is ahead of the cluster's: it works on while that one is paused.
+  /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
   private var lead: Duration = .zero
   private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false
   private var isClosed: Bool = false
-  /// When one of swarmlab's own verbs last ended, by the clock of time-outs.
+  /// When a `swarmlab` command last ended, on the timeout clock.
   private var lastVerbEnd: Instant = .zero
 
-  /// A busy shell rests no longer than this.
+  /// The longest pause of a busy shell. Longer waits are sleeps, and follow the cluster's clock.
   private static let longestRest: Duration = .milliseconds(128)
-  /// Each program is a thread, and a loop may start them without end.
+  /// The maximum number of running programs. Each is a thread, and a loop could start them without end.
   private static let programLimit: Int = 1_000
 
   init(
@@ -35,7 +35,7 @@ package final class ShellDriver {
 
   private var backend: any ClusterBackend { prompts.backend }
   private var scheduler: Scheduler { prompts.scheduler }
-  /// It never goes back, not even when the lab is rewound.
+  /// The shell's time, which never goes backwards, even when the lab is rewound.
   private var now: Instant {
     let clusterTime = backend.now
     lead += max(.zero, lastClusterTime - clusterTime)
@@ -43,20 +43,20 @@ package final class ShellDriver {
     return clusterTime + lead
   }
 
-  /// The status of its script, once that has ended and the programs that were interrupted have had their say.
+  /// The script's exit status; nil until the script has ended and its interrupted programs have finished.
   var status: Int? { programs.values.contains { $0.isInterrupted && !$0.isAbandoned } ? nil : process.exitStatus }
 
-  /// Begins a session's next script.
+  /// Starts the session's next script.
   func run(_ script: String) {
     process.run(script)
     send(.start)
   }
 
-  /// Waits for the script's status. Past the limit the script is interrupted as by ^C, and there is none.
+  /// Waits for the script's exit status. After `limit`, interrupts the script as Ctrl+C does, and returns nil.
   func waitForEnd(limit: Duration?) -> Int? {
     var (left, began) = (limit, backend.now)
     while !scheduler.wait(atMost: left, for: { [self] in status != nil || backend.failure != nil }), let limit {
-      // `swarmlab wait` and its like take as long as they say.
+      // The time limit does not apply to `swarmlab` commands such as `wait`, as long as virtual time advances.
       let isExcused = programs.values.contains(where: \.isVerb) && backend.now > began
       (left, began) = (isExcused ? limit : lastVerbEnd + limit - backend.elapsed, backend.now)
       if left ?? .zero <= .zero { break }
@@ -70,10 +70,10 @@ package final class ShellDriver {
 
   package func send(_ input: ShellInput) {
     if isClosed { return }
-    // Output comes in many pieces, and a file that it is written to is handed on later.
+    // Output arrives in many pieces, so a file that it is redirected to is synchronised later.
     let isOutput = if case .wrote = input { true } else { false }
     if !isOutput { files.sync() }
-    // A shell may do only so much at one instant.
+    // The shell limits its work per instant, so each input moves its clock forward.
     lead += .nanoseconds(1)
     var out = Outbox<ShellOrder>()
     process.step(input, at: now, files: &files.tree, dice: &dice, into: &out)
@@ -85,13 +85,13 @@ package final class ShellDriver {
     }
   }
 
-  /// Ends its script and all programs, whatever they trap.
+  /// Kills the script and all programs, ignoring signal traps.
   package func kill() {
     if !process.isFinished { send(.signal(9)) }
     for id in programs.keys.sorted() { programs[id]?.abandon() }
   }
 
-  /// Ends it for good, with its background jobs.
+  /// Closes the shell permanently, and kills its background jobs.
   func close() {
     kill()
     isClosed = true
@@ -139,14 +139,14 @@ package final class ShellDriver {
     }
   }
 
-  // MARK: Questions, asked of a copy: a shell is a value
+  // MARK: Queries that run on a copy of the shell
 
-  /// Whether something in it waits for what is typed.
+  /// Whether the shell or one of its programs is waiting for keyboard input.
   package var isReading: Bool { orders(after: .endOfInput) != orders(after: .wake) }
 
-  /// Whether a program's stream is the shell's own, and no file or pipe.
+  /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
   func isOwn(_ stream: ShellStream, of program: Program) -> Bool {
-    // What a stage of a pipeline writes may come out unchanged, too.
+    // A pipeline stage's output may also reach the terminal unchanged, so stages are excluded first.
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
     }
@@ -154,7 +154,7 @@ package final class ShellDriver {
     return false
   }
 
-  /// Whether a program would read what is typed.
+  /// Returns whether a program's standard input is the keyboard.
   func isKeyboard(of id: ExternalID) -> Bool { orders(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
 
   /// A script that gives another shell this session's variables.
