@@ -11,7 +11,7 @@ import SwarmStore
 import World
 
 extension InProcessBackend: Testbed {
-  /// The swarm of an experiment. No invariants are checked: the subject is the user's stack, not the simulator.
+  /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
   package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: Recorder? = nil) throws(FormingFailure) {
     try self.init(
       plan.cluster.machines, managers: plan.cluster.managers, seed: seed, shelf: plan.images.shelf, recorder: recorder)
@@ -101,7 +101,7 @@ extension World {
 }
 
 extension Store {
-  /// A global service is wanted on every node that can have it, and on one at least.
+  /// Returns a service's desired replica count. For a global service, that is the nodes with a task, and at least 1.
   fileprivate func desiredReplicas(of service: Service) -> Int {
     if case .replicated(let replicas) = service.spec.value.mode { return Int(replicas) }
     return max(1, Set(tasks(of: service.id).filter { $0.value.desiredState <= .running }.map(\.value.nodeID)).count)

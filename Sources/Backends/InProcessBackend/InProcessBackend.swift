@@ -13,20 +13,20 @@ import Simulation
 import SwarmNode
 import World
 
-/// A simulation in this process. Its time passes only while all tasks wait, so a run depends on nothing but its seed.
+/// A simulated cluster in this process. Time passes only while all tasks wait, so a run depends only on its seed.
 package final class InProcessBackend: ClusterBackend {
   package var simulation: Simulation
   package private(set) lazy var scheduler: Scheduler = Scheduler(self)
   package let firstNodeNames: [String]
 
-  /// As in a running lab, a pause makes commands wait until they time out. The speed is only shown: there is no wall time.
+  /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed, and has no effect.
   var isPaused: Bool = false
   var speed: Double = 1
-  /// Where `clock advance` is going, which it does in a pause too.
+  /// The target time of a `clock advance` in progress, which also works while paused.
   var jumpTarget: Instant?
   private var timeInPauses: Duration = .zero
 
-  /// The machines that a lab asks for, in a swarm or in none, with the images that it allows.
+  /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
   package convenience init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
     let nodes = document.nodes.all.map {
       WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
@@ -49,7 +49,7 @@ package final class InProcessBackend: ClusterBackend {
     if managers > 0 { try simulation.form(managers: managers) }
   }
 
-  /// Goes back to a copy of the simulation, with a running clock.
+  /// Restores a snapshot of the simulation, and resumes the clock.
   package func reset(to snapshot: Simulation) { (simulation, isPaused) = (snapshot, false) }
 
   package var now: Instant { simulation.now }
@@ -98,7 +98,7 @@ package final class InProcessBackend: ClusterBackend {
 private final class SimulatedExchange: EngineExchange {
   private let id: RequestID
   private let backend: InProcessBackend
-  /// What had come when it was closed.
+  /// The response as it was when the exchange was closed.
   private var last: ResponseBuffer?
 
   init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }

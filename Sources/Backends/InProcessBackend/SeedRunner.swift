@@ -45,7 +45,7 @@ package enum SeedRunner {
     return result
   }
 
-  /// `swarmlab experiment` at a prompt, on that prompt's files. Its swarms are its own, and it takes none of the lab's time.
+  /// Runs `swarmlab experiment` at a lab's prompt, with that prompt's files. It uses separate swarms and no lab time.
   package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
     do {
       let command = try PromptExperiment.parse(words).command

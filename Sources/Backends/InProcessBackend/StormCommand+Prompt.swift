@@ -3,7 +3,7 @@ import DockerCLI
 import OSSupport
 
 extension StormCommand {
-  /// `swarmlab chaos storm` at a prompt. Its swarms are its own, and it takes none of the lab's time.
+  /// Runs `swarmlab chaos storm` at a lab's prompt. It uses separate swarms and no lab time.
   package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
     do {
       let command = try parse(words)

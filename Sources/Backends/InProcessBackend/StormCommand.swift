@@ -3,7 +3,7 @@ import Chaos
 import SimBase
 import Simulation
 
-/// The options of `chaos storm`, and what it does with them.
+/// The options and logic of `swarmlab chaos storm`.
 package struct StormCommand: ParsableArguments {
   @Option(parsing: .unconditional, help: "The seed of the first storm. Each further storm uses the next seed.")
   var seed: UInt64 = 1
@@ -19,7 +19,7 @@ package struct StormCommand: ParsableArguments {
   @Flag(inversion: .prefixedNo, help: "Reduce a failing storm to the fewest steps that still fail.") var shrink =
     true
 
-  /// How much of what there is befalls a swarm.
+  /// Whether a storm uses all fault types, or only node and network failures.
   enum Breadth: EnumerableFlag {
     case wide
     case narrow
@@ -46,7 +46,7 @@ package struct StormCommand: ParsableArguments {
     return steps.count == numbers.count && steps.allSatisfy((0...1_000).contains) ? steps : nil
   }
 
-  /// Raises the storms, and returns the exit code. `keep` gets the report of each that fails, made as small as it can be.
+  /// Runs the storms, and returns the exit code. `say` prints a line; `keep` gets each failing storm's shrunk report.
   package func conduct(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
     var (failed, idle) = (0, 0)
     for number in seed..<(seed + count) {
@@ -70,7 +70,8 @@ package struct StormCommand: ParsableArguments {
         say("cannot tell: nothing was broken, or nobody wrote anything")
       }
     }
-    return failed > 0 ? 1 : idle > 0 ? 2 : 0
+    if failed > 0 { return 1 }
+    return idle > 0 ? 2 : 0
   }
 
   private func raise(_ plan: StormPlan) throws -> StormReport {

@@ -7,7 +7,7 @@ import OSSupport
 import SimBase
 
 extension ControlClient {
-  /// Carries a command out on a running lab.
+  /// Performs a control command on a running lab.
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> JSON {
     switch command {
     case .fault(let words): try post("/chaos", ["words": .strings(words)])

@@ -8,27 +8,27 @@ import OSSupport
 import Shell
 import SimBase
 
-/// A lab that runs in another process, and at its own pace.
+/// The backend for a running lab, whose server is another process with its own clock.
 package final class LiveBackend: ClusterBackend {
   let folder: LabFolder
   let plan: LabPlan
   package private(set) lazy var scheduler: Scheduler = Scheduler(self)
-  /// None where the lab file makes its own machines.
+  /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
-  /// Hears of waits that the session does not shorten by a jump of the clock.
+  /// Notified when the session waits on a paused clock and does not fast-forward it.
   var waitObserver: WaitObserver?
 
   private let control: ControlClient
-  /// The clock as it was last read, and when that was on the wall.
+  /// The lab's clock state as last read, and the wall time of that read.
   private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
   private var knownNodes: [ClusterNode] = []
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
   private var exchanges: [any EngineExchange] = []
-  /// From when on the wall the clock is made to jump, and how far it has jumped since.
+  /// While fast-forwarding: the wall time at which it starts, and the virtual time skipped so far.
   private var hurry: (from: Instant, jumped: Duration)?
   private var jumped: Duration = .zero
-  /// How many commands move the clock or wait for it on the server.
+  /// The number of `clock` commands in progress on the server.
   private var clockChanges: Int = 0
 
   package init(_ folder: LabFolder) throws(LabError) {
@@ -51,7 +51,7 @@ package final class LiveBackend: ClusterBackend {
   // MARK: Requests
 
   package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
-    // A name that the lab does not have never becomes a path.
+    // Check the node's name first, so that an unknown name never becomes a socket path.
     if place.lack(among: knownNodes.map(\.name)) != nil, let lack = place.lack(among: nodeNames) {
       throw EngineUnreachable(reason: lack)
     }
@@ -85,7 +85,7 @@ package final class LiveBackend: ClusterBackend {
     _ = try control.rewind(.to(instant))
   }
 
-  /// The present instant, never one that was read a moment ago.
+  /// The lab's current time, read from the server without using the cached value.
   var exactNow: Instant {
     clock.readAt = .zero
     return now
@@ -127,7 +127,7 @@ package final class LiveBackend: ClusterBackend {
   package var elapsed: Instant { wall + jumped }
   var isPaused: Bool { presentClock["paused"].bool ?? false }
 
-  /// It goes with virtual time, so that a program sees a jump as time that has passed.
+  /// The lab's date. It follows virtual time, so that programs see a fast-forward as elapsed time.
   package var date: Timestamp { zero + (now - .zero) }
   private lazy var zero: Timestamp =
     (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? WallClock.system.date()) + (.zero - now)
@@ -149,7 +149,7 @@ package final class LiveBackend: ClusterBackend {
       return
     }
     if let alarm {
-      // Anybody may change the pace meanwhile, so the clock is read five times a second.
+      // Another client may change the speed meanwhile, so the clock is read five times a second.
       let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
@@ -164,9 +164,9 @@ package final class LiveBackend: ClusterBackend {
   }
 
   private func jump(atMost limit: Duration) {
-    // Real containers cannot be hurried. Paused, they will not answer however long one waits, so time-outs come early.
+    // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
     if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
-    // While an answer may come, strides grow with the way: a quick one costs little virtual time, a slow one little wall time.
+    // While a response is pending, the steps grow: a fast response costs little virtual time, a slow one little wall time.
     let stride = Duration.milliseconds(min(250, 1 + (hurry?.jumped.milliseconds ?? 0) / 8))
     let span = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
     guard span > .zero, clockChanges == 0 else { return }

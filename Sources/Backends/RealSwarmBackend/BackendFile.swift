@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 import YAML
 
-/// The file of `--backend`: where real engines are reached, and which commands break and mend them.
+/// The `--backend` file: how to reach real Docker engines, and the shell commands that inject and undo faults.
 ///
 /// `docs/REAL-SWARM.md` is the reference of the format.
 package struct BackendFile {
@@ -13,7 +13,7 @@ package struct BackendFile {
     package var engine: EngineAddress
     package var credentials: DockerCredentials?
     package var verifiesTLS: Bool = true
-    /// Where the other nodes reach it.
+    /// The IP address at which the other nodes reach this node.
     package var address: String?
     package var faults: [String: FaultCommands] = [:]
   }
@@ -25,9 +25,9 @@ package struct BackendFile {
 
   package let path: String
   package private(set) var nodes: [Node] = []
-  /// Whether a lab may give containers access to their machine.
+  /// Whether a lab may give containers access to the host, such as bind mounts or privileges.
   package private(set) var allowsHostAccess: Bool = false
-  /// Where its paths are seen from, and its commands run.
+  /// The file's folder: the base of its relative paths, and the working directory of its commands.
   let folder: String
 
   /// The faults that may have commands, with the placeholders that those have besides `{node}` and `{address}`.
@@ -60,7 +60,7 @@ package struct BackendFile {
   }
 
   private func node(_ name: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
-    // Names and addresses go into the commands of faults.
+    // Names and addresses are substituted into shell commands, so they must be restricted.
     guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/) != nil else {
       throw field.trouble("a node's name has letters, digits, '_', '.' and '-'.")
     }
@@ -128,7 +128,7 @@ package struct BackendFile {
       for (key, line) in try value.pairs() where !line.isNothing {
         if key != "inject", key != "undo" { throw line.unknown(["inject", "undo"]) }
         let text = try line.text()
-        // `${name}` is the shell's, and `{{name}}` a template's.
+        // Ignore `${name}`, which is a shell variable, and `{{name}}`, which is a Go template.
         for match in text.matches(of: /([${]?)\{([a-z-]+)\}/) where match.1.isEmpty && !known.contains(String(match.2))
         {
           throw line.trouble("there is no {\(match.2)} here; there are {\(known.joined(separator: "}, {"))}.")

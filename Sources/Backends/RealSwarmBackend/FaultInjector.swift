@@ -9,19 +9,19 @@ import World
 
 /// Injects and undoes faults with the commands of a backend file.
 ///
-/// A lab file chooses among those commands, and gives them numbers and addresses; no other text of it reaches the shell.
+/// A lab file only selects among those commands and supplies numbers and addresses. No other text reaches the shell.
 final class FaultInjector {
   private unowned let backend: RealSwarmBackend
   private(set) var active: [ActiveFault] = []
   private var undoCommands: [FaultID: [String]] = [:]
   private var count: UInt32 = 0
   private var isClosed: Bool = false
-  /// How many commands run now.
+  /// The number of inject or undo operations in progress.
   private var running: Int = 0
 
   init(_ backend: RealSwarmBackend) { self.backend = backend }
 
-  /// The nodes whose engines are not to answer.
+  /// The nodes whose engines an active fault has stopped or frozen.
   var stoppedHosts: [HostID] {
     active.compactMap { if case .freeze(let host) = $0.fault { host } else { $0.fault.downedHost } }
   }
@@ -38,7 +38,7 @@ final class FaultInjector {
 
   var context: RealFaultContext { RealFaultContext(backend, lastingFaults: active, draws: count) }
 
-  /// Does what the words of `chaos` say.
+  /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
   func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
     let (orders, context): ([FaultParser.Order], RealFaultContext)
     context = self.context
@@ -49,7 +49,7 @@ final class FaultInjector {
   }
 
   func carryOut(_ orders: [FaultParser.Order]) throws(LabError) {
-    // All or nothing: half a partition is another fault.
+    // Look up all commands before running any, since a partial partition would be a different fault.
     var plan: [(FaultParser.Order, [BackendFile.FaultCommands])] = []
     for order in orders where !active.contains(where: { $0.fault == order.fault }) {
       plan.append((order, try commands(for: order.fault)))
@@ -69,7 +69,7 @@ final class FaultInjector {
     }
   }
 
-  /// Undoes all faults, and returns a line for each that stays.
+  /// Undoes all faults, and returns a message for each that could not be undone.
   func close() -> [String] {
     isClosed = true
     backend.scheduler.wait { self.running == 0 }
@@ -79,7 +79,7 @@ final class FaultInjector {
     }
   }
 
-  /// None for what ends a fault.
+  /// Returns a fault's inject and undo commands, with placeholders filled in. Empty for remedies such as `heal`.
   private func commands(for fault: Fault) throws(LabError) -> [BackendFile.FaultCommands] {
     func of(_ kind: String, _ host: HostID, _ more: [String: String] = [:]) throws(LabError) -> [BackendFile
       .FaultCommands]
@@ -150,7 +150,7 @@ final class FaultInjector {
     }
   }
 
-  /// A fault whose command fails stays on the list.
+  /// Undoes the matching faults, newest first. A fault whose undo command fails stays active.
   private func undo(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
     running += 1
     defer { running -= 1 }
@@ -164,7 +164,7 @@ final class FaultInjector {
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
   }
 
-  /// A simulated engine answers as soon as it is started, so labs do not wait for that themselves.
+  /// Waits until a node's engine responds. Labs do not wait themselves, since a simulated engine responds at once.
   private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
     let (engine, deadline) = (backend.members[host.index].engine, backend.now + limit)
     while engine.swarm.isNull {

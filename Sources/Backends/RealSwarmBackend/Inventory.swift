@@ -2,9 +2,9 @@ import Control
 import EngineTransport
 import EngineTypes
 
-/// The objects that an engine has at some time, and those of its swarm if it is a manager.
+/// A snapshot of an engine's objects, including those of its swarm if it is a manager.
 struct Inventory {
-  /// By their paths in the API, in an order in which they can be removed.
+  /// The object types, named as in API paths, and listed in an order in which they can be removed.
   enum Kind: String, CaseIterable {
     case services, containers, secrets, configs, networks, volumes, images, nodes
 
@@ -34,7 +34,7 @@ struct Inventory {
 
   subscript(kind: Kind) -> [Entry] { entries[kind] ?? [] }
 
-  /// The object that an engine would take a name or the beginning of an ID for.
+  /// Finds an object by name or ID prefix, as the engine would.
   func find(_ kind: Kind, _ reference: String) -> Entry? {
     let name = kind == .images ? reference.replacing(/^((index\.)?docker\.io\/)?(library\/)?/, with: "") : reference
     return self[kind].first { $0.names.contains(name) || kind == .images && $0.names.contains(name + ":latest") }

@@ -3,12 +3,12 @@ import EngineTransport
 import EngineTypes
 import SimBase
 
-/// What real engines had before a run, and what the run has added. It keeps a lab from the first, and removes the second.
+/// Tracks the objects on real engines. It protects those that existed before a run, and removes those that the run adds.
 final class Ledger {
   private struct Creation {
     let engine: RemoteEngine
     let kind: Inventory.Kind
-    /// Nil where the answer tells it.
+    /// The object's name; nil if it comes from the response.
     var name: String?
     var exchange: TranslatedExchange?
   }
@@ -19,7 +19,7 @@ final class Ledger {
   private var creations: [Creation] = []
   /// The requests that may still put a node into a swarm.
   private var joins: [TranslatedExchange] = []
-  /// The IDs that engines had in a swarm that stays.
+  /// The node IDs that engines had in a pre-existing swarm that they have left, by engine name.
   private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
   /// The engines that the run has put into a swarm, or tried to.
@@ -34,18 +34,18 @@ final class Ledger {
     }
   }
 
-  /// The objects of the swarms that were there.
+  /// Returns the objects that existed in the engines' swarms before the run.
   func swarmObjects(_ kind: Inventory.Kind) -> [Inventory.Entry] {
     let all = engines.filter(\.wasManager).flatMap { before[$0.name]?[kind] ?? [] }
     return Table(all.map { ($0.id, $0) }).values
   }
 
-  /// Whether a node of such a swarm is one of the engines.
+  /// Returns whether a node of a pre-existing swarm is one of the backend file's engines.
   func isNamed(_ node: Inventory.Entry) -> Bool {
     engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
   }
 
-  /// What an engine may know a reference as: an object of its own, or of a swarm that it has joined since.
+  /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
   private func find(_ kind: Inventory.Kind, _ reference: String, at engine: RemoteEngine) -> Inventory.Entry? {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
     return before[engine.name]?.find(kind, reference)
@@ -54,7 +54,7 @@ final class Ledger {
 
   // MARK: Before a request
 
-  /// Why a request must not be sent; nil where it may.
+  /// Returns the reason why a request must not be sent, or nil if it is allowed.
   func objection(to call: ParsedRequest, at engine: RemoteEngine) -> String? {
     if call.onlyLooks { return nil }
     if call.body == nil { return "the request's body is not JSON" }
@@ -88,7 +88,7 @@ final class Ledger {
     return "\(kind.noun) \(entry.names.first ?? call.reference) was there before the run"
   }
 
-  /// Whether the outcome of a request must be known at the end.
+  /// Returns whether cleanup needs the request's outcome, because it creates an object or changes swarm membership.
   static func isTracked(_ call: ParsedRequest) -> Bool {
     call.method == "POST"
       && (call.action == "create" && call.kind != .images || call.path.first == "swarm" && call.action != "leave")
@@ -97,7 +97,7 @@ final class Ledger {
   func note(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: TranslatedExchange) {
     if call.onlyLooks { return }
     creations += call.newTags.map { Creation(engine: engine, kind: .images, name: $0) }
-    // A service makes its volumes wherever its tasks run.
+    // A service creates its volumes on every node that runs one of its tasks.
     for holder in call.kind == .services ? engines : [engine] {
       for name in call.mountSources where !name.isEmpty && !name.contains("/") {
         creations.append(Creation(engine: holder, kind: .volumes, name: name))
@@ -114,7 +114,7 @@ final class Ledger {
 
   private typealias Step = (what: String, run: () throws(EngineUnreachable) -> Void)
 
-  /// Removes what the run has added, and returns a line for all that stays.
+  /// Removes what the run has added, and returns a message for everything that could not be removed.
   func cleanUp(on scheduler: Scheduler) -> [String] {
     scheduler.wait(atMost: .seconds(25)) { [self] in
       (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
@@ -129,7 +129,7 @@ final class Ledger {
       creations.append(Creation(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
     var left = Self.complete(steps, on: scheduler)
-    // Until its agent hears that a service is gone, a task may still make a container and its volumes.
+    // Until its agent learns that a service is gone, a task may still create a container and its volumes.
     let services = creations.filter { $0.kind == .services }.compactMap { $0.exchange?.answer["ID"].string }
     if !services.isEmpty { scheduler.wait(atMost: .seconds(1)) }
     steps = engines.filter { _ in !services.isEmpty }.map { engine in
@@ -142,7 +142,7 @@ final class Ledger {
     return left + Self.complete(removals(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
   }
 
-  /// Repeats steps until they succeed, for a while. Returns a line for each that did not.
+  /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
   private static func complete(_ steps: [Step], on scheduler: Scheduler) -> [String] {
     var (steps, left, deadline) = (steps, [String](), ContinuousClock.now + .seconds(30))
     repeat {
@@ -181,7 +181,7 @@ final class Ledger {
 
   private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachable) {
     let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
-    // The objects of a swarm that the run has made are gone with it.
+    // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
     for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.call("DELETE", path) }
   }
@@ -196,7 +196,7 @@ final class Ledger {
       try engine.leaveSwarm()
       return
     }
-    // A swarm that stays must not lose a manager's vote, nor keep a dead node.
+    // A pre-existing swarm must not be left with a dead manager in its quorum, or a dead node in its list.
     if swarm["ControlAvailable"].bool == true {
       try update(id) { ["Role": "worker", "Availability": $0["Availability"]] }
       throw EngineUnreachable(reason: "it is still a manager")
@@ -206,7 +206,7 @@ final class Ledger {
     try manager.call("DELETE", "/nodes/\(id)?force=true")
   }
 
-  /// A manager from before the run whose swarm has this node.
+  /// Returns a pre-existing manager whose swarm contains the node.
   private func manager(knowing node: String) -> RemoteEngine? {
     engines.first { $0.wasManager && (try? $0.call("GET", "/nodes/\(node)"))?.isNull == false }
   }

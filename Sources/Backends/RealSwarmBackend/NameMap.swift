@@ -24,7 +24,7 @@ struct NameMap {
     return request
   }
 
-  /// A host name is replaced only where a node is meant: `manager` is also a role.
+  /// Translates the names and addresses in JSON. Host names change only in node fields, since `manager` is also a role.
   func translate(_ json: JSON, key: String = "", parent: JSON = .null) -> JSON {
     switch json {
     case .array(let elements): return .array(elements.map { translate($0, key: key) })
@@ -48,11 +48,11 @@ struct NameMap {
 final class TranslatedExchange: EngineExchange {
   private let inner: any EngineExchange
   private let map: NameMap
-  /// Whether it goes on when its client has left: the cleanup must learn what it created.
+  /// Whether the request continues after its client closes it, so that cleanup can learn what it created.
   private let outlivesClient: Bool
   private var partial: [UInt8] = []
   private var ready: [UInt8] = []
-  /// The last line of JSON.
+  /// The most recent JSON line of the response.
   private(set) var answer: JSON = .null
 
   init(_ inner: any EngineExchange, by map: NameMap, outlivesClient: Bool) {

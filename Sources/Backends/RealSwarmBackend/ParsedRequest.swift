@@ -3,12 +3,12 @@ import EngineAPI
 import EngineTypes
 import SimBase
 
-/// A request of a lab, taken apart as an engine would.
+/// An Engine API request from a lab, parsed in the way that a real engine would parse it.
 struct ParsedRequest {
   let method: String
   let path: [String]
   let query: Query
-  /// `null` where there is no JSON, and nil where it is said to be JSON and does not parse.
+  /// The JSON body: `null` if the request has none, and nil if it is declared as JSON but does not parse.
   let body: JSON?
 
   init(_ request: EngineRequest) {
@@ -24,30 +24,30 @@ struct ParsedRequest {
 
   var onlyLooks: Bool { method == "GET" || method == "HEAD" }
   var kind: Inventory.Kind? { path.first.flatMap(Inventory.Kind.init) }
-  /// What is done: `create`, `update`, `prune`. Empty for a removal.
+  /// The last path component, such as `create`, `update` or `prune`. Empty for a DELETE request.
   var action: String { method == "DELETE" ? "" : path.last ?? "" }
-  /// The name or ID in the path. That of an image may have slashes.
+  /// The object's name or ID in the path. An image name may contain slashes.
   var reference: String { path.dropFirst().dropLast(method == "DELETE" ? 0 : 1).joined(separator: "/") }
 
-  /// The values of the body at any depth whose keys an engine would take for this one, which is in lower case.
+  /// Returns the body's values for a lowercase key, at any depth. Keys match case-insensitively, as in the engine.
   func values(of key: String) -> [JSON] { Self.values(of: key, in: body ?? .null) }
 
   private static func values(of key: String, in json: JSON) -> [JSON] {
     (json.array ?? []).flatMap { values(of: key, in: $0) }
       + (json.fields ?? []).flatMap { field -> [JSON] in
-        // Go also takes the long s for an s.
+        // Go's case folding also treats the long s (ſ) as an s.
         let name = field.key.uppercased().lowercased()
         return name == key ? [field.value] : name == "labels" ? [] : values(of: key, in: field.value)
       }
   }
 
-  /// The sources of its mounts, paths and volumes' names alike.
+  /// The sources of the request's mounts: both host paths and volume names.
   var mountSources: [String] {
     values(of: "source").compactMap(\.string)
       + values(of: "binds").flatMap(\.strings).map { String($0.prefix { $0 != ":" }) }
   }
 
-  /// The names that it gives to images.
+  /// The image tags that the request creates.
   var newTags: [String] {
     if path == ["build"] { return query.all("t") }
     guard path == ["commit"] || kind == .images && ["tag", "create"].contains(action), !query["repo"].isEmpty else {
@@ -56,7 +56,7 @@ struct ParsedRequest {
     return [query["repo"] + (query["tag"].isEmpty ? "" : ":" + query["tag"])]
   }
 
-  /// How it would give a container access to the engine's machine; nil where it would not.
+  /// A description of the access to the engine's host that the request would grant; nil if it grants none.
   var hostAccess: String? {
     if path.first == "plugins" || values(of: "pluginspec").contains(where: { !$0.isNull }) { return "a plugin" }
     if let path = mountSources.first(where: { $0.contains("/") }) { return "a bind mount of \(path)" }

@@ -5,7 +5,7 @@ import SimBase
 import SimKernel
 import World
 
-/// A real swarm as one `chaos` command sees it. Engines are asked only if the command names roles or tasks.
+/// A real swarm's state for one `chaos` command. Engines are queried only if the command names roles or tasks.
 final class RealFaultContext: FaultContext {
   let lastingFaults: [ActiveFault]
   let targetDice: Dice
@@ -58,7 +58,7 @@ final class RealFaultContext: FaultContext {
       guard task["ServiceID"] == service["ID"], task["Status"]["State"] == "running", task["DesiredState"] == "running",
         let host = machines.first(where: { node(of: $0)?["ID"] == task["NodeID"] })
       else { return nil }
-      // Whether an image has a health check is not in the task: the backend file's command finds that out.
+      // The task does not say whether its image has a health check, so that is left to the backend file's command.
       return TaskTarget(
         slot: task["Slot"].int.map { String($0) } ?? hostname(of: host), host: host,
         container: task["Status"]["ContainerStatus"]["ContainerID"].string.flatMap { ContainerID($0) },

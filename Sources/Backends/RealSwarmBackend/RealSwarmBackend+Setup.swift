@@ -47,7 +47,7 @@ extension RealSwarmBackend {
     }
   }
 
-  /// Why the user should be asked before a lab runs here; nil where nothing of theirs is in the way.
+  /// A reason to ask the user before running a lab, such as existing services or other nodes; nil if there is none.
   package var concern: String? {
     let services = ledger?.swarmObjects(.services).flatMap(\.names).sorted() ?? []
     let strangers = ledger?.swarmObjects(.nodes).filter { ledger?.isNamed($0) == false }.compactMap(\.names.last) ?? []
@@ -81,7 +81,7 @@ extension RealSwarmBackend {
     }
   }
 
-  /// A swarm that is there is used as it is, if it is what the lab asks for.
+  /// Verifies that a pre-existing swarm has the nodes and roles that the lab asks for.
   private func checkSwarm(managers: Int) throws(LabError) {
     let known = (try? members[0].engine.call("GET", "/nodes"))?.array?.map { $0["ID"] } ?? []
     for (index, member) in members.enumerated() {

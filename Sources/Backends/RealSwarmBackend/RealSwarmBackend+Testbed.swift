@@ -21,7 +21,7 @@ extension RealSwarmBackend: Testbed {
     SocketProbe(probe, address: members[entry.index].realAddress)
   }
 
-  /// Asks each engine for its containers. Whether a server listens yet is not known here.
+  /// Counts replicas by listing each engine's containers. It cannot detect tasks that are not listening yet.
   package func census(of services: [String], from observer: HostID) -> Census {
     func ask(_ host: HostID, _ path: String) -> [JSON]? {
       (try? members[host.index].engine.call("GET", path, limit: .seconds(2)))?.array

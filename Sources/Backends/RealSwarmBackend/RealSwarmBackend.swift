@@ -6,9 +6,9 @@ import OSSupport
 import SimBase
 import World
 
-/// Real Docker engines, in real time. It sends them only API requests, and leaves them as it found them.
+/// The backend for real Docker engines, in real time. It uses only their API, and restores them afterwards.
 package final class RealSwarmBackend: ClusterBackend {
-  /// A node of the lab, and the engine that plays it.
+  /// A node of the lab, and the real engine that is assigned to it.
   struct Member {
     let name: String
     let labAddress: String
@@ -19,14 +19,14 @@ package final class RealSwarmBackend: ClusterBackend {
   let file: BackendFile
   package private(set) lazy var scheduler: Scheduler = Scheduler(self)
   package var summary: RunSummary
-  /// What `close` could not undo, a line each.
+  /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
   var members: [Member] = []
   var ledger: Ledger?
   private(set) lazy var faults: FaultInjector = FaultInjector(self)
   private let start: Int64 = WallClock.system.monotonic()
 
-  /// Labs let days pass. No test waits for that.
+  /// The longest wait on real engines. Labs may wait for days of virtual time, which is skipped here.
   private static let longestWait: Duration = .seconds(900)
 
   init(_ file: BackendFile, seed: UInt64) { (self.file, summary) = (file, RunSummary(seed: seed)) }
@@ -39,7 +39,7 @@ package final class RealSwarmBackend: ClusterBackend {
   package var nodes: [ClusterNode] { members.map { ClusterNode(name: $0.name, address: $0.labAddress) } }
 
   package func idle(until alarm: Instant?, or timeout: Instant?) {
-    // A signal wakes nobody, so it is looked for ten times a second.
+    // A signal does not wake the scheduler, so poll for it ten times a second.
     scheduler.wakeup.wait(atMost: [alarm, timeout].compactMap { $0.map { $0 - now } }.reduce(.milliseconds(100), min))
   }
 
@@ -48,7 +48,7 @@ package final class RealSwarmBackend: ClusterBackend {
     leftovers += ledger.take()?.cleanUp(on: scheduler) ?? []
   }
 
-  /// Notes that the present command cannot be done here.
+  /// Records that the current command is unsupported on real engines, and returns the error to throw.
   func skip(_ reason: String, changesCluster: Bool) -> LabError {
     summary.skips.append(RunSummary.Skip(reason, changesCluster: changesCluster))
     return .undecided("skipped: " + reason)

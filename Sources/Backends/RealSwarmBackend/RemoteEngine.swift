@@ -8,7 +8,7 @@ import SimBase
 /// A real engine that a backend file names.
 final class RemoteEngine {
   let settings: BackendFile.Node
-  /// What `/info` said before the run.
+  /// The engine's `/info` response from before the run.
   private(set) var firstInfo: JSON = .null
   private let endpoint: SocketEndpoint
   private let scheduler: Scheduler
@@ -29,7 +29,7 @@ final class RemoteEngine {
     if firstInfo["Swarm"].isNull { throw EngineUnreachable(reason: "what answers there is no Docker engine") }
   }
 
-  /// Begins a request. An older engine is asked in its own version of the API.
+  /// Starts a request, lowering its API version if the engine is older.
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineExchange {
     var request = request
     if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
@@ -38,7 +38,7 @@ final class RemoteEngine {
     return try endpoint.open(request, waking: scheduler.wakeup)
   }
 
-  /// Sends a request of the backend's own. ^C does not end it: cleaning up comes after that.
+  /// Sends one of the backend's own requests, and waits for the response. It ignores Ctrl+C, since cleanup runs after that.
   func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachable) -> EngineResponse {
     let exchange = try open(request)
     defer { exchange.close() }
@@ -55,7 +55,7 @@ final class RemoteEngine {
     return response
   }
 
-  /// The same for JSON. A refusal is thrown, and what is not found is `null`.
+  /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
   @discardableResult
   func call(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
     throws(EngineUnreachable) -> JSON
@@ -70,10 +70,10 @@ final class RemoteEngine {
       reason: answer["message"].string ?? String(decoding: response.body.prefix(200), as: UTF8.self).trimmed())
   }
 
-  /// Its part in a swarm now; `null` where it does not answer soon.
+  /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
   var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
 
-  /// The address that it would advertise. The API tells that only of a node in a swarm, so one is made for a moment.
+  /// Returns the address that the engine would advertise. The API reports it only in a swarm, so one is briefly created.
   func findAddress() throws(EngineUnreachable) -> String? {
     try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string
@@ -81,7 +81,7 @@ final class RemoteEngine {
     return address
   }
 
-  /// An engine that leaves while it still sets up its ingress network keeps that network until it is restarted.
+  /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
   func leaveSwarm() throws(EngineUnreachable) {
     for _ in 0..<30 {
       let isSetUp = try !call("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull

@@ -40,8 +40,8 @@ package final class ShardJob {
     } ?? 1
   }
 
-  /// Runs `command` in so many tasks, each with its slot in `SWARMLAB_SLOT`, and hands on each task's output as it completes.
-  /// Returns the last error of a task, if there was one. Nothing of the job is left behind.
+  /// Runs `command` in `shards` tasks, each with its slot in `SWARMLAB_SLOT`, and passes each completed task's log to
+  /// `output`. Returns the last task error, if any. The job and its secret are removed afterwards.
   package func run(
     image: String, command: [String], input: [UInt8], shards: Int, output: (String) -> Void
   ) throws(LabError) -> String? {
@@ -81,7 +81,7 @@ package final class ShardJob {
       for task in try engine.call("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
         let (id, state) = (task["ID"].string ?? "", task["Status"]["State"].string ?? "")
         lastError = task["Status"]["Err"].string ?? lastError
-        // A task of a node that went down stays "running", but is wanted no more.
+        // A task on a node that went down stays "running", but its desired state is "shutdown".
         if ["preparing", "starting", "running"].contains(state), task["DesiredState"] != "shutdown" {
           lastActivity = backend.now
         }

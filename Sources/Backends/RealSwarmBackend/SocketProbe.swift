@@ -15,7 +15,7 @@ final class SocketProbe: RunningProbe {
     let losses = NIOLockedValueBox<[(number: Int, reason: String)]>([])
     let began = NIODeadline.now()
     self.losses = losses
-    // A repeated task drifts, so it sends all that are due by the clock.
+    // A repeated task drifts, so each run sends all requests that are due by the clock.
     task = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(5)) { _ in
       let due = Int((NIODeadline.now() - began).nanoseconds / probe.interval.nanoseconds) + 1
       for number in sent.withLockedValue({ exchange(&$0, with: due) })..<due {

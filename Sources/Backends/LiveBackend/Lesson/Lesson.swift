@@ -10,40 +10,38 @@ import Personas
 import Scenario
 import SimBase
 
-/// The lab file that is worked through in a running lab.
+/// A lab file that a user works through in a running lab.
 package struct Lesson: Equatable, Sendable {
-  /// What it says.
   package let document: LabDocument
-  /// Where it lies; only its name if it came through the page.
+  /// The lab file's path, or only its name if it was opened through the dashboard.
   package let path: String
-  /// The commands of its text and of its solutions, in the order of the file.
+  /// The commands of the transcript and of the solutions, in file order.
   let commands: [LabCommand]
-  /// The same for lessons that do the same, whatever their prose: progress outlives a mended sentence.
+  /// A hash of the lesson's commands. It ignores the prose, so stored progress survives edits to the text.
   let mark: String
 
-  /// A lab, and where it was read from.
   package init(_ document: LabDocument, at path: String) {
     (self.document, self.path) = (document, path)
-    let deeds = document.items.map { item -> [LabCommand] in
+    let commandsByItem = document.items.map { item -> [LabCommand] in
       switch item {
       case .command(let command): [command]
       case .solution(let script): script.commands
       case .file, .check, .wrong: []
       }
     }
-    commands = deeds.flatMap { $0 }
-    let text = deeds.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
+    commands = commandsByItem.flatMap { $0 }
+    let text = commandsByItem.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
     mark = Base64.text(SHA256.digest(text.utf8))
   }
 
-  /// The built-in lesson of this file name.
+  /// Loads the built-in lesson with this file name, or returns nil if there is none.
   package init?(builtIn name: String) {
     guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(SavedText(BuiltInLabs.bytes(of: name)))
     else { return nil }
     self.init(document, at: name)
   }
 
-  /// The lesson that a lab knows: the file as it is now, or the lab's copy where the file is gone or broken.
+  /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
   package init?(of folder: LabFolder) {
     guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
     let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
@@ -52,7 +50,7 @@ package struct Lesson: Equatable, Sendable {
     self.init(document, at: path)
   }
 
-  /// The lab's copy; nil if it is damaged. Those of earlier builds and of saved labs have no checksum.
+  /// Parses the stored copy, or returns nil if it is corrupt. Copies from earlier builds and saved labs have no checksum.
   private static func document(in kept: JSON, at path: String) -> LabDocument? {
     guard let text = kept["text"].string else { return nil }
     if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
@@ -63,7 +61,7 @@ package struct Lesson: Equatable, Sendable {
     String(FNV.hash(path + "\0" + text), radix: 16)
   }
 
-  /// Makes it the lesson that a lab knows.
+  /// Stores this lesson as the lab's current lesson.
   package func remember(in folder: LabFolder) throws(LabError) {
     let text = document.source.text
     let kept: JSON = [
@@ -72,7 +70,7 @@ package struct Lesson: Equatable, Sendable {
     try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
   }
 
-  /// Replaces a lab, there or not, by a new one for this lesson. `prepare` runs when the old one is gone.
+  /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
   package func startAfresh(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
     _ = try folder.clear()
     guard let hold = try folder.take(under: folder.folders.lock()) else {
@@ -84,10 +82,10 @@ package struct Lesson: Equatable, Sendable {
     try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: ProcessFacts.log)
   }
 
-  /// The name of its file.
+  /// The lesson's file name.
   package var id: String { String(path.split(separator: "/").last ?? "") }
 
-  /// The same without language and extension, so that translations share it.
+  /// The file name without language and extension, which a lesson shares with its translations.
   package var name: String {
     [".md", ".lab", ".ko"].reduce(id) { $0.hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
   }
@@ -102,7 +100,7 @@ package struct Lesson: Equatable, Sendable {
 
   package var managers: Int { document.nodes.managers }
 
-  /// The machines that it begins with. Those of a formed swarm have the usual addresses, and none here.
+  /// Returns the nodes that the lesson starts with. Nodes of a formed swarm have a nil address, meaning the default.
   package func machines() throws(LabError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):
@@ -119,17 +117,17 @@ package struct Lesson: Equatable, Sendable {
     }
   }
 
-  /// How a lab's machines differ from those that it is written for; nil where they do not.
+  /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
   func misfit(with plan: LabPlan) -> String? {
     let wanted: [LabNode]
     do { wanted = try machines() } catch { return "\(error)" }
-    func words(_ names: [String], managers: Int) -> String {
+    func describe(_ names: [String], managers: Int) -> String {
       let some = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
       return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")
     }
     if wanted.map(\.name) != plan.nodes.map(\.name) || managers != plan.managers {
-      return "This file begins with \(words(wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
-        + "\(words(plan.nodes.map(\.name), managers: plan.managers))."
+      return "This file begins with \(describe(wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
+        + "\(describe(plan.nodes.map(\.name), managers: plan.managers))."
     }
     for (wanted, node) in zip(wanted, plan.nodes) {
       if let address = wanted.address, address != node.address {

@@ -4,17 +4,17 @@ import OSSupport
 import Scenario
 import SimBase
 
-/// The way to a step of the lesson.
+/// The implementation of `lab goto`, which moves a running lab to a step of the lesson.
 extension LiveSession {
-  /// Refuses a lab that the lesson is not written for.
+  /// Throws if the lab does not match the lesson.
   package func checkFit() throws(LabError) {
     if let misfit { throw refusal(misfit) }
   }
 
-  /// Goes back to a step, or does what lies between where the lab is and the step, and lets the clock jump wherever something waits.
+  /// Rewinds the lab to a step, or runs the lesson up to that step, fast-forwarding the clock during waits.
   ///
-  /// What the student has done by hand no session knows. So a command that finds its work done is passed over, and an
-  /// exercise is solved only if its check fails. `tell` hears a line for each thing that is done.
+  /// The session does not know what the student did by hand. So a command that fails with "already exists" is accepted,
+  /// and a solution runs only if its check fails. `tell` is called with a progress line for each action.
   package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
     guard let runner else { return }
     if position > step.firstItem {
@@ -22,10 +22,10 @@ extension LiveSession {
       tell("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
     }
     let start = position
-    var doubts: [String] = []
+    var failedCommands: [String] = []
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
-      case .command(let command): doubts += try hurry(command, by: runner, tell)
+      case .command(let command): failedCommands += try hurry(command, by: runner, tell)
       case .file(let file):
         tell("\(file.place.name): \(file.path)")
         if let trouble = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(trouble).") }
@@ -35,19 +35,19 @@ extension LiveSession {
       keep(item)
       try checkStored()
     }
-    if doubts.isEmpty { return }
+    if failedCommands.isEmpty { return }
     let head =
       "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
-    throw .undecided(([head] + doubts + [LiveSession.wayOut]).joined(separator: "\n").printable)
+    throw .undecided(([head] + failedCommands + [LiveSession.wayOut]).joined(separator: "\n").printable)
   }
 
-  /// Undoes the lesson from a line of its file on.
+  /// Rewinds the lab to before the first lesson item at or after the given line.
   package func goBack(toLine line: Int) throws(LabError) {
     catchUp()
     _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
-  /// Rewinds the lab to the last instant at which an earlier item was done, and none from this one on.
+  /// Rewinds the lab to the last instant at which an earlier item, and no item from `index` on, had been completed.
   private func goBack(before index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
@@ -69,7 +69,7 @@ extension LiveSession {
     if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
   }
 
-  /// The command of the lesson that somebody has typed by hand, if it is the one that comes next.
+  /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
   func nextCommand(typedAs script: String, at place: LabPlace) -> LabCommand? {
     func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
     for case .command(let command) in items.dropFirst(position) {
@@ -78,8 +78,8 @@ extension LiveSession {
     return nil
   }
 
-  /// The index of the item that comes next. Students skip a block, and try one far ahead: it is the place before
-  /// which most is done and after which least.
+  /// The index of the next item. Students skip blocks and try later ones, so this is the position with the most
+  /// completed items before it and the fewest after it.
   var position: Int {
     var (best, lead) = ((place: 0, lead: 0), 0)
     for (index, item) in items.enumerated() {
@@ -93,7 +93,7 @@ extension LiveSession {
     return best.place
   }
 
-  /// Runs a command; a line about it if it fails.
+  /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
   private func hurry(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) -> [String]
   {
     tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
@@ -103,7 +103,7 @@ extension LiveSession {
     func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
     if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
     let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
-    // Nothing that follows would work either. The lab stays before this command, to go on once it is mended.
+    // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
     if status == nil || says("Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"

@@ -3,22 +3,23 @@ import EngineTypes
 import Scenario
 import SimBase
 
-/// What the lesson's tokens and IDs are called in this lab.
+/// Maps the IDs and tokens in a lesson's text to those of the running lab.
 extension LiveSession {
-  /// What the lesson's commands have bound when they last ran.
+  /// The ID bindings derived from the most recent output of the lesson's commands.
   var bound: Unifier {
     var unifier = Unifier()
     for (index, command) in (lesson?.commands ?? []).enumerated() {
       guard let printed = progress.printed[index],
         !unifier.agrees(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
       else { continue }
-      // A running lab has a history of its own: the lines that do agree still say what things are called.
+      // A running lab's output may differ from the lesson's. The lines that do match still provide bindings.
       for line in command.expected { _ = unifier.agrees(expected: [line, "..."], actual: printed, isUnordered: true) }
     }
     return unifier
   }
 
-  /// The same, with the join tokens that a text needs: who has made the swarm by hand has shown them to no session.
+  /// Returns the ID bindings, plus the join tokens that `text` needs. Those are fetched from the nodes, since the user
+  /// may have created the swarm by hand.
   package func unifier(for text: String) -> Unifier {
     catchUp()
     var unifier = bound
@@ -33,7 +34,8 @@ extension LiveSession {
     return unifier
   }
 
-  /// Whom a token lets in, by the command that shows it first. One that none shows is meant to be wrong.
+  /// Returns the role of a join token, from the first command that prints it. Returns nil if no command does: such a
+  /// token is deliberately invalid.
   private func role(of token: String) -> String? {
     let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
     return source.map { command in

@@ -8,10 +8,10 @@ import Scenario
 import Shell
 import SimBase
 
-/// Somebody's work on a running lab: its prompts, and perhaps a lesson whose commands run there.
+/// A user's session on a running lab: its shells, and optionally a lesson whose commands run in them.
 ///
-/// `lab goto`, `lab check`, `lab play` and each page have a session of their own. What one has done, the others find in
-/// the lab's `StoredProgress`.
+/// `lab goto`, `lab check`, `lab play` and each dashboard page have their own session. Sessions share their state
+/// through the lab's `StoredProgress`.
 package final class LiveSession: ProgressStore {
   let backend: LiveBackend
   let prompts: Prompts
@@ -21,7 +21,7 @@ package final class LiveSession: ProgressStore {
   private var stored: StoredProgress = StoredProgress()
   private var stamp: FileStamp?
   private var openedAt: Instant = .zero
-  /// Why the progress file lacks what this session has done; nil if it has all.
+  /// The error of the last attempt to write the progress file; nil if it succeeded.
   private(set) var storeError: LabError?
   /// Tells the user that progress could not be stored.
   var warn: (String) -> Void = ProcessFacts.log
@@ -30,7 +30,7 @@ package final class LiveSession: ProgressStore {
     backend = try LiveBackend(folder)
     prompts = Prompts(on: backend, labName: folder.name)
     if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
-    // By this file the server knows that not all containers are the user's own, so it is there before any command.
+    // This file tells the server that lessons may have started containers, so it must exist before any command runs.
     if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
     catchUp()
     try moveFilesToNodes()
@@ -44,7 +44,7 @@ package final class LiveSession: ProgressStore {
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
   }
 
-  /// Up to format 4 a node's prompt had files of its own. They become the node's, as soon as that is there.
+  /// Migrates files from lab format 4 and earlier, which stored a node's files with its prompt, onto the node itself.
   private func moveFilesToNodes() throws(LabError) {
     let before = stored
     for (place, state) in before.prompts where place != .laptop {
@@ -59,20 +59,20 @@ package final class LiveSession: ProgressStore {
   }
 
   var items: [LabItem] { lesson?.document.items ?? [] }
-  /// How far this lesson has come.
+  /// The stored progress of this lesson; empty if the stored progress belongs to another lesson.
   var progress: StoredProgress.Progress {
     stored.progress.lesson == lesson?.mark ? stored.progress : .init(lesson: lesson?.mark ?? "")
   }
   var done: Set<Int> { progress.done }
 
-  /// Why the lab is not the one that the lesson is written for; nil where it is.
+  /// The reason why the lab does not fit the lesson; nil if it does.
   var misfit: String? {
     let isOthers = done.isEmpty && !stored.progress.done.isEmpty
     return lesson?.misfit(with: backend.plan)
       ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
   }
 
-  /// What may keep a check from passing though the student has done well.
+  /// A reason why a check may fail even though the student has solved the exercise.
   var hindrance: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
@@ -85,7 +85,7 @@ package final class LiveSession: ProgressStore {
 
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
-  /// Asks an engine for facts; null where it has none within two seconds.
+  /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
   func get(_ path: String, at place: LabPlace) -> JSON {
     guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
     defer { exchange.close() }
@@ -106,7 +106,7 @@ package final class LiveSession: ProgressStore {
     keep(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
   }
 
-  /// Takes in what other sessions have done.
+  /// Reloads the progress file if another session has changed it.
   func catchUp() {
     let present = FileStamp(backend.folder.progressPath)
     if present == stamp { return }
@@ -115,7 +115,7 @@ package final class LiveSession: ProgressStore {
     (stored, stamp) = (read, present)
   }
 
-  /// Writes down what the prompts remember, and that an item is done.
+  /// Persists the state of the shells, and marks `item` as completed.
   func keep(_ item: LabItem? = nil, printed: [String] = []) {
     catchUp()
     var progress = progress
@@ -144,7 +144,7 @@ package final class LiveSession: ProgressStore {
       try next.write(to: backend.folder, at: instant)
       storeError = nil
     } catch {
-      // The work goes on from memory, and the next call tries again.
+      // Continue with the state in memory. The next call tries to write it again.
       if error != storeError { warn("the lesson's progress and the prompts' files are not stored: \(error)") }
       storeError = error
     }

@@ -3,7 +3,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// A JSON object of a class, stored with a format number and a checksum, and once more in `NAME.copy`.
+/// A classroom's JSON file, stored with a format number and a checksum, and duplicated in `NAME.copy`.
 ///
 /// The checksum covers the file's name, so that one student's file cannot pass for another's. Files of format 1 have
 /// neither checksum nor copy.
@@ -11,7 +11,7 @@ package struct MirroredFile: Sendable {
   package struct Reading: Sendable {
     /// Nil if neither the file nor its copy can be read.
     package var content: JSON?
-    /// The one of the two that is damaged or missing, while the other is whole.
+    /// The path of the file or its copy, if one of them is damaged or missing and the other is intact.
     package var damagedPath: String?
   }
 
@@ -24,7 +24,7 @@ package struct MirroredFile: Sendable {
 
   package var exists: Bool { [path, copyPath].contains(where: Files.exists) }
 
-  /// Reads the file, or else its copy, and changes neither. Throws if a later swarmlab wrote it.
+  /// Reads the file, falling back to its copy, without changing either. Throws if a newer swarmlab wrote it.
   package func read() throws(LabError) -> Reading {
     let original = (try? Files.read(path)) ?? []
     let copy = (try? Files.read(copyPath)) ?? []
@@ -43,7 +43,7 @@ package struct MirroredFile: Sendable {
     return Reading(content: copyContent, damagedPath: copyContent == nil ? nil : path)
   }
 
-  /// Writes both files. A change that is not `durable` goes into the first alone, and a power cut may undo it.
+  /// Writes the file and its copy. Unless `durable` is set, writes only the file, and does not sync it to disk.
   package func write(_ content: JSON, durable: Bool = true) throws(LabError) {
     let bytes = encoded([JSON.Field("format", .int(Self.format))] + (content.fields ?? []))
     if durable { try Files.write(bytes, to: copyPath) }

@@ -5,11 +5,11 @@ import SimBase
 
 /// The checksum of a `StoredProgress` file. Earlier builds wrote none, and ignore it.
 ///
-/// It is the last field of the JSON with which the file begins, so the rest changes only when the prompts' files do.
+/// The checksum is the last field of the file's JSON header, so the rest changes only when the prompts' files do.
 package enum ProgressChecksum {
   private static let key: String = "checksum"
 
-  /// The file with its checksum, in place of any that it had.
+  /// Returns the file's bytes with a checksum, replacing any existing one.
   static func added(to bytes: [UInt8]) -> [UInt8] {
     let (head, length) = head(of: bytes)
     let fields = (head.fields ?? []).filter { $0.key != key }
@@ -21,7 +21,7 @@ package enum ProgressChecksum {
     return archive.exactBytes + files
   }
 
-  /// Whether a lab's file is as it was written; without a checksum, whether all of it can be read.
+  /// Returns whether a lab's progress file matches its checksum or, if it has none, can be parsed completely.
   package static func isWhole(in folder: LabFolder) -> Bool {
     guard let bytes = try? Files.read(folder.progressPath) else { return false }
     let head = head(of: bytes).json
@@ -29,7 +29,7 @@ package enum ProgressChecksum {
     return head["seats"].array?.count == StoredProgress(of: folder).prompts.count
   }
 
-  /// The JSON with which the file begins, and how many bytes it takes.
+  /// Returns the file's JSON header and the header's length in bytes.
   private static func head(of bytes: [UInt8]) -> (json: JSON, length: Int) {
     var reader = Archive(reading: bytes)
     var text: [UInt8] = []

@@ -6,16 +6,16 @@ import Scenario
 import Shell
 import SimBase
 
-/// How far a lesson has come in a lab, and what its prompts remember. All sessions of the lab share it through a file.
+/// A lab's lesson progress and shell state, which all sessions of the lab share through a file.
 struct StoredProgress: Equatable {
   struct Progress: Equatable {
-    /// The mark of the lesson.
+    /// The lesson's `commandHash`.
     var lesson = ""
-    /// The items that are done, by their index.
+    /// The indices of the completed items.
     var done: Set<Int> = []
-    /// What commands that bind names have printed, by their index in `Lesson.commands`.
+    /// The output of the commands that bind IDs, by their index in `Lesson.commands`.
     var printed: [Int: [String]] = [:]
-    /// When each item was first done, by its index; at `beginning`, when the lesson began.
+    /// When each item was first completed, by item index. The key `beginning` holds the lesson's start time.
     var instants: [Int: Instant] = [:]
 
     static let beginning: Int = -1
@@ -26,7 +26,7 @@ struct StoredProgress: Equatable {
 
   init() {}
 
-  /// The progress of a lab; an empty one where there is none that can be read.
+  /// Reads a lab's progress file. The result is empty if the file is missing or unreadable.
   init(of folder: LabFolder) {
     var (archive, text) = (Archive(reading: (try? Files.read(folder.progressPath)) ?? []), [UInt8]())
     archive.field(&text)
@@ -48,7 +48,7 @@ struct StoredProgress: Equatable {
     }
   }
 
-  /// `instant` is the lab's present one, just read: rewinds and forks go by it (`ProgressHistory`).
+  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`ProgressHistory`).
   func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
     let states = Array(prompts)
     let prompts = states.map { place, prompt -> JSON in

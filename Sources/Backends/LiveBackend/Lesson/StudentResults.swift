@@ -5,18 +5,18 @@ import OSSupport
 import Scenario
 import SimBase
 
-/// What the teacher learns of one student. The file lies beside the student's lab, and outlives it.
+/// One student's results, as reported to the teacher. The file is stored beside the student's lab, and outlives it.
 package struct StudentResults: Equatable, Sendable {
   package struct Exercise: Equatable, Sendable {
-    /// `Lesson.name`.
+    /// The `Lesson.name` of the exercise's lesson.
     package var lesson: String
     package var name: String
-    /// Once passed, it stays so.
+    /// Whether the exercise's check has ever passed.
     package var isPassed: Bool = false
     package var checkCount: Int = 0
-    /// Whether the solution was run before it was passed.
+    /// Whether the student ran the solution before passing the check.
     package var usedSolution: Bool = false
-    /// What its last check missed; empty if that passed.
+    /// The hints of the goals that the last check missed; empty if it passed.
     package var failure: String = ""
 
     package var result: String { isPassed ? "passed" : checkCount > 0 ? "failed" : "not checked" }
@@ -25,29 +25,29 @@ package struct StudentResults: Equatable, Sendable {
   /// `Lesson.id` and `Lesson.name` of the lesson that the lab is made for.
   package var lessonID: String = ""
   package var lesson: String = ""
-  /// The heading under which the student's next command stands.
+  /// The heading of the section that contains the student's next command.
   package var section: String = ""
   package var lastCommand: String = ""
   /// The exercise whose check failed last, unless it has passed since.
   package var failingExercise: String = ""
   /// When the student last ran a command or a check, in seconds since 1970.
   package var activeAt: Int64?
-  /// Those of all lessons that the student has had.
+  /// The exercises of all lessons that the student has started.
   package var exercises: [Exercise] = []
-  /// Whether earlier results were lost, with the file and its copy.
+  /// Whether earlier results were lost because both the file and its copy were unreadable.
   package private(set) var isIncomplete: Bool = false
-  /// What has happened to the present lab: crashes, damage and losses.
+  /// Messages about crashes, corruption and data loss in the student's current lab.
   private var notices: [String] = []
 
   package static let lossNotice: String = "Earlier results are lost: their file was damaged or missing."
   private static let mostNotices: Int = 8
 
-  /// What the student and the teacher must be told.
+  /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
   package static func file(of folder: LabFolder) -> MirroredFile { MirroredFile(path: folder.address + ".results") }
 
-  /// Writes the empty results of a student who joins. From then on, their absence is a loss.
+  /// Writes empty results for a new student. From then on, a missing file means that results were lost.
   package static func create(for folder: LabFolder) throws(LabError) {
     try file(of: folder).write(StudentResults().stored)
   }
@@ -75,7 +75,7 @@ package struct StudentResults: Equatable, Sendable {
     }
   }
 
-  /// The only check that a file of format 1 allows.
+  /// Returns whether all required fields are present. This is the only check possible for format 1, which has no checksum.
   private static func hasAllFields(_ stored: JSON) -> Bool {
     guard let exercises = stored["exercises"].array, stored["lessonID"].string != nil, stored["lesson"].string != nil
     else { return false }
@@ -105,9 +105,9 @@ package struct StudentResults: Equatable, Sendable {
     ]
   }
 
-  /// Changes the file under a lock, since each open page has a process that may do so. That also repairs it.
+  /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
   package static func update(of folder: LabFolder, _ change: (inout StudentResults) -> Void) throws(LabError) {
-    // Without the lab's folder there is no page either.
+    // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
     let lock = Files.isFolder(folder.address) ? try FileLock(waitingFor: folder.address) : nil
     defer { withExtendedLifetime(lock) {} }
     let file = file(of: folder)
@@ -129,15 +129,15 @@ package struct StudentResults: Equatable, Sendable {
     try Files.removeFile(damagedPath(of: folder))
   }
 
-  /// Where the remains of lost results are left, for the teacher to read.
+  /// Returns the path at which an unreadable results file is preserved for the teacher.
   private static func damagedPath(of folder: LabFolder) -> String { file(of: folder).path + ".damaged" }
 
-  /// The notice stays until the lab is made anew.
+  /// Adds a notice, which stays until the lab is recreated.
   package mutating func add(notice: String) {
     if !notices.contains(notice) { notices = (notices + [notice]).suffix(Self.mostNotices) }
   }
 
-  /// The lab was made anew for a lesson.
+  /// Records that the lab was recreated for a lesson.
   package mutating func begin(_ lesson: Lesson) {
     (lessonID, self.lesson) = (lesson.id, lesson.name)
     (section, lastCommand, failingExercise) = ("", "", "")
@@ -170,7 +170,7 @@ package struct StudentResults: Equatable, Sendable {
 }
 
 extension LiveSession {
-  /// The index of what the student does next.
+  /// The index of the student's next command, file or check.
   private var nextItem: Int {
     items.indices.dropFirst(position).first { index in
       switch items[index] {
@@ -180,7 +180,7 @@ extension LiveSession {
     } ?? items.count
   }
 
-  /// Tells the teacher, if the lab is a student's.
+  /// Updates the student's results file. Does nothing unless the lab belongs to a student in a class.
   func report(_ change: (inout StudentResults) -> Void) {
     guard backend.plan.isConfined else { return }
     let next = nextItem

@@ -3,9 +3,9 @@ import EngineTypes
 import Scenario
 import SimBase
 
-/// A lesson as the page shows it. What can be clicked is known by the line on which it begins.
+/// A lesson as the dashboard shows it. Each clickable part is identified by its first line number.
 extension Lesson {
-  /// The commands, fence by fence.
+  /// The commands, grouped by code block.
   private var blocks: [[LabCommand]] {
     var blocks: [[LabCommand]] = []
     for command in document.commands {
@@ -17,18 +17,18 @@ extension Lesson {
 
   private var solutions: [[LabCommand]] { document.checks.compactMap { document.solution(of: $0)?.commands } }
 
-  /// What a click on a block, a solution, a file or a check does.
+  /// Returns the items to run when the user clicks the block, solution, file or check that begins at a line.
   func items(at line: Int) -> [LabItem] {
     let commands = (blocks + solutions).first { $0.first?.line == line }
     return commands?.map(LabItem.command) ?? document.items.filter { $0.firstLine == line }
   }
 
-  /// The exercise whose solution begins on a line.
+  /// Returns the name of the exercise whose solution begins at a line.
   func exercise(solvedAt line: Int) -> String? {
     document.checks.first { document.solution(of: $0)?.commands.first?.line == line }?.name
   }
 
-  /// Prose, blocks, files and exercises in the order of the file. Notes and wrong answers stay behind.
+  /// The prose, command blocks, files and exercises, in file order. Notes and wrong solutions are omitted.
   var parts: JSON {
     var parts = blocks.map { (line: $0[0].line, part: ["commands": Lesson.shown($0)] as JSON) }
     var prose = Set(document.prose)

@@ -8,9 +8,9 @@ import SimBase
 import Simulation
 import World
 
-/// What Tab offers.
+/// Tab completion in the dashboard's terminals.
 extension LiveSession {
-  /// The word that a line ends in, and the words that it may become.
+  /// Returns the last word of a command line, and its possible completions.
   func complete(_ line: String, at place: LabPlace) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var words = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
@@ -41,7 +41,7 @@ extension LiveSession {
     }
   }
 
-  /// The names of an engine's things of a kind; nil for a kind that engines do not have.
+  /// Returns the names of an engine's objects of a kind, such as `SERVICE`, or nil for an unknown kind.
   private func names(of kind: String, at place: LabPlace) -> [String]? {
     let engine = place == .laptop ? backend.firstNodeNames.first.map(LabPlace.node) ?? place : place
     func list(_ path: String) -> [JSON] {
@@ -60,7 +60,7 @@ extension LiveSession {
     }
   }
 
-  /// What lies in the folder that a word names so far; folders end in a slash.
+  /// Returns the entries of the folder that a partial path names. Folders end in a slash.
   private func paths(_ word: String, at place: LabPlace) -> [String] {
     let prompt = prompts.session(at: place)
     prompt.files.sync()

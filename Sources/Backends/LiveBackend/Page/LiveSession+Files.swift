@@ -5,11 +5,11 @@ import Scenario
 import Shell
 import SimBase
 
-/// The files of a place, for the page's editor. A refusal is `{"error":"…"}`.
+/// File access for the dashboard's editor. Errors are returned as `{"error":"…"}`.
 extension LiveSession {
   private static let largestFile: Int = 4 << 20
 
-  /// A folder's `names`, or a file's `bytes` in base 64 and its `version`, which is empty if it is not there yet.
+  /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
   func readFile(_ path: String, at place: LabPlace) -> JSON {
     if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
     let tree = presentFiles(at: place).tree
@@ -24,7 +24,7 @@ extension LiveSession {
     } catch { return ["error": .string("\(path): \(error.sentence)")] }
   }
 
-  /// Writes the request's `bytes`. If it has a `version` and the file another, the answer is a `conflict`.
+  /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
   func writeFile(_ path: String, at place: LabPlace, _ request: JSON) -> JSON {
     if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
     guard let bytes = request["bytes"].string.flatMap({ Base64.bytes($0) }) else {

@@ -5,9 +5,9 @@ import Scenario
 import Shell
 import SimBase
 
-/// A terminal of the page: it decides whom a typed line is for, and keeps what the page has yet to be shown.
+/// A terminal in the dashboard. It routes typed lines to the shell or a program, and buffers output for the browser.
 final class PageTerminal {
-  /// Each of the page's two panes has its own shell at a place. The lesson's commands run in the first.
+  /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
   struct ID: Hashable {
     var place: LabPlace
     var pane: Int = 0
@@ -15,20 +15,20 @@ final class PageTerminal {
 
   let promptSession: PromptSession
   private let pane: Int
-  /// Whether the page has to hear of it.
+  /// Whether the terminal has changes that the browser has not received.
   private(set) var hasNews = true
   private let session: LiveSession
   private var output: [UInt8] = []
-  /// Lines that wait for the prompt.
+  /// Typed lines that are queued until the shell is idle.
   private var typed: [String] = []
-  /// The lines of a command that is not whole yet.
+  /// The lines of an incomplete multi-line command.
   private var begun: [String] = []
   private var isTaken = false
   private var isWorkingOff = false
-  /// How often ^C was pressed during the present command.
+  /// How often Ctrl+C was pressed during the current command.
   private var interrupts = 0
 
-  /// Of a flood the page gets the end, which is all that its screen would keep.
+  /// The limit on buffered output, in bytes. Beyond twice this amount, only the end is sent to the browser.
   private static let mostUnsent = 128 << 10
 
   init(_ id: ID, at session: LiveSession) {
@@ -50,7 +50,7 @@ final class PageTerminal {
       .printable
   }
 
-  /// What is new for the page. There is no prompt while a command runs.
+  /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs.
   func takeNews() -> JSON {
     defer { (output, hasNews) = ([], false) }
     return [
@@ -61,12 +61,12 @@ final class PageTerminal {
     ]
   }
 
-  /// Has the page told of its prompt, which another session may have moved.
+  /// Resends the prompt to the browser, since another session may have changed the working directory.
   func renewPrompt() { hasNews = true }
 
   // MARK: Keys
 
-  /// Gives a line to the program that reads, or else to the prompt.
+  /// Sends a line to the program that is reading input, or otherwise to the shell as a command.
   func type(_ line: String) {
     if promptSession.console.partner != nil { interrupts = 0 }
     if let partner = promptSession.console.partner {
@@ -77,7 +77,7 @@ final class PageTerminal {
     shell.send(.bytes(Array((line + "\n").utf8)))
   }
 
-  /// Gives lines to the prompt, as soon as that is free.
+  /// Queues lines to run as commands when the shell is idle.
   func enter(_ lines: String) {
     typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     if isWorkingOff { return }
@@ -88,7 +88,8 @@ final class PageTerminal {
     }
   }
 
-  /// ^C. The second ends whatever runs; a container's own terminal is left at the third. `line` is what stood typed.
+  /// Handles Ctrl+C. A second press kills the command; an attached container is left only at the third. `line` is the
+  /// text that was typed but not entered.
   func interrupt(_ line: String) {
     typed = []
     guard promptSession.isBusy else {
@@ -101,7 +102,7 @@ final class PageTerminal {
     if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
   }
 
-  /// ^D.
+  /// Handles Ctrl+D, which ends the running program's input.
   func endInput() {
     if let partner = promptSession.console.partner { return scheduler.start { partner.write([4]) } }
     if promptSession.isBusy { promptSession.endInput() }
@@ -109,7 +110,7 @@ final class PageTerminal {
 
   // MARK: Commands
 
-  /// Runs a command of the lesson once the prompt is free; false if it was interrupted.
+  /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
   func run(_ command: LabCommand, as script: String) -> Bool {
     scheduler.wait { [self] in !isTaken && !isWorkingOff }
     begun = []
@@ -142,7 +143,7 @@ final class PageTerminal {
     (isTaken, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
     if !script.isEmpty { session.report { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable } }
     work()
-    // A record separator: the screen knows whether the last line is ended.
+    // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
     show([0x1E])
     (isTaken, hasNews) = (false, true)
   }

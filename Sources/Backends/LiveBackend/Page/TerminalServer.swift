@@ -6,35 +6,35 @@ import Scenario
 import Shell
 import SimBase
 
-/// The session of one open page, which speaks lines of JSON with it.
+/// Serves the terminals and the lesson of one open dashboard page, using a protocol of JSON lines.
 ///
-/// | The page says, in `do` | With | Meaning |
+/// | Request (`do`) | Fields | Meaning |
 /// |---|---|---|
 /// | `look` | `place`, `columns`, `rows` | a terminal is shown |
-/// | `type`, `enter` | `place`, `text` | a line for whoever reads; a command for the prompt |
+/// | `type`, `enter` | `place`, `text` | a line of input for the running program; a command for the shell |
 /// | `interrupt`, `end`, `complete` | `place`, `text` | ^C, ^D, Tab |
 /// | `click` | `line` | a block, a file or a check of the lesson |
 /// | `open` | `name`, `bytes` in base 64 | another lesson |
 /// | `translate` | | the same lesson in the other language |
 /// | `read`, `write` | `id`, `place`, `path` | the editor's requests (`LiveSession.readFile`), answered by a `reply` with that `id` |
 /// | `close` | `place` | the editor that a terminal waits for is closed |
-/// | `more` | | it has drawn the last `terminals`; no others come before, so a flood cannot swamp it |
+/// | `more` | | the page has drawn the last `terminals` message; no other is sent before this (flow control) |
 ///
-/// A `pane` of 1 means the place's second terminal.
-/// The session says, in `is`: `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (to a place), `clicked` and `trouble`.
+/// A `pane` of 1 means the machine's second terminal. The server's messages have one of these types, in `is`:
+/// `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (switch to a machine), `clicked` and `trouble`.
 package final class TerminalServer {
   private let session: LiveSession
   private let write: ([UInt8]) -> Void
   private var terminals: [PageTerminal.ID: PageTerminal] = [:]
   private var wantsMore = true
-  /// The lines that were clicked and are not finished, in order.
+  /// The line numbers of the clicked lesson parts that have not finished, in order.
   private var clicks: [Int] = []
   private var lessonStamps: [FileStamp?] = []
   private var shownProgress: StoredProgress.Progress?
   private var isPaused: Bool = false
   private var shownPause = false
 
-  /// A session at a running lab, with the way to its page.
+  /// Opens a session on a running lab. `write` sends bytes to the page.
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
     (session, self.write) = (try LiveSession(folder, lesson: nil), write)
     StudentLimits.limitProcess(for: session.backend.plan)
@@ -43,7 +43,7 @@ package final class TerminalServer {
 
   private var scheduler: Scheduler { session.backend.scheduler }
 
-  /// Does what the page says until it is gone.
+  /// Handles the page's requests until it disconnects.
   package func serve(hearing read: @escaping () -> String?) {
     followFolder()
     scheduler.start(sendOutput)
@@ -60,7 +60,7 @@ package final class TerminalServer {
     switch wish["do"].string {
     case "look":
       func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
-      // On a narrower terminal docker leaves its bars out.
+      // On a narrower terminal, docker omits its progress bars.
       terminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
     case "type": terminal(id).type(text)
     case "enter": terminal(id).enter(text)
@@ -111,7 +111,7 @@ package final class TerminalServer {
 
   // MARK: The lesson
 
-  /// Shows what `lab goto`, another page or the author's editor has changed.
+  /// Sends the page any change that `lab goto`, another page or an edit of the lesson file has made.
   private func followFolder() {
     if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
     let stamps = [FileStamp(session.backend.folder.lessonPath), session.lesson.flatMap { FileStamp($0.path) }]
@@ -123,7 +123,7 @@ package final class TerminalServer {
         say([
           "is": "book", "id": .string(lesson.id), "parts": lesson.parts,
           "hasTranslation": .bool(lesson.translation != nil),
-          // By this the page knows a lab that was made anew.
+          // The page uses this stamp to detect that the lab was recreated.
           "labStamp": .string(FileStamp(session.backend.folder.formedPath)?.description ?? ""),
         ])
       }
@@ -152,7 +152,7 @@ package final class TerminalServer {
       return complain("\(name):\(error.line): \(error.message)")
     }
     if document.commands.isEmpty { return complain("\(name) is no lab: it has no block that begins with ```console.") }
-    // A name, never a path: the lab would read the file that lies there.
+    // Keep only a name, never a path: the lab would read the host's file at that path.
     show(Lesson(document, at: name.filter { $0 != "/" }))
   }
 
@@ -162,7 +162,7 @@ package final class TerminalServer {
     followFolder()
   }
 
-  /// Does what was clicked, after all that was clicked before. ^C drops the rest.
+  /// Queues a clicked lesson part, which runs after the earlier ones. Ctrl+C drops the rest of the queue.
   private func click(_ line: Int) {
     clicks.append(line)
     if clicks.count > 1 { return }
@@ -179,7 +179,7 @@ package final class TerminalServer {
     }
   }
 
-  /// Does an item, and adds what is amiss; false if it was interrupted.
+  /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
   private func perform(_ item: LabItem, _ sentences: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
