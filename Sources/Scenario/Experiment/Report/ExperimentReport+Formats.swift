@@ -20,7 +20,7 @@ extension ExperimentReport {
     }
     let findings = weaknesses.map { weakness -> JSON in
       [
-        "kind": .string(weakness.finding.kind), "service": .string(weakness.finding.service),
+        "kind": .string(weakness.finding.kind.rawValue), "service": .string(weakness.finding.service),
         "evidence": .string(weakness.finding.evidence), "remedy": .string(weakness.finding.remedy),
         "variant": .string(weakness.variant), "scenario": .string(weakness.scenario),
         "seed": .int(Int64(weakness.seed)),

@@ -6,8 +6,25 @@ import World
 
 /// A weakness of the stack or cluster that an experiment run has revealed.
 struct Finding: Sendable, Archivable {
-  /// A fixed word for programs: `single-replica`.
-  var kind: String = ""
+  /// The type of weakness. The raw values appear in JSON reports, and docs/EXPERIMENTS.md lists them.
+  enum Kind: String, Sendable {
+    case lostQuorum = "lost-quorum"
+    case singleReplica = "single-replica"
+    case replicasTogether = "replicas-together"
+    case noCapacity = "no-capacity"
+    case pinned
+    case hangUnnoticed = "hang-unnoticed"
+    case notRestarted = "not-restarted"
+    case tasksFail = "tasks-fail"
+    case slowHealthCheck = "slow-health-check"
+    case emptyVolume = "empty-volume"
+    case earlyTraffic = "early-traffic"
+    case hostPortMoved = "host-port-moved"
+    case updateFailed = "update-failed"
+    case updateStopsFirst = "update-stops-first"
+  }
+
+  var kind: Kind = .lostQuorum
   /// The affected service's name; empty if the finding concerns the whole swarm.
   var service: String = ""
   /// A description of what was observed.
@@ -15,7 +32,9 @@ struct Finding: Sendable, Archivable {
   var remedy: String = ""
 
   mutating func archive(_ a: inout Archive) {
-    a.field(&kind)
+    var kindName = kind.rawValue
+    a.field(&kindName)
+    if let known = Kind(rawValue: kindName) { kind = known } else { a.markBroken() }
     a.field(&service)
     a.field(&evidence)
     a.field(&remedy)
@@ -78,7 +97,7 @@ struct Analysis {
         : "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
     let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
     return Finding(
-      kind: "lost-quorum", evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
+      kind: .lostQuorum, evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
       remedy: remedy)
   }
 
@@ -86,7 +105,7 @@ struct Analysis {
     guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service)["Mode"]["Global"].isNull
     else { return nil }
     return Finding(
-      kind: "single-replica", service: service.name,
+      kind: .singleReplica, service: service.name,
       evidence: "\(service.name) has one replica, and was down \(downtime(of: service)).",
       remedy: "Set `deploy.replicas: 2` or more, if the program can run twice.")
   }
@@ -99,7 +118,7 @@ struct Analysis {
     else { return nil }
     let key = causes.zone?.prefix { $0 != "=" }
     return Finding(
-      kind: "replicas-together", service: service.name,
+      kind: .replicasTogether, service: service.name,
       evidence:
         "All replicas of \(service.name) were \(causes.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")), so it was down \(downtime(of: service)).",
       remedy: key.map { "Add `deploy.placement.preferences: [{spread: node.labels.\($0)}]`." }
@@ -112,13 +131,13 @@ struct Analysis {
   private func notReplaced(_ service: RunResult.Measure) -> Finding? {
     guard let after, service.endsShort, !observation.isProgressing else { return nil }
     let (name, spec) = (service.name, spec(of: service))
-    func finding(_ kind: String, _ evidence: String, _ remedy: String) -> Finding {
+    func finding(_ kind: Finding.Kind, _ evidence: String, _ remedy: String) -> Finding {
       Finding(kind: kind, service: name, evidence: evidence, remedy: remedy)
     }
     let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
     func noCapacity(_ error: String, _ remedy: String) -> Finding {
       let sentences = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
-      return finding("no-capacity", sentences.joined(separator: " "), remedy)
+      return finding(.noCapacity, sentences.joined(separator: " "), remedy)
     }
     let shortages = [
       (
@@ -134,7 +153,7 @@ struct Analysis {
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
     if !constraints.isEmpty, pending != nil || !spec["Mode"]["Global"].isNull && after.nodes(of: name).isEmpty {
       return finding(
-        "pinned",
+        .pinned,
         "\(name) is pinned to \(steady.view.nodes(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
         "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
       )
@@ -142,14 +161,14 @@ struct Analysis {
     if let pending { return noCapacity(pending, "Add a node.") }
     if causes.hungServices.contains(name), after.lastError(of: name) == nil {
       return finding(
-        "hang-unnoticed", "A task of \(name) hung, and nothing noticed.", "Add a `healthcheck` that asks the server.")
+        .hangUnnoticed, "A task of \(name) hung, and nothing noticed.", "Add a `healthcheck` that asks the server.")
     }
     let policy = spec["TaskTemplate"]["RestartPolicy"]
     if policy["Condition"].string ?? "any" != "any" || policy["MaxAttempts"].int ?? 0 > 0,
       after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
     {
       return finding(
-        "not-restarted", "A task of \(name) ended, and its restart policy did not replace it.",
+        .notRestarted, "A task of \(name) ended, and its restart policy did not replace it.",
         "Remove `deploy.restart_policy.condition` and `max_attempts`.")
     }
     guard let error = after.lastError(of: name) else { return nil }
@@ -157,7 +176,7 @@ struct Analysis {
       error.hasPrefix("No such image")
       ? "Pull the image on every node in advance, or run a registry mirror."
       : "Remove that cause: the swarm keeps trying, also on the same node."
-    return finding("tasks-fail", "New tasks of \(name) failed: \(error).", remedy)
+    return finding(.tasksFail, "New tasks of \(name) failed: \(error).", remedy)
   }
 
   private func slowHealthCheck(_ service: RunResult.Measure) -> Finding? {
@@ -165,7 +184,7 @@ struct Analysis {
       after?.lastError(of: service.name)?.includes("unhealthy") == true
     else { return nil }
     return Finding(
-      kind: "slow-health-check", service: service.name,
+      kind: .slowHealthCheck, service: service.name,
       evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
       remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.")
   }
@@ -187,7 +206,7 @@ struct Analysis {
       }
       guard let node = after?.nodes(of: service.name).first(where: { !holders.contains($0) }) else { continue }
       return Finding(
-        kind: "empty-volume", service: service.name,
+        kind: .emptyVolume, service: service.name,
         evidence:
           "\(service.name) came back on \(node) with an empty volume \(volume); its data stayed on \(steady.view.nodes(of: service.name).joined(separator: ", ")).",
         remedy:
@@ -213,7 +232,7 @@ struct Analysis {
     let count = lostEarly(at: service)
     if count == 0 { return nil }
     return Finding(
-      kind: "early-traffic", service: service.name,
+      kind: .earlyTraffic, service: service.name,
       evidence: "\(count) requests were sent to a new task of \(service.name) before its server listened.",
       remedy: "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed.")
   }
@@ -224,7 +243,7 @@ struct Analysis {
     }
     guard isLost, !service.endsShort else { return nil }
     return Finding(
-      kind: "host-port-moved", service: service.name,
+      kind: .hostPortMoved, service: service.name,
       evidence: "\(service.name) publishes a port in host mode, and moved to a node that its clients do not ask.",
       remedy: "Publish the port with `mode: ingress`, or run the service with `deploy.mode: global`.")
   }
@@ -234,7 +253,7 @@ struct Analysis {
     let status = after?.services[service.name]?["UpdateStatus"] ?? .null
     if let state = status["State"].string, state == "paused" || state.hasPrefix("rollback") {
       return Finding(
-        kind: "update-failed", service: service.name,
+        kind: .updateFailed, service: service.name,
         evidence:
           "The update of \(service.name) failed (\(state)): \(after?.lastError(of: service.name) ?? status["Message"].string ?? "").",
         remedy: "Correct the new version"
@@ -245,7 +264,7 @@ struct Analysis {
       spec(of: service)["UpdateConfig"]["Order"] != "start-first"
     else { return nil }
     return Finding(
-      kind: "update-stops-first", service: service.name,
+      kind: .updateStopsFirst, service: service.name,
       evidence:
         "The update stopped every task of \(service.name) before a new one ran, for \(service.outages.length.tenths) s.",
       remedy: "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are.")
