@@ -58,12 +58,12 @@ private final class SimulatedProbe: RunningProbe {
 
   init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
 
-  func takeLosses() -> [(number: Int, reason: String)] {
+  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }
     return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
       let digits = line.prefix { $0 != UInt8(ascii: " ") }
-      let reason = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
-      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, reason) }
+      let text = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
+      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, ProbeOutcome(parsing: text)) }
     }
   }
 

@@ -7,42 +7,45 @@ import SimBase
 
 /// Sends real requests from this machine to a node's port, each on a connection of its own.
 final class SocketProbe: RunningProbe {
-  private let losses: NIOLockedValueBox<[(number: Int, reason: String)]>
+  private let losses: NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>
   private let task: RepeatedTask
 
   init(_ probe: Probe, address: String) {
     let (loop, sent) = (MultiThreadedEventLoopGroup.singleton.next(), NIOLockedValueBox(0))
-    let losses = NIOLockedValueBox<[(number: Int, reason: String)]>([])
+    let losses = NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>([])
     let began = NIODeadline.now()
     self.losses = losses
     // A repeated task drifts, so each run sends all requests that are due by the clock.
     task = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(5)) { _ in
       let due = Int((NIODeadline.now() - began).nanoseconds / probe.interval.nanoseconds) + 1
       for number in sent.withLockedValue({ exchange(&$0, with: due) })..<due {
-        Self.send(probe, to: address, on: loop).whenSuccess { reason in
-          if let reason { losses.withLockedValue { $0.append((number, reason)) } }
+        Self.send(probe, to: address, on: loop).whenSuccess { outcome in
+          if let outcome { losses.withLockedValue { $0.append((number, outcome)) } }
         }
       }
     }
   }
 
-  func takeLosses() -> [(number: Int, reason: String)] { losses.withLockedValue { exchange(&$0, with: []) } }
+  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] { losses.withLockedValue { exchange(&$0, with: []) } }
 
   func stop() { task.cancel() }
 
-  /// Ends with the reason why the request was lost, or with nil.
-  private static func send(_ probe: Probe, to address: String, on loop: any EventLoop) -> EventLoopFuture<String?> {
-    let (outcome, timeout) = (loop.makePromise(of: String?.self), TimeAmount.nanoseconds(probe.timeout.nanoseconds))
-    loop.scheduleTask(in: timeout) { outcome.succeed("timed out") }
+  /// Sends one request. The future holds the way in which it was lost, or nil if it succeeded.
+  private static func send(_ probe: Probe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
+  {
+    let (outcome, timeout) = (
+      loop.makePromise(of: ProbeOutcome?.self), TimeAmount.nanoseconds(probe.timeout.nanoseconds)
+    )
+    loop.scheduleTask(in: timeout) { outcome.succeed(.timedOut) }
     let bootstrap = ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
         try channel.pipeline.syncOperations.addHTTPClientHandlers()
         try channel.pipeline.syncOperations.addHandler(
-          StatusReader(outcome: outcome, leastLost: probe.needsSuccess ? 300 : 500))
+          StatusReader(outcome: outcome, lowestLostStatus: probe.needsSuccess ? 300 : 500))
       }
     }
     bootstrap.connect(host: address, port: Int(probe.port)).whenComplete { result in
-      guard case .success(let channel) = result else { return outcome.succeed("no connection") }
+      guard case .success(let channel) = result else { return outcome.succeed(.noConnection) }
       outcome.futureResult.whenComplete { _ in channel.close(promise: nil) }
       if probe.onlyConnects == true { return outcome.succeed(nil) }
       let headers: HTTPHeaders = ["Host": probe.hostHeader ?? "\(address):\(probe.port)", "Connection": "close"]
@@ -57,16 +60,19 @@ final class SocketProbe: RunningProbe {
 private final class StatusReader: ChannelInboundHandler {
   typealias InboundIn = HTTPClientResponsePart
 
-  private let outcome: EventLoopPromise<String?>
-  private let leastLost: UInt
+  private let outcome: EventLoopPromise<ProbeOutcome?>
+  private let lowestLostStatus: UInt
 
-  init(outcome: EventLoopPromise<String?>, leastLost: UInt) { (self.outcome, self.leastLost) = (outcome, leastLost) }
+  init(outcome: EventLoopPromise<ProbeOutcome?>, lowestLostStatus: UInt) {
+    (self.outcome, self.lowestLostStatus) = (outcome, lowestLostStatus)
+  }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard case .head(let head) = unwrapInboundIn(data) else { return }
-    outcome.succeed(head.status.code >= leastLost ? "\(head.status.code) \(head.status.reasonPhrase)" : nil)
+    guard head.status.code >= lowestLostStatus else { return outcome.succeed(nil) }
+    outcome.succeed(.response(status: Int(head.status.code), phrase: head.status.reasonPhrase))
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { outcome.succeed("no HTTP") }
-  func channelInactive(context: ChannelHandlerContext) { outcome.succeed("cut off") }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { outcome.succeed(.notHTTP) }
+  func channelInactive(context: ChannelHandlerContext) { outcome.succeed(.cutOff) }
 }

@@ -222,7 +222,7 @@ struct Analysis {
       count
         + pair.1.count { loss in
           // Behind a proxy, a refused connection shows as the proxy's error.
-          (pair.0.service == service.name ? loss.reason == "connection refused" : loss.reason.hasPrefix("5"))
+          (pair.0.service == service.name ? loss.outcome.isPortClosed : loss.outcome.isServerError)
             && times.contains { $0.start < loss.time && loss.time <= $0.end }
         }
     }

@@ -7,7 +7,7 @@ import World
 final class Observation {
   struct Loss {
     let time: Duration
-    let reason: String
+    let outcome: ProbeOutcome
   }
 
   private struct Sender {
@@ -83,8 +83,8 @@ final class Observation {
   private func collectLosses() {
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
-      for (number, reason) in sender.running.takeLosses() {
-        losses[index].append(Loss(time: sender.began + steady.probes[index].interval * Int64(number), reason: reason))
+      for (number, outcome) in sender.running.takeLosses() {
+        losses[index].append(Loss(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
         (lastTrouble, lastLoss) = (elapsed, elapsed)
       }
     }

@@ -29,7 +29,7 @@ package protocol Testbed: ClusterBackend {
 
 package protocol RunningProbe: AnyObject {
   /// Removes and returns the requests lost since the last call. Requests are numbered from 0.
-  func takeLosses() -> [(number: Int, reason: String)]
+  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)]
   func stop()
 }
 
