@@ -19,7 +19,7 @@ package final class InProcessBackend: ClusterBackend {
   package private(set) lazy var scheduler: Scheduler = Scheduler(self)
   package let firstNodeNames: [String]
 
-  /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed, and has no effect.
+  /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed.
   var isPaused: Bool = false
   var speed: Double = 1
   /// The target time of a `clock advance` in progress, which also works while paused.

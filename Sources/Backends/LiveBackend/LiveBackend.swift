@@ -166,7 +166,7 @@ package final class LiveBackend: ClusterBackend {
   private func jump(atMost limit: Duration) {
     // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
     if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
-    // While a response is pending, the steps grow: a fast response costs little virtual time, a slow one little wall time.
+    // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
     let stride = Duration.milliseconds(min(250, 1 + (hurry?.jumped.milliseconds ?? 0) / 8))
     let span = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
     guard span > .zero, clockChanges == 0 else { return }

@@ -3,7 +3,7 @@ import EngineTransport
 import EngineTypes
 import SimBase
 
-/// Tracks the objects on real engines. It protects those that existed before a run, and removes those that the run adds.
+/// Tracks the objects on real engines. It protects pre-existing objects, and removes those that a run adds.
 final class Ledger {
   private struct Creation {
     let engine: RemoteEngine

@@ -38,7 +38,7 @@ final class RemoteEngine {
     return try endpoint.open(request, waking: scheduler.wakeup)
   }
 
-  /// Sends one of the backend's own requests, and waits for the response. It ignores Ctrl+C, since cleanup runs after that.
+  /// Sends a request of the backend and waits for the response. It ignores Ctrl+C, so that cleanup can run.
   func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachable) -> EngineResponse {
     let exchange = try open(request)
     defer { exchange.close() }
@@ -73,7 +73,7 @@ final class RemoteEngine {
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
   var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
 
-  /// Returns the address that the engine would advertise. The API reports it only in a swarm, so one is briefly created.
+  /// Returns the address that the engine would advertise. The API reports it only in a swarm, so it creates one.
   func findAddress() throws(EngineUnreachable) -> String? {
     try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string

@@ -1,7 +1,7 @@
 import SimServers
 import YAML
 
-/// Parses the server on a persona's port: a built-in server's name, or a web site with its routes, files, log and crash.
+/// Parses the server on a persona's port: a built-in server's name, or a web site with its routes and files.
 struct ServerReader {
   private let field: YAMLField
 

@@ -27,7 +27,7 @@ extension Unifier {
     return lines + (status == 0 ? [] : ["[exit \(status)]"])
   }
 
-  /// Returns whether a line is `swarmlab clock` status or a `load` outage. These are compared only if the lab shows one.
+  /// Returns whether a line is `swarmlab clock` status or a `load` outage. These count only if the lab shows one.
   fileprivate static func isOptionalLine(_ line: String) -> Bool {
     ClockVerb.lineBeginnings.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")

@@ -50,7 +50,7 @@ package struct Lesson: Equatable, Sendable {
     self.init(document, at: path)
   }
 
-  /// Parses the stored copy, or returns nil if it is corrupt. Copies from earlier builds and saved labs have no checksum.
+  /// Parses the stored copy, or returns nil if it is corrupt. Earlier builds and saved labs have no checksum.
   private static func document(in kept: JSON, at path: String) -> LabDocument? {
     guard let text = kept["text"].string else { return nil }
     if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }

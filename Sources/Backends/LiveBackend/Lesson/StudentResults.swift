@@ -75,7 +75,7 @@ package struct StudentResults: Equatable, Sendable {
     }
   }
 
-  /// Returns whether all required fields are present. This is the only check possible for format 1, which has no checksum.
+  /// Returns whether all required fields are present. Format 1 has no checksum, so this is its only check.
   private static func hasAllFields(_ stored: JSON) -> Bool {
     guard let exercises = stored["exercises"].array, stored["lessonID"].string != nil, stored["lesson"].string != nil
     else { return false }

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import SimServers
 
-/// The environment of the built-in docker CLI during an experiment: the experiment's files and variables, and one engine.
+/// The environment of the built-in docker CLI during an experiment: its files, its variables, and one engine.
 ///
 /// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
 final class StackHost: CLIHost {

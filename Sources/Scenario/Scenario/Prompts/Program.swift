@@ -137,7 +137,7 @@ final class Program {
 
   // MARK: Engines
 
-  /// Returns a client for an engine. On a node it is always the node's own engine. On the laptop it is the node with the
+  /// Returns an engine client. On a node it is always the node's own engine. On the laptop it is the node with the
   /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
   /// `docker cp` names a node.
   func client(for address: String?) throws(EngineUnreachable) -> any EngineClient {
@@ -191,7 +191,7 @@ extension Program: Waiter {
 extension Program: CLIHost {
   var terminalSize: (columns: Int, rows: Int)? { shell.console.size }
 
-  /// Whether the command asks for a TTY, like `docker exec -it`. Its input then counts as a terminal, even in a lab file.
+  /// Whether the command asks for a TTY, like `docker exec -it`. Its input is then a terminal, even in a lab file.
   private var asksForTerminal: Bool {
     guard words.contains("exec") || words.contains("run") else { return false }
     return words.contains {
