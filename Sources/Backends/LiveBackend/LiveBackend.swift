@@ -10,14 +10,14 @@ import SimBase
 
 /// The backend for a running lab, whose server is another process with its own clock.
 package final class LiveBackend: ClusterBackend {
-  let folder: LabFolder
-  let plan: LabPlan
+  package let folder: LabFolder
+  package let plan: LabPlan
   package private(set) lazy var scheduler: Scheduler = Scheduler(self)
   /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
   /// Notified when the session waits on a paused clock and does not fast-forward it.
-  var waitObserver: WaitObserver?
+  package var waitObserver: WaitObserver?
 
   private let control: ControlClient
   /// The lab's clock state as last read, and the wall time of that read.
@@ -80,13 +80,13 @@ package final class LiveBackend: ClusterBackend {
     return try ControlClient(folder, by: client).perform(command, for: program)
   }
 
-  func rewind(to instant: Instant) throws(LabError) {
+  package func rewind(to instant: Instant) throws(LabError) {
     defer { clock.readAt = .zero }
     _ = try control.rewind(.to(instant))
   }
 
   /// The lab's current time, read from the server without using the cached value.
-  var exactNow: Instant {
+  package var exactNow: Instant {
     clock.readAt = .zero
     return now
   }
@@ -125,7 +125,7 @@ package final class LiveBackend: ClusterBackend {
 
   package var now: Instant { Instant(nanoseconds: Int64(presentClock["now"].string?.filter { $0 != "." } ?? "") ?? 0) }
   package var elapsed: Instant { wall + jumped }
-  var isPaused: Bool { presentClock["paused"].bool ?? false }
+  package var isPaused: Bool { presentClock["paused"].bool ?? false }
 
   /// The lab's date. It follows virtual time, so that programs see a fast-forward as elapsed time.
   package var date: Timestamp { zero + (now - .zero) }
