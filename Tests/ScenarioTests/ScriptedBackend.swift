@@ -37,17 +37,17 @@ final class ScriptedBackend: ClusterBackend {
     throw EngineUnreachable(reason: "no engine")
   }
 
-  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> JSON {
+  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> ControlReply {
     switch command {
     case .tool(let words, let place):
       var input: [UInt8] = []
       while words.last == "-", let more = program.readInput() { input += more }
       calls.append((place.name, words, String(decoding: input, as: UTF8.self)))
-      return ["code": .int(Int64(answer(self, Call(place: place, words: words, program: program))))]
+      return .exitCode(answer(self, Call(place: place, words: words, program: program)))
     case .wait(let span): program.sleep(span)
     default: controls.append(command)
     }
-    return .null
+    return .done
   }
 }
 

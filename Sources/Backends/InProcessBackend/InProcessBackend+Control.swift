@@ -10,27 +10,29 @@ import Workloads
 import World
 
 extension InProcessBackend {
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let words):
       defer { simulation.collect() }
-      do { return try simulation.inject(words).json } catch { throw error.labError }
+      do { return .fault(try simulation.inject(words)) } catch { throw error.labError }
     case .listFaults:
-      return ["rows": .array(([FaultParser.listingHead] + FaultParser.listing(of: simulation.world)).map(JSON.strings))]
-    case .clock(let change): return try set(change, for: program)
+      return .faultTable([FaultParser.listingHead] + FaultParser.listing(of: simulation.world))
+    case .clock(let change): return .clock(try set(change, for: program))
     case .wait(let span):
       if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
       program.sleep(try checked(span))
-      return .null
-    case .experiment(let words): return ["code": .int(try SeedRunner.run(words, atPrompt: program))]
-    case .storm(let words): return ["code": .int(try StormCommand.run(words, atPrompt: program))]
+      return .done
+    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: program))
+    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: program))
     case .explain(let name):
-      do { return try Explanation(of: name, in: simulation).json } catch { throw .refused(error.message) }
-    case .tool(let words, let place): return ["code": .int(Int64(run(words, at: place, for: program)))]
+      do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
+        throw .refused(error.message)
+      }
+    case .tool(let words, let place): return .exitCode(Int(run(words, at: place, for: program)))
     }
   }
 
-  private func set(_ change: ControlCommand.Clock, for program: any Waiter) throws(LabError) -> JSON {
+  private func set(_ change: ControlCommand.Clock, for program: any Waiter) throws(LabError) -> ClockStatus {
     switch change {
     case .status: break
     case .pause, .resume: isPaused = change == .pause
@@ -46,11 +48,7 @@ extension InProcessBackend {
       isPaused = true
       simulation.step(events: Int(events))
     }
-    return [
-      "now": .string(now.description), "date": .string(date.rfc3339), "speed": .double(speed),
-      "paused": .bool(isPaused),
-      "slipped": "0s",
-    ]
+    return ClockStatus(now: now.description, date: date.rfc3339, speed: speed, isPaused: isPaused)
   }
 
   private func checked(_ span: Duration) throws(LabError) -> Duration {

@@ -46,7 +46,7 @@ package enum SeedRunner {
   }
 
   /// Runs `swarmlab experiment` at a lab's prompt, with that prompt's files. It uses separate swarms and no lab time.
-  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
+  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try PromptExperiment.parse(words).command
       let code = try command.conduct(in: host, reading: InputReader(host), opening: { _, _ in "" }) { plans, seeds in
@@ -56,13 +56,13 @@ package enum SeedRunner {
         }
         return run(plans, seeds: seeds, jobs: 1)
       }
-      return Int64(code)
+      return Int(code)
     } catch let error as ExperimentError { throw error.labError } catch {
       let code = PromptExperiment.exitCode(for: error)
       host.write(
         Array((PromptExperiment.fullMessage(for: error, columns: 80) + "\n").utf8),
         to: code.isSuccess ? .output : .error)
-      return Int64(code.rawValue)
+      return Int(code.rawValue)
     }
   }
 }

@@ -4,13 +4,13 @@ import OSSupport
 
 extension StormCommand {
   /// Runs `swarmlab chaos storm` at a lab's prompt. It uses separate swarms and no lab time.
-  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int64 {
+  package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try parse(words)
       if command.count > 10 {
         throw ValidationError("at a lab's prompt, 10 storms at most; type it in your own terminal.")
       }
-      return Int64(try command.conduct(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
+      return Int(try command.conduct(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
     } catch { throw .malformed(message(for: error)) }
   }
 }

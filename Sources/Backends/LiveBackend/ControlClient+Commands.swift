@@ -5,25 +5,28 @@ import InProcessBackend
 import LabClient
 import OSSupport
 import SimBase
+import World
 
 extension ControlClient {
   /// Performs a control command on a running lab.
-  package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> JSON {
+  package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let words): try post("/chaos", ["words": .strings(words)])
-    case .listFaults: try get("/chaos")
-    case .clock(.status): try get("/clock")
-    case .clock(.pause): try post("/clock/pause")
-    case .clock(.resume): try post("/clock/resume")
-    case .clock(.speed(let factor)): try post("/clock/speed", ["speed": .double(factor)])
-    case .clock(.advance(let span)): try advance(by: span)
-    case .clock(.step(let events)): try post("/clock/step", ["events": .int(events)])
-    case .clock(.rewind(let target)): try rewind(target)
-    case .explain(let name): try post("/explain", ["name": .string(name)])
-    case .wait(let span): try post("/wait", ["for": .string("\(span.nanoseconds)ns")])
-    case .experiment(let words): ["code": .int(try SeedRunner.run(words, atPrompt: host))]
-    case .storm(let words): ["code": .int(try StormCommand.run(words, atPrompt: host))]
-    case .tool(let words, let place): try run(words, at: place, for: host)
+    case .fault(let words): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .strings(words)])))
+    case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
+    case .clock(.status): return .clock(ClockStatus(try get("/clock")))
+    case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
+    case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))
+    case .clock(.speed(let factor)): return .clock(ClockStatus(try post("/clock/speed", ["speed": .double(factor)])))
+    case .clock(.advance(let span)): return .clock(ClockStatus(try advance(by: span)))
+    case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
+    case .clock(.rewind(let target)): return .rewound(RewindResult(try rewind(target)))
+    case .explain(let name): return .explanation(ExplanationReply(try post("/explain", ["name": .string(name)])))
+    case .wait(let span):
+      _ = try post("/wait", ["for": .string("\(span.nanoseconds)ns")])
+      return .done
+    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: host))
+    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: host))
+    case .tool(let words, let place): return .exitCode(try run(words, at: place, for: host))
     }
   }
 
@@ -42,7 +45,7 @@ extension ControlClient {
     try post("/clock/advance", ["for": .string("\(span.nanoseconds)ns")])
   }
 
-  private func run(_ words: [String], at place: LabPlace, for host: any CLIHost) throws(LabError) -> JSON {
+  private func run(_ words: [String], at place: LabPlace, for host: any CLIHost) throws(LabError) -> Int {
     var (code, isSaved) = (Int64?.none, true)
     let node: JSON = place == .laptop ? .null : .string(place.name)
     try follow("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
@@ -56,6 +59,6 @@ extension ControlClient {
     guard let code else {
       throw .refused("\(words.first ?? "the command") was cut short: the lab has stopped answering.")
     }
-    return ["code": .int(isSaved ? code : 1)]
+    return isSaved ? Int(code) : 1
   }
 }

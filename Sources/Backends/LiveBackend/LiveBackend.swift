@@ -66,10 +66,10 @@ package final class LiveBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
     if case .wait(let span) = command, hurry != nil || !isPaused {
       program.sleep(span)
-      return .null
+      return .done
     }
     let changesClock = if case .clock = command { 1 } else { 0 }
     clockChanges += changesClock

@@ -93,10 +93,10 @@ package final class RealSwarmBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let words): return try faults.apply(words).json
-    case .listFaults: return ["rows": .array(([FaultParser.listingHead] + faults.listing).map(JSON.strings))]
+    case .fault(let words): return .fault(try faults.apply(words))
+    case .listFaults: return .faultTable([FaultParser.listingHead] + faults.listing)
     case .tool(let words, _):
       throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
     case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)
@@ -110,8 +110,6 @@ package final class RealSwarmBackend: ClusterBackend {
     case .clock(.pause), .clock(.speed), .clock(.step):
       throw skip("a real swarm's clock cannot be set", changesCluster: false)
     }
-    return [
-      "now": .string(now.description), "date": .string(date.rfc3339), "speed": 1, "paused": false, "slipped": "0s",
-    ]
+    return .clock(ClockStatus(now: now.description, date: date.rfc3339))
   }
 }

@@ -23,8 +23,8 @@ package protocol ClusterBackend: SchedulerClock {
 
   /// Starts an Engine API request to a node's or the laptop's engine.
   func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange
-  /// Performs a control command, and returns the reply of the lab's control API.
-  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> JSON
+  /// Performs a control command, and returns its result.
+  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply
   /// Returns whether the command runs inside the cluster, through `ControlCommand.tool`.
   func runsItself(_ words: [String]) -> Bool
 

@@ -33,7 +33,7 @@ struct Status: ParsableCommand {
     Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.say("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.say("dashboard     \(page)") }
-    Terminal.writeWithReadableTimes(ClockVerb.text(of: status))
+    Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))
     if status["heldUp"].bool == true {
       Terminal.say("held up       a client has stopped reading, so its output is buffered; the clock continues")
     }

@@ -56,10 +56,10 @@ package struct ChaosVerb: ParsableCommand {
       }
     }
 
-    func text(of answer: JSON) throws -> String {
-      guard let reason = answer["reason"].string else { return "" }
+    func text(of reply: ControlReply) throws -> String {
+      guard case .fault(let outcome) = reply, let reason = outcome.reason else { return "" }
       let remark = "chaos \(words.joined(separator: " ")) changed nothing: \(reason)."
-      if answer["moot"].bool != true { return remark + "\n" }
+      if !outcome.isMoot { return remark + "\n" }
       throw LabError.undecided(
         remark
           + " `swarmlab chaos ls\(lab.typed)` lists the active faults, and `swarmlab status\(lab.typed)` the nodes.")
@@ -74,7 +74,10 @@ package struct ChaosVerb: ParsableCommand {
 
     var command: ControlCommand { .listFaults }
 
-    func text(of answer: JSON) -> String { FaultParser.text(ofListing: (answer["rows"].array ?? []).map(\.strings)) }
+    func text(of reply: ControlReply) -> String {
+      guard case .faultTable(let rows) = reply else { return "" }
+      return FaultParser.text(ofListing: rows)
+    }
   }
 }
 
@@ -86,9 +89,4 @@ extension JSON {
   package static func strings(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
 
   package var strings: [String] { array?.compactMap(\.string) ?? [] }
-}
-
-extension FaultOutcome {
-  /// The outcome as the control API returns it.
-  package var json: JSON { ["moot": .bool(isMoot), "reason": reason.map(JSON.string) ?? .null] }
 }

@@ -16,13 +16,13 @@ package struct ClockVerb: ParsableCommand {
   /// The labels with which the lines of `text(of:)` begin.
   package static let lineBeginnings: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
-  package static func text(of clock: JSON) -> String {
-    let speed = clock["speed"].double ?? 1
+  package static func text(of clock: ClockStatus) -> String {
+    let speed = clock.speed
     let factor = speed == speed.rounded() && speed < 1e15 ? String(Int64(speed)) : String(speed)
-    var pace = clock["paused"].bool == true ? "paused (speed \(factor) when resumed)" : "\(factor)x wall time"
-    if let target = clock["advancingTo"].string { pace += ", advancing to \(target) s" }
-    var lines = ["\(clock["now"].string ?? "?") s (\(clock["date"].string ?? "?"))", pace]
-    if let slipped = clock["slipped"].string, slipped != "0s" {
+    var pace = clock.isPaused ? "paused (speed \(factor) when resumed)" : "\(factor)x wall time"
+    if let target = clock.advancingTo { pace += ", advancing to \(target) s" }
+    var lines = ["\(clock.now) s (\(clock.date))", pace]
+    if let slipped = clock.slipped {
       lines.append("\(slipped): the simulation could not keep up with its speed")
     }
     return zip(lineBeginnings, lines).map { $0 + $1 + "\n" }.joined()
@@ -36,7 +36,10 @@ package struct ClockVerb: ParsableCommand {
 
     var command: ControlCommand { .clock(.status) }
 
-    func text(of answer: JSON) -> String { json ? answer.text + "\n" : ClockVerb.text(of: answer) }
+    func text(of reply: ControlReply) -> String {
+      guard case .clock(let clock) = reply else { return "" }
+      return json ? clock.json.text + "\n" : ClockVerb.text(of: clock)
+    }
   }
 
   struct Pause: ClockSubverb {
@@ -104,11 +107,12 @@ package struct ClockVerb: ParsableCommand {
       }
     }
 
-    func text(of answer: JSON) -> String {
-      let undone = answer["undone"].string.map { " The first change that is undone: \($0.printable)." } ?? ""
-      let warning = answer["warning"].string.map { "Warning: \($0.printable)\n" } ?? ""
-      return "\(undo ? "Returned" : "Rewound") from \(answer["from"].string ?? "?") s.\(undone)\n" + warning
-        + "`swarmlab clock rewind\(lab.typed) --undo` goes back there.\n" + ClockVerb.text(of: answer)
+    func text(of reply: ControlReply) -> String {
+      guard case .rewound(let result) = reply else { return "" }
+      let undone = result.firstUndone.map { " The first change that is undone: \($0.printable)." } ?? ""
+      let warning = result.warning.map { "Warning: \($0.printable)\n" } ?? ""
+      return "\(undo ? "Returned" : "Rewound") from \(result.origin) s.\(undone)\n" + warning
+        + "`swarmlab clock rewind\(lab.typed) --undo` goes back there.\n" + ClockVerb.text(of: result.clock)
     }
   }
 
@@ -147,5 +151,8 @@ extension Instant {
 protocol ClockSubverb: ControlVerb {}
 
 extension ClockSubverb {
-  func text(of answer: JSON) -> String { ClockVerb.text(of: answer) }
+  func text(of reply: ControlReply) -> String {
+    guard case .clock(let clock) = reply else { return "" }
+    return ClockVerb.text(of: clock)
+  }
 }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import EngineTypes
 import OSSupport
 
 /// A command that acts on a cluster. It is parsed and printed in the same way in a terminal, a lab file and the dashboard.
@@ -8,13 +7,13 @@ package protocol ControlVerb: ParsableCommand {
   var command: ControlCommand { get }
 
   /// Formats the reply for standard output. Throws if the command must exit with a status other than 0.
-  func text(of answer: JSON) throws -> String
+  func text(of reply: ControlReply) throws -> String
   /// Formats the reply for a prompt in a lab file or the dashboard.
-  func promptText(of answer: JSON) throws -> String
+  func promptText(of reply: ControlReply) throws -> String
 }
 
 extension ControlVerb {
-  package func promptText(of answer: JSON) throws -> String { try text(of: answer) }
+  package func promptText(of reply: ControlReply) throws -> String { try text(of: reply) }
 }
 
 /// The `--name` option, which selects a lab.

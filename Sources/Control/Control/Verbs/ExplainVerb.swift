@@ -19,28 +19,29 @@ package struct ExplainVerb: ControlVerb {
 
   package var command: ControlCommand { .explain(subject) }
 
-  package func text(of answer: JSON) -> String { text(of: answer, isAtPrompt: false) }
-  package func promptText(of answer: JSON) -> String { text(of: answer, isAtPrompt: true) }
+  package func text(of reply: ControlReply) -> String { text(of: reply, isAtPrompt: false) }
+  package func promptText(of reply: ControlReply) -> String { text(of: reply, isAtPrompt: true) }
 
-  private func text(of answer: JSON, isAtPrompt: Bool) -> String {
-    let steps = answer["steps"].array ?? []
+  private func text(of reply: ControlReply, isAtPrompt: Bool) -> String {
+    guard case .explanation(let explanation) = reply else { return "" }
+    let steps = explanation.steps
     if json {
       let line: JSON = steps.isEmpty ? .null : .string(steps.map(terminalLine).joined(separator: " && "))
-      return JSON.object((answer.fields ?? []) + [JSON.Field("command", line)]).text + "\n"
+      return JSON.object((explanation.json.fields ?? []) + [JSON.Field("command", line)]).text + "\n"
     }
     let lines =
-      [answer["state"].string ?? ""] + answer["causes"].strings.map { "  - " + $0 } + [answer["outlook"].string ?? ""]
+      [explanation.state] + explanation.causes.map { "  - " + $0 } + [explanation.outlook]
       + steps.map { "  " + (isAtPrompt ? promptLine($0) : terminalLine($0)) }
     return lines.map { $0.printable + "\n" }.joined()
   }
 
-  private func terminalLine(_ step: JSON) -> String {
-    let words = (step["node"].string.map { ["exec", $0] } ?? []) + step["words"].strings
+  private func terminalLine(_ step: ExplanationReply.Step) -> String {
+    let words = (step.node.map { ["exec", $0] } ?? []) + step.arguments
     return "swarmlab \(words[0])\(lab.typed) \(Self.quoted(words.dropFirst()))"
   }
 
-  private func promptLine(_ step: JSON) -> String {
-    step["node"].string.map { "\($0)# \(Self.quoted(step["words"].strings))" } ?? terminalLine(step)
+  private func promptLine(_ step: ExplanationReply.Step) -> String {
+    step.node.map { "\($0)# \(Self.quoted(step.arguments))" } ?? terminalLine(step)
   }
 
   private static func quoted(_ words: some Sequence<String>) -> String {

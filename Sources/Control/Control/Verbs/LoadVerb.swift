@@ -1,5 +1,4 @@
 import ArgumentParser
-import EngineTypes
 import World
 
 package struct LoadVerb: ControlVerb {
@@ -41,8 +40,8 @@ package struct LoadVerb: ControlVerb {
     do { _ = try LoadPlan(words) } catch { throw ValidationError(error.reason) }
   }
 
-  package func text(of answer: JSON) throws -> String {
-    if let code = answer["code"].int, code != 0 { throw ExitCode(Int32(code)) }
+  package func text(of reply: ControlReply) throws -> String {
+    if let code = reply.exitStatus, code != 0 { throw ExitCode(Int32(code)) }
     return ""
   }
 }

@@ -28,10 +28,10 @@ package struct PromptVerbs: ParsableCommand {
   ) -> Int {
     do {
       if words.first == "experiment" {
-        return Int(try backend.perform(.experiment(Array(words.dropFirst())), for: program)["code"].int ?? 2)
+        return try backend.perform(.experiment(Array(words.dropFirst())), for: program).exitStatus ?? 2
       }
       if words.starts(with: ["chaos", "storm"]) {
-        return Int(try backend.perform(.storm(Array(words.dropFirst(2))), for: program)["code"].int ?? 2)
+        return try backend.perform(.storm(Array(words.dropFirst(2))), for: program).exitStatus ?? 2
       }
       var parsed = try parseVerbs(words)
       guard let verb = parsed as? any ControlVerb else {

@@ -1,5 +1,4 @@
 import ArgumentParser
-import EngineTypes
 import SimBase
 
 package struct WaitVerb: ControlVerb {
@@ -14,7 +13,7 @@ package struct WaitVerb: ControlVerb {
 
   package var command: ControlCommand { .wait(span) }
 
-  package func text(of answer: JSON) -> String { "" }
+  package func text(of reply: ControlReply) -> String { "" }
 }
 
 extension Duration {

@@ -83,7 +83,7 @@ final class Program {
   }
 
   private func runTool() -> Int {
-    do { return Int(try backend.perform(.tool(words, at: place), for: self)["code"].int ?? 1) } catch {
+    do { return try backend.perform(.tool(words, at: place), for: self).exitStatus ?? 1 } catch {
       return say("swarmlab: \(error)\n", status: Int(error.exitCode))
     }
   }

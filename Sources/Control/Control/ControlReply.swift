@@ -1,0 +1,112 @@
+import EngineTypes
+import World
+
+/// A cluster's reply to a `ControlCommand`.
+package enum ControlReply {
+  /// The reply to a command that has no result, such as `wait`.
+  case done
+  /// The exit status of a network tool, an experiment or a storm.
+  case exitCode(Int)
+  /// Whether a fault or remedy changed anything.
+  case fault(FaultOutcome)
+  /// The table of active faults, with its header row.
+  case faultTable([[String]])
+  /// The state of the clock after a `clock` command.
+  case clock(ClockStatus)
+  /// The state of the clock after a rewind, and what the rewind undid.
+  case rewound(RewindResult)
+  case explanation(ExplanationReply)
+
+  /// The exit status of the program that the command ran; nil if it ran none.
+  package var exitStatus: Int? { if case .exitCode(let code) = self { code } else { nil } }
+}
+
+/// The state of a cluster's clock. Times are in the form in which they are displayed.
+package struct ClockStatus {
+  let now: String
+  let date: String
+  /// Virtual seconds per second of wall time.
+  let speed: Double
+  let isPaused: Bool
+  /// The target time of a `clock advance` in progress.
+  let advancingTo: String?
+  /// How far the simulation has fallen behind its speed; nil if it has kept up.
+  let slipped: String?
+  /// The control API's whole reply, which `clock status --json` prints unchanged.
+  let json: JSON
+
+  /// Parses the clock fields of a control API reply.
+  package init(_ json: JSON) {
+    now = json["now"].string ?? "?"
+    date = json["date"].string ?? "?"
+    speed = json["speed"].double ?? 1
+    isPaused = json["paused"].bool == true
+    advancingTo = json["advancingTo"].string
+    slipped = json["slipped"] == "0s" ? nil : json["slipped"].string
+    self.json = json
+  }
+
+  /// Creates the status of a clock that is not advancing and has not fallen behind.
+  package init(now: String, date: String, speed: Double = 1, isPaused: Bool = false) {
+    let json: JSON = [
+      "now": .string(now), "date": .string(date), "speed": .double(speed), "paused": .bool(isPaused), "slipped": "0s",
+    ]
+    self.init(json)
+  }
+}
+
+/// The result of `clock rewind` on a running lab.
+package struct RewindResult {
+  let clock: ClockStatus
+  /// The time from which the lab was rewound.
+  let origin: String
+  /// A description of the first change that was undone, if there was one.
+  let firstUndone: String?
+  let warning: String?
+
+  /// Parses the control API's reply to a rewind.
+  package init(_ json: JSON) {
+    clock = ClockStatus(json)
+    origin = json["from"].string ?? "?"
+    firstUndone = json["undone"].string
+    warning = json["warning"].string
+  }
+}
+
+/// The result of `swarmlab explain`: a subject's state, its causes, and a remedy.
+package struct ExplanationReply {
+  /// One command of a remedy.
+  struct Step {
+    /// The node on which the command runs; nil for a `swarmlab` subcommand.
+    let node: String?
+    let arguments: [String]
+  }
+
+  let state: String
+  let causes: [String]
+  /// A sentence that says whether waiting or the remedy helps.
+  let outlook: String
+  let steps: [Step]
+  /// The whole explanation, which `explain --json` prints.
+  let json: JSON
+
+  /// Parses an explanation in the JSON form that docs/REWIND.md describes.
+  package init(_ json: JSON) {
+    state = json["state"].string ?? ""
+    causes = json["causes"].strings
+    outlook = json["outlook"].string ?? ""
+    steps = (json["steps"].array ?? []).map { Step(node: $0["node"].string, arguments: $0["words"].strings) }
+    self.json = json
+  }
+}
+
+extension FaultOutcome {
+  /// Parses the control API's reply to a fault.
+  package init(reply: JSON) {
+    if let reason = reply["reason"].string {
+      self = reply["moot"].bool == true ? .moot(reason) : .needless(reason)
+    } else {
+      self = .effective
+    }
+  }
+}
