@@ -64,7 +64,7 @@ import Testing
     let trial = try trial(lab.replacing("5\nelse", with: "...\nelse"))
     #expect(!trial.isPassed)
     #expect(
-      trial.faults == [
+      trial.problems == [
         "x.lab.md:5: check five passes before its solution (seed 1)",
         "x.lab.md:5: check five passes after the wrong solution of line 13 (seed 1)",
       ])
@@ -84,7 +84,7 @@ import Testing
   @Test("a check that its solution does not reach says which goal, and shows why")
   func unreached() throws {
     let trial = try trial(lab.replacing("docker set 5\n```\n```wrong", with: "docker set 4\n```\n```wrong"))
-    let first = try #require(trial.faults.first)
+    let first = try #require(trial.problems.first)
     #expect(first.hasPrefix("x.lab.md:5: check five fails after its solution (seed 1): The number should be five.\n"))
     #expect(first.includes("  - 5\n  + 4"))
   }
@@ -92,20 +92,20 @@ import Testing
   @Test("exercises that are said to be independent must be") func independence() throws {
     let head = "---\nexercises: independent\n---\n"
     #expect(
-      try trial(head + lab).faults.map { $0.prefix { $0 != "(" } } == [
+      try trial(head + lab).problems.map { $0.prefix { $0 != "(" } } == [
         "x.lab.md:8: check five fails at the end of the lab ",
         "x.lab.md:19: check six fails without the earlier exercises ", "x.lab.md:31: differs without the exercises ",
       ])
     let back = "```console\n$ docker set 1\n```\n```check a\n$ docker get\n0\nelse: No.\n```\n"
     let text = head + back + "```solution a\n$ docker set 0\n```\n"
-    #expect(try trial(text).faults == ["x.lab.md:7: check a passes on a fresh lab (seed 1)"])
+    #expect(try trial(text).problems == ["x.lab.md:7: check a passes on a fresh lab (seed 1)"])
     #expect(try trial(text.replacing("0", with: "2")).isPassed)
   }
 
   @Test("a check without a solution is at fault")
   func unsolved() throws {
     let trial = try trial("```check a\n$ docker get\n5\nelse: No.\n```\n")
-    #expect(trial.faults == ["x.lab.md:1: check a has no solution"])
+    #expect(trial.problems == ["x.lab.md:1: check a has no solution"])
   }
 
   @Test("over many seeds a line's agreement is measured, and required only where the author says so")

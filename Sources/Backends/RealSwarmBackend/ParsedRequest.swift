@@ -37,7 +37,8 @@ struct ParsedRequest {
       + (json.fields ?? []).flatMap { field -> [JSON] in
         // Go's case folding also treats the long s (ſ) as an s.
         let name = field.key.uppercased().lowercased()
-        return name == key ? [field.value] : name == "labels" ? [] : values(of: key, in: field.value)
+        if name == key { return [field.value] }
+        return name == "labels" ? [] : values(of: key, in: field.value)
       }
   }
 

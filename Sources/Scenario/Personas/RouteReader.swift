@@ -27,7 +27,11 @@ struct RouteReader {
       }
       var route = try self.route(value, WebPath(path), names: names)
       route.methods = methods
-      let rank = parts.map { $0 == "*" ? 2 : $0.hasPrefix("{") ? 1 : 0 } + [methods.isEmpty ? -1 : -2]
+      let segmentRanks = parts.map { part -> Int in
+        if part == "*" { return 2 }
+        return part.hasPrefix("{") ? 1 : 0
+      }
+      let rank = segmentRanks + [methods.isEmpty ? -1 : -2]
       found.append((rank, route))
     }
     return found.enumerated().sorted { a, b in

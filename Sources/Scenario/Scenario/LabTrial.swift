@@ -55,7 +55,7 @@ public struct LabTrial: Sendable, Equatable {
   /// The transcript's run on the lab's own seed.
   public var transcript: LabReport
   /// A message for each defective check or broken invariant, with its file, line and seed.
-  public var faults: [String]
+  public var problems: [String]
   /// The match statistics of each command in the transcript.
   public var agreements: [Agreement]
 
@@ -67,7 +67,8 @@ public struct LabTrial: Sendable, Equatable {
 
   /// Whether the transcript matches, all checks are sound, and every `# always` command matches on all seeds.
   public var isPassed: Bool {
-    transcript.failed == 0 && faults.isEmpty && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
+    transcript.failed == 0 && problems.isEmpty
+      && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
   }
 
   /// Tests a lab on the given seeds, of which the first is the transcript's own. Each run gets a new backend, after
@@ -77,20 +78,20 @@ public struct LabTrial: Sendable, Equatable {
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
   ) throws -> LabTrial {
     var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
-    var (transcript, faults, skipped) = (LabReport?.none, [String](), [String]())
+    var (transcript, problems, skipped) = (LabReport?.none, [String](), [String]())
     var warnings: [String] = []
     for seed in seeds {
       func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
       let runner = try fresh()
-      faults += prove(runner, "\(file):", "seed \(seed)")
+      problems += prove(runner, "\(file):", "seed \(seed)")
       let report = runner.report
       if asksIndependence {
-        for check in document.checks { faults += require(check, on: runner, "at the end of the lab") }
+        for check in document.checks { problems += require(check, on: runner, "at the end of the lab") }
       }
       runner.close()
       skipped += runner.skippedChecks
-      faults += report.summary.violations.map { "\(file): seed \(seed): invariant broken: \($0)" }
+      problems += report.summary.violations.map { "\(file): seed \(seed): invariant broken: \($0)" }
       for case (let index, .check(let check)) in document.items.enumerated() {
         for wrong in document.wrongSolutions(of: check) {
           let other = try fresh()
@@ -99,7 +100,7 @@ public struct LabTrial: Sendable, Equatable {
           other.perform(wrong)
           let (head, mistake) = ("\(file):\(check.line):", "the wrong solution of line \(wrong.line) (seed \(seed))")
           if other.judge(check).isPassed {
-            faults.append("\(head) check \(check.name) passes after \(mistake)")
+            problems.append("\(head) check \(check.name) passes after \(mistake)")
           } else if let solution = document.solution(of: check) {
             other.perform(solution)
             if other.judge(check).failures.isEmpty { continue }
@@ -107,7 +108,7 @@ public struct LabTrial: Sendable, Equatable {
           }
         }
       }
-      if asksIndependence { faults += try dependences(of: document, fresh: fresh) }
+      if asksIndependence { problems += try dependences(of: document, fresh: fresh) }
       for (index, step) in report.steps.enumerated() {
         agreements[index].runs += 1
         if step.verdict != .failed { continue }
@@ -118,7 +119,8 @@ public struct LabTrial: Sendable, Equatable {
     }
     guard let transcript else { preconditionFailure("a trial needs a seed") }
     return LabTrial(
-      file: file, transcript: transcript, faults: faults, agreements: agreements, skippedChecks: Set(skipped).sorted(),
+      file: file, transcript: transcript, problems: problems, agreements: agreements,
+      skippedChecks: Set(skipped).sorted(),
       warnings: warnings)
   }
 
@@ -160,7 +162,7 @@ public struct LabTrial: Sendable, Equatable {
 
   /// The result as text: the problems, the match rate of commands that differ on some seeds, and the totals.
   public var text: String {
-    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + warnings + faults
+    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + warnings + problems
     for agreement in agreements where !agreement.differing.isEmpty && agreement.runs > 1 {
       let share = "\(agreement.runs - agreement.differing.count)/\(agreement.runs)"
       let seeds = agreement.differing.prefix(5).map(String.init).joined(separator: ", ")
@@ -175,7 +177,7 @@ public struct LabTrial: Sendable, Equatable {
     }
     let counts = LabReport.counts(
       transcript.passed - unsteady, transcript.failed + unsteady, transcript.skips.count + skippedChecks.count)
-    lines += ["\(counts); \(faults.count) faults in checks"] + transcript.traceLine
+    lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine
     return lines.joined(separator: "\n") + "\n"
   }
 }

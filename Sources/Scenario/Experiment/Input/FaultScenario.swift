@@ -43,8 +43,12 @@ package struct FaultScenario: Sendable {
       return (0..<count).map { _ in rng.duration(in: .zero..<span) }.sorted().map { time in
         let kind = rng.pick(kinds) ?? "kill"
         if kind == "kill-task" { return Step(action: .fault([kind, "one(\(rng.pick(services) ?? ""))"]), time: time) }
-        let amount =
-          kind == "slow" ? ["\(rng.int(in: 50..<400))ms"] : kind == "lossy" ? ["\(rng.int(in: 10..<60))%"] : []
+        let amount: [String] =
+          switch kind {
+          case "slow": ["\(rng.int(in: 50..<400))ms"]
+          case "lossy": ["\(rng.int(in: 10..<60))%"]
+          default: []
+          }
         return Step(action: .fault([kind, "one(all)"] + amount + ["--for", "\(rng.int(in: 5..<60))s"]), time: time)
       }
     }

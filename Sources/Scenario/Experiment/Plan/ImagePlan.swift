@@ -44,7 +44,8 @@ package struct ImagePlan: Sendable {
         continue
       }
       let isOwn = library.own.contains { $0.name == persona.name }
-      let kind: StandIn.Kind = isOwn ? .persona : persona.answersPlainly ? .generic : .builtIn
+      let builtInKind: StandIn.Kind = persona.answersPlainly ? .generic : .builtIn
+      let kind: StandIn.Kind = isOwn ? .persona : builtInKind
       let names = [image, reference.familiarName, reference.lastComponent]
       unused.subtract(names)
       let startup =

@@ -90,11 +90,13 @@ struct Analysis {
       plan.cluster.managers, plan.cluster.nodes.filter { $0.isManager && causes.lostNodes.contains($0.name) }
     )
     let remedy =
-      count < 3
-      ? "Run 3 managers (--managers 3), so that one may fail."
-      : causes.zone != nil
-        ? "Place the managers in three zones, so that no zone has half of them."
-        : "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
+      if count < 3 {
+        "Run 3 managers (--managers 3), so that one may fail."
+      } else if causes.zone != nil {
+        "Place the managers in three zones, so that no zone has half of them."
+      } else {
+        "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
+      }
     let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
     return Finding(
       kind: .lostQuorum, evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
