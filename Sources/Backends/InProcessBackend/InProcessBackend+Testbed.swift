@@ -11,7 +11,7 @@ import SwarmStore
 import World
 
 extension InProcessBackend: Testbed {
-  /// The swarm of an experiment. No invariants are checked: the subject is the user's stack, not the simulator.
+  /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
   package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: Recorder? = nil) throws(FormingFailure) {
     try self.init(
       plan.cluster.machines, managers: plan.cluster.managers, seed: seed, shelf: plan.images.shelf, recorder: recorder)
@@ -58,12 +58,12 @@ private final class SimulatedProbe: RunningProbe {
 
   init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
 
-  func takeLosses() -> [(number: Int, reason: String)] {
+  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }
     return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
       let digits = line.prefix { $0 != UInt8(ascii: " ") }
-      let reason = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
-      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, reason) }
+      let text = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
+      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, ProbeOutcome(parsing: text)) }
     }
   }
 
@@ -101,7 +101,7 @@ extension World {
 }
 
 extension Store {
-  /// A global service is wanted on every node that can have it, and on one at least.
+  /// Returns a service's desired replica count. For a global service, that is the nodes with a task, and at least 1.
   fileprivate func desiredReplicas(of service: Service) -> Int {
     if case .replicated(let replicas) = service.spec.value.mode { return Int(replicas) }
     return max(1, Set(tasks(of: service.id).filter { $0.value.desiredState <= .running }.map(\.value.nodeID)).count)
