@@ -165,28 +165,42 @@ struct EchoWorld: Sendable {
   }
 }
 
-extension WorldHandle {
-  init(echo: EchoWorld) {
-    final class Box { var world = EchoWorld() }
-    let box = Box()
-    box.world = echo
-    self.init(
-      now: { box.world.now }, nextEventAt: { box.world.nextEventAt }, accept: { box.world.accept($0) },
-      run: { box.world.run(until: $0, atMost: $1) }, drainOutputs: { box.world.drainOutputs() },
-      traceHash: { box.world.traceHash }, replayHash: { box.world.traceHash },
-      isUp: { !box.world.dead.contains($0) },
-      verdict: { $0.isEmpty ? .misspoken("which fault?") : .possible(.effective) }, faults: { [["ID"]] },
-      portsMark: { box.world.mark + UInt64(box.world.dead.count) << 32 },
-      surveyPorts: {
-        { node in box.world.dead.contains(node) ? [] : box.world.published.filter { $0.node == node } }
-      },
-      destination: { _ in "echo" }, isOnItsWay: { _ in box.world.isCut },
-      violations: { box.world.refusedMoves },
-      stateChanges: {
-        defer { box.world.news = [] }
-        return [Array("\(box.world.now)".utf8)] + box.world.news
-      },
-      wholeState: { [Array("\(box.world.now)".utf8)] + box.world.news }, shutDown: {}
-    )
+/// Serves an `EchoWorld` in place of the simulation, which has no nodes and never runs.
+final class ServedEchoWorld: ServedWorld {
+  private var echo = EchoWorld()
+
+  init() { super.init(LabPlan(name: "echo", seed: 0, nodes: [], managers: 0)) }
+
+  override func now() -> Instant { echo.now }
+  override func nextEventAt() -> Instant? { echo.nextEventAt }
+  override func accept(_ input: JournalInput) { echo.accept(input) }
+  override func run(until limit: Instant, atMost count: Int) -> Int { echo.run(until: limit, atMost: count) }
+  override func drainOutputs() -> [EngineOutput] { echo.drainOutputs() }
+  override func shutDown() {}
+  override func traceHash() -> UInt64 { echo.traceHash }
+  override func replayHash() -> UInt64 { echo.traceHash }
+  override func violations() -> [String] { echo.refusedMoves }
+
+  override func machines() -> [LabMachine] { [] }
+  override func isUp(_ node: Int) -> Bool { !echo.dead.contains(node) }
+  override func isOn(_ node: Int) -> Bool { false }
+  override func files(_ node: Int) -> FileTree { FileTree() }
+
+  override func check(fault arguments: [String]) -> FaultVerdict {
+    arguments.isEmpty ? .misspoken("which fault?") : .possible(.effective)
   }
+  override func faults() -> [[String]] { [["ID"]] }
+
+  override func portsMark() -> UInt64 { echo.mark + UInt64(echo.dead.count) << 32 }
+  override func surveyPorts() -> (_ node: Int) -> [LabPort] {
+    { [self] node in echo.dead.contains(node) ? [] : echo.published.filter { $0.node == node } }
+  }
+  override func destination(_ port: LabPort) -> String? { "echo" }
+  override func hasDataInFlight(from id: RequestID) -> Bool { echo.isCut }
+
+  override func stateChanges() -> [[UInt8]] {
+    defer { echo.news = [] }
+    return wholeState()
+  }
+  override func wholeState() -> [[UInt8]] { [Array("\(echo.now)".utf8)] + echo.news }
 }

@@ -45,7 +45,7 @@ import Testing
     for _ in 0..<3 { _ = try lab.client().send(EngineRequest("POST", "/echo")) }
     var past = try lab.past()
     past.records[0].input = .fault(["kill", "node1"])
-    let world = WorldHandle(echo: EchoWorld())
+    let world = ServedEchoWorld()
     let error = #expect(throws: LabError.self) {
       try Replay(world: world, build: "older", report: { _ in }).run(past.records, to: .zero)
     }
@@ -59,7 +59,7 @@ import Testing
     for _ in 0..<3 { _ = try lab.client().send(EngineRequest("POST", "/echo")) }
     var past = try lab.past()
     past.records[1].replayHash ^= 1
-    let world = WorldHandle(echo: EchoWorld())
+    let world = ServedEchoWorld()
     let outcome = try Replay(world: world, build: "older", report: { _ in }).run(
       past.records, to: .zero, parting: .accepted)
     #expect(outcome.partedAt == 1 && outcome.lastRequest == 3)
@@ -68,7 +68,7 @@ import Testing
 
   @Test("a replay tells which requests were left open, for their hang-up, and goes on to the instant noted last")
   func orphans() throws {
-    let world = WorldHandle(echo: EchoWorld())
+    let world = ServedEchoWorld()
     let hash = world.replayHash()
     let record = JournalRecord(
       instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))

@@ -51,7 +51,7 @@ final class TestLab {
     server = try loop.submit {
       let journal = try Journal(
         creating: folder.journalPath, bodies: Bodies(folder.bodiesPath), JournalHeader(build: "test", seed: 7))
-      let world = isReal ? WorldHandle(plan) : WorldHandle(echo: EchoWorld())
+      let world = isReal ? ServedWorld(plan) : ServedEchoWorld()
       var endpoint = ServerState()
       endpoint.speed = plan.speed
       let store = LabStore(
@@ -132,7 +132,7 @@ final class TestLab {
   /// Runs the journal again in a new world, and gives its hash.
   func replayedHash() throws -> UInt64 {
     let past = try past()
-    let world = WorldHandle(echo: EchoWorld())
+    let world = ServedEchoWorld()
     _ = try Replay(world: world, build: Build.identity, report: { _ in }).run(past.records, to: .zero)
     return world.traceHash()
   }

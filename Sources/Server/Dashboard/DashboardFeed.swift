@@ -25,7 +25,6 @@ final class DashboardFeed {
 
   /// Shows somebody the present, and from then on what changes.
   func admit(_ viewer: HTTPConnection) {
-    guard let timeline = server.world.timeline else { return viewer.refuse(404, "this lab has nothing to show") }
     server.pump()
     sendNews()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
@@ -34,15 +33,16 @@ final class DashboardFeed {
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
     viewer.begin(head)
     viewer.send(
-      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", timeline.scene().json) + event("clock", clock)
+      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", server.world.scene().json)
+        + event("clock", clock)
     )
     if timer == nil { beat() }
   }
 
   /// Shows everybody the present in the place of all that they have seen.
   func restart() {
-    guard !viewers.isEmpty, let timeline = server.world.timeline else { return }
-    let news = event("scene", timeline.scene().json) + event("clock", clock)
+    if viewers.isEmpty { return }
+    let news = event("scene", server.world.scene().json) + event("clock", clock)
     for viewer in viewers { viewer.send(news) }
   }
 
@@ -51,7 +51,7 @@ final class DashboardFeed {
     viewers.removeAll { $0 === viewer }
     guard viewers.isEmpty else { return }
     timer.take()?.cancel()
-    server.world.timeline?.end()
+    server.world.stopRecordingTimeline()
   }
 
   private func beat() {
@@ -64,7 +64,7 @@ final class DashboardFeed {
   }
 
   private func sendNews() {
-    let frames = server.world.timeline?.takeAll().joined(atMost: DashboardFeed.framesPerBeat) ?? []
+    let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerBeat)
     var news = frames.flatMap { event("frame", $0.json) }
     if clock != toldClock || .now() - toldAt > Self.keepAliveInterval {
       (toldClock, toldAt) = (clock, .now())

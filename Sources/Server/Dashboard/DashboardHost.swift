@@ -7,7 +7,7 @@ import NIOCore
 package protocol DashboardHost: HTTPService {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
-  var world: WorldHandle { get }
+  var world: ServedWorld { get }
   var limiter: ConnectionLimiter { get }
   /// Virtual seconds per second.
   var speed: Double { get }

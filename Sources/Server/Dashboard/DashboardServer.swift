@@ -96,7 +96,7 @@ package final class DashboardServer: HTTPService {
       relays.append(relay)
       connection.upgrade(toWebSocket: relay, orRefuse: "the desk is a web socket, for the dashboard's terminals")
     case ("GET", "/next"):
-      connection.answer(json: ["events": .int(Int64(server.world.timeline?.eventsUntilNews ?? 0))])
+      connection.answer(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
     case ("GET", "/unmodelled"), ("GET", "/links"): server.control(EngineRequest("GET", path), connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
       server.control(EngineRequest("POST", path, body: request.body), connection)

@@ -20,14 +20,13 @@ public struct TimelineReplay {
     // Before the journal is read: in a lab that runs, the journal then has all inputs up to that instant.
     let reached = instant ?? TimelineReplay.reached(in: folder, plan)
     let past = try PastEpoch(folder, plan)
-    guard let timeline = past.world.timeline else { preconditionFailure("a lab's world has a chronicle") }
-    var film = Film(opening: timeline.scene())
+    var film = Film(opening: past.world.scene())
     let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
-      for frame in timeline.takeDone() { film.append(frame) }
+      for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }
     let outcome = try replay.run(
       past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, parting: .accepted)
-    for frame in timeline.takeAll() { film.append(frame) }
+    for frame in past.world.takeAllFrames() { film.append(frame) }
 
     let shortfalls: [(holds: Bool, words: String)] = [
       (past.number > 0, "The history begins with the lab's last start."),

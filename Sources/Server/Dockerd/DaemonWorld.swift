@@ -42,7 +42,7 @@ public final class DaemonWorld {
   private static let patience = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
-  private let box: WorldHandle.Box
+  private let served: ServedWorld
   private let standIns: StandIns
   private lazy var server = makeServer()
   private var nodes: [HostID: HostedNode] = [:]
@@ -77,44 +77,18 @@ public final class DaemonWorld {
     // Its clock goes by the calendar, so that the instants on a disk mean the same in every world that it comes to.
     let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
     let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
-    (self.loop, box, standIns) = (
-      loop, WorldHandle.Box(Simulation(world, checker: nil), KeptWorld(nodes: 0)), try StandIns()
-    )
+    self.loop = loop
+    served = ServedWorld(Simulation(world, checker: nil))
+    standIns = try StandIns()
+    served.delegate = self
     server.ports = PublishedPorts(server, beside: [""], folder: ".")
     server.log = { [unowned self] line in for node in nodes.values { node.log(.warning, line) } }
     server.begin()
   }
 
-  /// A server whose nodes get what they need of the machine after each event, and are on their disks before each answer.
   private func makeServer() -> LabServer {
-    let plain = WorldHandle(box)
-    var handle = plain
-    handle.run = { [unowned self] limit, most in
-      var handled = 0
-      while handled < most, plain.run(limit, 1) > 0 {
-        handled += 1
-        if let host = box.world.touchedHost { nodes[host]?.provide() }
-      }
-      return handled
-    }
-    handle.accept = { [unowned self] input in
-      guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
-        return plain.accept(input)
-      }
-      node.plugins.consult(before: request) { [self] refusal in
-        if let refusal { return server.refuse(id, 500, refusal) }
-        plain.accept(input)
-        nodes[node.host]?.provide()
-        server.pump()
-      }
-    }
-    handle.drainOutputs = { [unowned self] in
-      let outputs = plain.drainOutputs()
-      if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.keep() } }
-      return outputs
-    }
-    return LabServer(
-      plan: LabPlan(name: "daemons", seed: box.world.plan.seed, nodes: [], managers: 0), world: handle, loop: loop)
+    let plan = LabPlan(name: "daemons", seed: served.world.plan.seed, nodes: [], managers: 0)
+    return LabServer(plan: plan, world: served, loop: loop)
   }
 
   private func lookAround() {
@@ -144,8 +118,8 @@ public final class DaemonWorld {
       end(left)
     }
     if node(of: settings) != nil { throw DataRoot.inUse(settings.dataRoot) }
-    let host = places[settings.dataRoot] ?? HostID(box.world.plan.nodes.count)
-    let node = try HostedNode(settings, as: host, in: box, standIns: standIns, on: loop)
+    let host = places[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
+    let node = try HostedNode(settings, as: host, in: served, standIns: standIns, on: loop)
     (nodes[host], places[settings.dataRoot]) = (node, host)
     try node.open(for: daemon, on: server)
   }
@@ -192,4 +166,27 @@ extension DaemonWorld: HTTPService {
   package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}
   package func closedWriting(_ connection: HTTPConnection) {}
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
+}
+
+/// Gives nodes what they need from the real machine after each event, and persists them before each response.
+extension DaemonWorld: ServedWorldDelegate {
+  package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
+    guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
+      return accept()
+    }
+    node.plugins.consult(before: request) { [self] refusal in
+      if let refusal { return server.refuse(id, 500, refusal) }
+      accept()
+      nodes[node.host]?.provide()
+      server.pump()
+    }
+  }
+
+  package func didHandleEvent() {
+    if let host = served.world.touchedHost { nodes[host]?.provide() }
+  }
+
+  package func willDeliver(_ outputs: [EngineOutput]) {
+    if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.keep() } }
+  }
 }

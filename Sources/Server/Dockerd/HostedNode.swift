@@ -27,7 +27,7 @@ final class HostedNode {
   /// The plugins on the machine.
   let plugins: LegacyPlugins
 
-  private let box: WorldHandle.Box
+  private let served: ServedWorld
   private let root: DataRoot
   private let standIns: StandIns
   private var settings: DaemonSettings
@@ -42,27 +42,27 @@ final class HostedNode {
   /// Why its disk cannot be written at present, as the log has been told.
   private var trouble: LabError?
 
-  private var node: SwarmNode { box.world.node(host) }
+  private var node: SwarmNode { served.world.node(host) }
 
   /// Starts the node that the data root holds, or a new one.
   init(
-    _ settings: DaemonSettings, as host: HostID, in box: WorldHandle.Box, standIns: StandIns, on loop: any EventLoop
+    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandIns, on loop: any EventLoop
   ) throws(LabError) {
-    (self.settings, self.host, self.box, self.standIns) = (settings, host, box, standIns)
+    (self.settings, self.host, self.served, self.standIns) = (settings, host, served, standIns)
     root = try DataRoot(settings.dataRoot)
     plugins = LegacyPlugins(in: settings["plugin-folder"], on: loop)
     if settings.has("live-restore") && root.disk.isInSwarm {
       throw .refused("failed to start cluster component: \(APIError.restoresLive.message)")
     }
     let hostname = settings["hostname"] ?? ThisMachine.hostname
-    befall(.started(hostname: hostname, try settings.flags(engineID: root.engineID), root.disk))
-    plugins.found = { [weak self] in self?.befall(.told(.found($0))) }
+    apply(.started(hostname: hostname, try settings.flags(engineID: root.engineID), root.disk))
+    plugins.found = { [weak self] in self?.apply(.told(.found($0))) }
     plugins.complain = { [weak self] in self?.log(.error, $0) }
     plugins.resume(node.engine.volumes)
     provide()
   }
 
-  private func befall(_ event: DaemonEvent) { box.simulation.accept(.daemon(host, event)) }
+  private func apply(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
 
   /// Writes a line into its daemon's log.
   func log(_ level: DaemonLog, _ message: String) { daemon?.send(Array((level.line(message) + "\n").utf8)) }
@@ -89,7 +89,7 @@ final class HostedNode {
 
   /// Goes on with other settings.
   func reload(_ settings: DaemonSettings) throws(LabError) {
-    befall(.told(.reloaded(try settings.flags(engineID: root.engineID))))
+    apply(.told(.reloaded(try settings.flags(engineID: root.engineID))))
     self.settings = settings
     log(.info, "Reloaded configuration")
   }
@@ -99,8 +99,8 @@ final class HostedNode {
     if outlivesDaemon { return releaseDaemon() }
     endpoints?.close()
     let seconds = settings["shutdown-timeout"].flatMap { Int64($0) } ?? 15
-    stopDeadline = seconds < 0 ? .distantFuture : box.world.now + .seconds(seconds)
-    befall(.stopping)
+    stopDeadline = seconds < 0 ? .distantFuture : served.world.now + .seconds(seconds)
+    apply(.stopping)
   }
 
   /// Closes its sockets and lets its daemon end.
@@ -116,7 +116,7 @@ final class HostedNode {
   /// Whether it is time for `end`.
   var isOver: Bool {
     if daemon == nil { return !outlivesDaemon }
-    return stopDeadline.map { $0 <= box.world.now || !node.engine.hasRunningContainers } ?? false
+    return stopDeadline.map { $0 <= served.world.now || !node.engine.hasRunningContainers } ?? false
   }
 
   /// Takes the node out of the world, and gives back what it had of the machine.
@@ -124,7 +124,7 @@ final class HostedNode {
     keep()
     root.close { log(.error, "the data root is not up to date: \($0)") }
     plugins.follow(node.engine)
-    befall(.ended)
+    apply(.ended)
     holdManagerPort()
     for pid in processes { standIns.end(pid) }
   }
@@ -148,26 +148,26 @@ final class HostedNode {
       let ip = address.ip.hasPrefix("127.") ? address.ip : NetAddress.loopbackIP
       managerPort = try ListeningSocket(on: ip, address.port, isUDP: false)
     } catch {
-      befall(.told(.cannotListen(systemText(error.errnoCode))))
+      apply(.told(.cannotListen(systemText(error.errnoCode))))
     }
   }
 
   private func addSpareProcess() {
     guard let pid = standIns.start() else { return }
     processes.insert(pid)
-    befall(.told(.spareProcess(pid)))
+    apply(.told(.spareProcess(pid)))
   }
 
   /// A stand-in, its own or not, has got a signal.
   func signal(_ name: String, process pid: Int) {
     if !processes.contains(pid) { return }
-    if node.engine.sparePID == pid { addSpareProcess() } else { befall(.told(.signal(name, process: pid))) }
+    if node.engine.sparePID == pid { addSpareProcess() } else { apply(.told(.signal(name, process: pid))) }
   }
 
   /// Brings the data root up to date.
   func keep() {
     do throws(LabError) {
-      try root.keep(node, in: box.world)
+      try root.keep(node, in: served.world)
       trouble = nil
     } catch {
       if error != trouble { log(.error, "the data root is not up to date: \(error)") }

@@ -253,7 +253,9 @@ extension LabServer: DashboardHost {
     if refuseForRealTime("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
-      guard let next = world.nextEventAt(), next - .zero < InputLimits.virtualTime, world.run(next, 1) > 0 else {
+      guard let next = world.nextEventAt(), next - .zero < InputLimits.virtualTime,
+        world.run(until: next, atMost: 1) > 0
+      else {
         break
       }
     }

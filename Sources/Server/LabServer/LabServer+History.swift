@@ -15,9 +15,9 @@ import World
 extension LabServer {
   /// Begins to keep snapshots. Real containers have no past that could be brought back.
   func keepHistory(in folder: LabFolder) {
-    guard real == nil, let store, let box = world.timeline?.box else { return }
+    guard real == nil, let store else { return }
     acceptAll()
-    rewinder = Rewinder(store, box, folder) { [unowned self] in Array(replies.keys) }
+    rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }
 
   func rewind(_ body: JSON, _ connection: HTTPConnection) {
@@ -68,19 +68,18 @@ extension LabServer {
   }
 
   func scene(_ connection: HTTPConnection) {
-    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    let world = world.simulation.world
     answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
   }
 
   func specs(_ connection: HTTPConnection) {
-    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    let world = world.simulation.world
     answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(StoreSpecs.objects)).text.utf8))
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {
-    guard let box = world.timeline?.box else { return refuse(connection, 404, "this lab has nothing to explain") }
     do throws(UnknownSubject) {
-      answer(connection, Array(try Explanation(of: name, in: box.simulation).json.text.utf8))
+      answer(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
     } catch { refuse(connection, 404, error.message) }
   }
 

@@ -23,7 +23,7 @@ extension LabServer: PortHost {
 
   /// Lets those go on whose words have arrived.
   func letCallersGoOn() {
-    for (id, caller) in heldUp where !world.isOnItsWay(id) {
+    for (id, caller) in heldUp where !world.hasDataInFlight(from: id) {
       heldUp[id] = nil
       caller.goOn()
     }

@@ -22,11 +22,11 @@ extension LabServer {
   /// Tells the runtime what nodes want, after a picture of them where they have changed.
   func passRealOrders() {
     guard let real else { return }
-    let orders = world.real.drainOrders()
-    let mark = world.real.mark() &* 2 &+ (pace.isPaused ? 1 : 0)
+    let orders = world.drainRealOrders()
+    let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || orders.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
-      real.see(world.real.nodes(pace.isPaused))
+      real.see(world.realNodes(isPaused: pace.isPaused))
     }
     for (node, order) in orders { real.take(order, of: node) }
   }
@@ -35,11 +35,11 @@ extension LabServer {
   func askReal(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int, or goOn: @escaping () -> Void
   ) {
-    guard let real, world.real.verdict(request, node) != nil else { return goOn() }
+    guard let real, world.realVerdict(on: request, to: node) != nil else { return goOn() }
     let decide = NIOLoopBound(
       { [self] in
         pump()  // Takes in the images that were just reported.
-        follow(world.real.verdict(request, node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
+        follow(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
       }, eventLoop: loop)
     real.showImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }

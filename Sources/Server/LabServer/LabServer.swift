@@ -58,7 +58,7 @@ package final class LabServer {
   /// Ends the process: `stop` and `down` call it once their answer is out.
   package var end: () -> Void = {}
 
-  package let world: WorldHandle
+  package let world: ServedWorld
   let clock: WallClock
   var pace: Pace
   /// A jump of the clock under way.
@@ -109,7 +109,7 @@ package final class LabServer {
 
   /// A server of this world. `lastRequest` is the highest number that the epoch has used.
   package init(
-    plan: LabPlan, world: WorldHandle, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
+    plan: LabPlan, world: ServedWorld, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
     lastRequest: UInt64 = 0
   ) {
     self.plan = plan
@@ -203,8 +203,8 @@ package final class LabServer {
   /// Judges a fault and, if it is possible, applies it, with no event between the two.
   func inject(_ fault: [String]) -> FaultVerdict {
     acceptAll()
-    while world.run(world.now(), LabServer.batch) == LabServer.batch {}
-    let verdict = world.verdict(fault)
+    while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
+    let verdict = world.check(fault: fault)
     if case .possible(let outcome) = verdict {
       if outcome == .effective { rewinder?.note(fault: fault) }
       acceptNow(.fault(fault))
@@ -224,7 +224,7 @@ package final class LabServer {
     inbox = []
     for input in inputs {
       // What is left of this very instant comes before the input, as it does in a replay.
-      while world.run(world.now(), LabServer.batch) == LabServer.batch {}
+      while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
       do throws(LabError) {
         try store?.note(input)
       } catch {
@@ -271,7 +271,7 @@ package final class LabServer {
   /// Handles due events, and writes out what comes of them, until the slice ends; whether none is left.
   private func runDue(until end: NIODeadline) -> Bool {
     while true {
-      let handled = world.run(horizon, LabServer.batch)
+      let handled = world.run(until: horizon, atMost: LabServer.batch)
       deliver()
       if handled < LabServer.batch { return true }
       if NIODeadline.now() >= end { return false }
@@ -509,7 +509,7 @@ extension LabServer {
   func runUnpaced(to limit: Instant, until isDone: () -> Bool = { false }) {
     deliver()
     var reported = world.now()
-    while !isDone() && world.run(limit, 1) > 0 {
+    while !isDone() && world.run(until: limit, atMost: 1) > 0 {
       deliver()
       if world.now() - reported < .milliseconds(1) { continue }
       reported = world.now()

@@ -19,7 +19,7 @@ package protocol PortClient: AnyObject {
 package protocol PortHost: AnyObject {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
-  var world: WorldHandle { get }
+  var world: ServedWorld { get }
   var machines: [LabMachine] { get }
   var ports: PublishedPorts? { get }
   var limiter: ConnectionLimiter { get }

@@ -4,7 +4,7 @@ import SimBase
 /// An epoch of a lab as its folder holds it: what it began with, and what was asked of it since.
 package struct PastEpoch {
   /// The world as it began.
-  package let world: WorldHandle
+  package let world: ServedWorld
   /// Its number; 0 for the first, which began with new machines.
   package let number: UInt64
   /// What its part of the journal holds.
@@ -32,7 +32,7 @@ package struct PastEpoch {
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
       let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
-      (world, number, startBodies) = (WorldHandle(plan, isFormat1: isFormat1), 0, [])
+      (world, number, startBodies) = (ServedWorld(plan, isFormat1: isFormat1), 0, [])
       journal = try Journal.read(path, bodies: bodies)
       if journal.header.epoch > 0 { throw .refused("\(Files.absolute(folder))/start is missing.") }
       return
@@ -43,7 +43,7 @@ package struct PastEpoch {
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
     let kept = try start.world(plan, folder + "/start")
     (world, number, startBodies) = (
-      WorldHandle(plan, from: kept, epoch: start.serverState.epoch), start.serverState.epoch, blobs.used
+      ServedWorld(plan, from: kept, epoch: start.serverState.epoch), start.serverState.epoch, blobs.used
     )
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
     if start.serverState.journalStart == 0, journal.header.epoch != number {

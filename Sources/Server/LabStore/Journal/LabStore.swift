@@ -20,7 +20,7 @@ package final class LabStore {
   /// What the server adds to the state.
   package var serverState: ServerState
 
-  private let world: WorldHandle
+  private let world: ServedWorld
   let journal: Journal
   private let state: StateFile
   /// What the present epoch's beginning needs of the state's bodies.
@@ -39,7 +39,7 @@ package final class LabStore {
 
   /// A store of this world.
   package init(
-    world: WorldHandle, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
+    world: ServedWorld, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
   ) {
     self.world = world
     self.journal = journal

@@ -24,13 +24,13 @@ package struct Replay {
     package var partedAt: Int?
   }
 
-  package let world: WorldHandle
+  package let world: ServedWorld
   package let build: String
   package let report: (String) -> Void
   /// Called after every stretch of events, for whoever watches.
   var watch: () -> Void = {}
 
-  package init(world: WorldHandle, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
+  package init(world: ServedWorld, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
   {
     self.world = world
     self.build = build
@@ -71,9 +71,9 @@ package struct Replay {
   }
 
   private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
-    while world.run(instant, 1_024) == 1_024 { watch() }
+    while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
-    _ = world.real.drainOrders()
+    _ = world.drainRealOrders()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 

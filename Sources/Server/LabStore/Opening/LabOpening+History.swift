@@ -10,7 +10,7 @@ extension LabOpening {
   package func adopt(_ history: [Recorder.Entry], end: Instant, traceHash: UInt64) throws(LabError) {
     let lab = try open()
     func advance(to instant: Instant) {
-      _ = lab.world.run(instant, .max)
+      _ = lab.world.run(until: instant, atMost: .max)
       _ = lab.world.drainOutputs()
     }
     for entry in history {

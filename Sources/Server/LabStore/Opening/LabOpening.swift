@@ -24,7 +24,7 @@ import World
 package struct LabOpening {
   /// A lab that is ready to be served.
   package struct Opened {
-    package let world: WorldHandle
+    package let world: ServedWorld
     package let store: LabStore
     /// The highest request number that the epoch has used.
     package var lastRequest: UInt64 = 0
@@ -94,7 +94,7 @@ package struct LabOpening {
     // What is left of a start that never came to its end.
     try Files.write([], to: folder.unfinishedPath, synced: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
-    let world = WorldHandle(plan)
+    let world = ServedWorld(plan)
     let header = JournalHeader(build: Build.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header)
     var serverState = ServerState()
@@ -190,13 +190,13 @@ package struct LabOpening {
     serverState.hasGap = false
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
-    let world = WorldHandle(plan, from: kept, epoch: serverState.epoch)
-    for notice in world.timeline?.box.world.migrationNotices ?? [] { remark(notice) }
+    let world = ServedWorld(plan, from: kept, epoch: serverState.epoch)
+    for notice in world.simulation.world.migrationNotices { remark(notice) }
     return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isWaking: true)
   }
 
   private func store(
-    _ world: WorldHandle, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
+    _ world: ServedWorld, _ journal: Journal, _ state: StateFile, _ serverState: ServerState,
     _ startBodies: Set<[UInt8]> = []
   ) -> LabStore {
     LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)

@@ -39,7 +39,7 @@ package final class Rewinder {
 
   let store: LabStore
   let folder: LabFolder
-  private let box: WorldHandle.Box
+  private let served: ServedWorld
   private let openRequests: () -> [RequestID]
   /// Nil once the journal lacks something.
   private var snapshots: Snapshots?
@@ -52,9 +52,9 @@ package final class Rewinder {
 
   /// Begins with the lab as it is.
   package init(
-    _ store: LabStore, _ box: WorldHandle.Box, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
+    _ store: LabStore, _ served: ServedWorld, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
   ) {
-    (self.store, self.box, self.folder, self.openRequests) = (store, box, folder, openRequests)
+    (self.store, self.served, self.folder, self.openRequests) = (store, served, folder, openRequests)
     progress = ProgressHistory(of: folder)
     snapshots = Snapshots(first: present)
     followProgress()
@@ -62,11 +62,11 @@ package final class Rewinder {
 
   /// The lab as it is. No input may be waiting.
   package var present: Snapshot {
-    var simulation = box.simulation
+    var simulation = served.simulation
     simulation.timeline = nil
     return Snapshot(
       simulation: simulation, journalEnd: store.journal.length, openRequests: openRequests(),
-      size: store.stateSize + box.world.plan.nodes.count * (16 << 10))
+      size: store.stateSize + served.world.plan.nodes.count * (16 << 10))
   }
 
   // MARK: Following
@@ -74,7 +74,7 @@ package final class Rewinder {
   /// Takes a snapshot if one is due. No input may be waiting.
   package func follow() {
     if store.serverState.hasGap { (snapshots, left) = (nil, nil) }
-    if snapshots?.isDue(in: box.world) == true { snapshots?.add(present) }
+    if snapshots?.isDue(in: served.world) == true { snapshots?.add(present) }
   }
 
   /// Takes note of the progress file if a session has written it.
@@ -95,7 +95,8 @@ package final class Rewinder {
 
   /// Another change is about to be made. Those that follow it at once with the same summary belong to it.
   package func note(change summary: String) {
-    if let last = log.commands.last, last.summary == summary, box.world.now - last.start.instant < .milliseconds(100) {
+    if let last = log.commands.last, last.summary == summary, served.world.now - last.start.instant < .milliseconds(100)
+    {
       return
     }
     log.add(summary, at: position)
@@ -105,7 +106,7 @@ package final class Rewinder {
   package func withdraw(_ change: CommandLog.PendingChange) { log.withdraw(change) }
 
   private var position: CommandLog.Position {
-    CommandLog.Position(instant: box.world.now, journalEnd: store.journal.length)
+    CommandLog.Position(instant: served.world.now, journalEnd: store.journal.length)
   }
 
   // MARK: Going back
@@ -113,13 +114,13 @@ package final class Rewinder {
   /// The lab as it was at an instant, with the inputs of that instant; with `journalEnd`, only those before that place.
   package func snapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
     let snapshots = try usableSnapshots()
-    if instant > box.world.now {
-      throw .refused("\(instant) s has not come yet: the lab is at \(box.world.now) s.")
+    if instant > served.world.now {
+      throw .refused("\(instant) s has not come yet: the lab is at \(served.world.now) s.")
     }
     if instant < snapshots.all[0].now {
       throw .refused(
         "the lab's history reaches back to \(snapshots.all[0].now) s, when it was last started. That is "
-          + "\((box.world.now - snapshots.all[0].now).seconds) s ago: go back less far.")
+          + "\((served.world.now - snapshots.all[0].now).seconds) s ago: go back less far.")
     }
     let index = snapshots.index(atOrBefore: instant, journalEnd: journalEnd)
     let (start, next) = (snapshots.all[index], snapshots.all.dropFirst(index + 1).first ?? present)
@@ -129,8 +130,8 @@ package final class Rewinder {
     }
     let (records, end) = try store.journal.records(
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
-    let copy = WorldHandle.Box(start.simulation, KeptWorld(nodes: 0))
-    let outcome = try Replay(world: WorldHandle(copy), build: Build.identity, report: { _ in })
+    let copy = ServedWorld(start.simulation)
+    let outcome = try Replay(world: copy, build: Build.identity, report: { _ in })
       .run(records, to: instant, open: start.openRequests)
     return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
@@ -151,13 +152,13 @@ package final class Rewinder {
       tip: present, instant: next.instant, journalStart: next.journalStart,
       journal: try store.journal.bytes(in: next.journalStart..<store.journal.length), log: log, progress: progress)
     let historyError: LabError?
-    box.simulation = next.tip.simulation
+    served.simulation = next.tip.simulation
     do throws(LabError) {
       // Progress first: after a kill between the two, a lesson repeats steps rather than skips them.
       try next.progress.restoreFile()
       historyError = try store.replaceHistory(from: next.journalStart, by: next.journal)
     } catch {
-      box.simulation = old.tip.simulation
+      served.simulation = old.tip.simulation
       do { try progress.restoreFile() } catch {
         throw .refused("only the lesson's progress was rewound, and it could not be put back: \(error)")
       }

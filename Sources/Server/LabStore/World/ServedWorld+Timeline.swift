@@ -1,0 +1,29 @@
+import Simulation
+import Timeline
+import World
+
+/// Timeline recording for the dashboard. Nothing is recorded until `scene` is first called.
+extension ServedWorld {
+  /// Returns the full state as of the last frame that was taken, and starts recording if necessary.
+  package func scene() -> Frame {
+    let recorder = simulation.timeline ?? TimelineRecorder(world)
+    simulation.timeline = recorder
+    return recorder.whole(at: world.now)
+  }
+
+  /// Removes and returns the completed frames.
+  package func takeCompletedFrames() -> [Frame] { simulation.timeline?.takeFrames() ?? [] }
+
+  /// Removes and returns all frames up to the current instant.
+  package func takeAllFrames() -> [Frame] {
+    let world = simulation.world
+    return simulation.timeline?.takeFrames(of: world) ?? []
+  }
+
+  /// The number of events until the timeline next changes, or nil if it does not change within a virtual minute.
+  package var eventsUntilTimelineChange: Int? {
+    (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNews(in: world)
+  }
+
+  package func stopRecordingTimeline() { simulation.timeline = nil }
+}

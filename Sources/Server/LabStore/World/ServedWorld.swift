@@ -1,0 +1,254 @@
+import Engine
+import EngineAPI
+import EngineTypes
+import GuestCLI
+import Invariants
+import Personas
+import Shell
+import SimBase
+import SimKernel
+import SimSockets
+import Simulation
+import SwarmNode
+import Timeline
+import World
+
+/// The result of checking a `chaos` command line against the current world.
+package enum FaultVerdict: Equatable {
+  /// The arguments are not a valid fault in any world.
+  case misspoken(String)
+  /// The fault is valid but cannot be applied now, for example because its node does not exist.
+  case impossible(String)
+  case possible(FaultOutcome)
+}
+
+/// Lets the owner of a `ServedWorld` do work between the server and the simulation.
+package protocol ServedWorldDelegate: AnyObject {
+  /// Decides when an input reaches the simulation: by calling `accept` at once, later or never.
+  func intercept(_ input: JournalInput, accept: @escaping () -> Void)
+  func didHandleEvent()
+  /// Called before the server sends these outputs to its clients.
+  func willDeliver(_ outputs: [EngineOutput])
+}
+
+/// The simulation that a lab's server runs, shared by the server, its storage and the dashboard.
+///
+/// Nodes are identified by their index in the world. The class is not final, so that tests can fake the simulation.
+package class ServedWorld {
+  package final var simulation: Simulation
+  package final weak var delegate: (any ServedWorldDelegate)?
+  /// The state that has been written to disk already.
+  private var persisted: KeptWorld
+
+  package final var world: World { _read { yield simulation.world } }
+
+  package init(_ simulation: Simulation, persisted: KeptWorld = KeptWorld(nodes: 0)) {
+    self.simulation = simulation
+    self.persisted = persisted
+  }
+
+  /// Creates a world whose nodes have just booted, either new or from their persisted disks.
+  ///
+  /// Each epoch has its own seed, so that no ID is generated twice.
+  package init(_ plan: LabPlan, from kept: KeptWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
+    let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
+    var dice = Dice(seed: plan.seed, label: "epoch/\(epoch)")
+    var whole = WorldPlan(seed: epoch == 0 ? plan.seed : dice.next(), nodes: nodes)
+    whole.authority = plan.authority
+    whole.engine = plan.shelf.engine
+    whole.engine.behavesAsInFormat1 = isFormat1
+    if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
+    if plan.isConfined { StudentLimits.limit(&whole.engine) }
+    whole.engine.commands = .docker
+    whole.engine.real = plan.real?.choice
+    // An invariant sweep takes longer in a larger swarm. One per second would double the cost of an idle swarm.
+    let simulation = Simulation(
+      World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
+    self.simulation = simulation
+    persisted = kept ?? KeptWorld(nodes: simulation.world.hosts.count)
+  }
+
+  // MARK: Running
+
+  package func now() -> Instant { world.now }
+
+  /// Returns when the next event is due, or nil if no event is scheduled.
+  package func nextEventAt() -> Instant? { world.nextEventAt }
+
+  /// Applies an input at the current instant.
+  package func accept(_ input: JournalInput) {
+    guard let delegate else { return apply(input) }
+    delegate.intercept(input) { self.apply(input) }
+  }
+
+  /// Handles up to `count` due events and returns how many it handled. If that is fewer, the clock has reached `limit`.
+  package func run(until limit: Instant, atMost count: Int) -> Int {
+    guard let delegate else { return simulation.run(until: limit, atMost: count) }
+    var handled = 0
+    while handled < count, simulation.run(until: limit, atMost: 1) > 0 {
+      handled += 1
+      delegate.didHandleEvent()
+    }
+    return handled
+  }
+
+  /// Removes and returns the pending outputs, oldest first.
+  package func drainOutputs() -> [EngineOutput] {
+    let outputs = simulation.drainOutputs()
+    delegate?.willDeliver(outputs)
+    return outputs
+  }
+
+  /// Removes and returns the actions that nodes want the real Docker engine to perform.
+  package func drainRealOrders() -> [(node: Int, order: RealOrder)] {
+    simulation.world.drainRealOrders().map { ($0.host.index, $0.order) }
+  }
+
+  /// Shuts down all machines gracefully.
+  package func shutDown() { simulation.world.shutDown() }
+
+  /// Returns the hash of the whole history.
+  package func traceHash() -> UInt64 { world.traceHash }
+
+  /// Returns the part of the trace hash that the journal records with each input.
+  package func replayHash() -> UInt64 { world.replayHash }
+
+  /// Returns the invariant violations, oldest first. Each is a bug in swarmlab.
+  package func violations() -> [String] { simulation.violations }
+
+  /// Returns one line for each setting that is in use but not modelled.
+  package func unmodelled() -> [String] { world.unmodelled }
+
+  // MARK: Machines
+
+  /// Returns the machines by index, starting with those of the lab's plan.
+  package func machines() -> [LabMachine] {
+    let planned = world.plan.nodes.prefix(world.laptop.index).map(\.name)
+    return world.plan.nodes.enumerated().map { number, node in
+      let host = HostID(number)
+      let isLaptop = host == world.laptop
+      // The name becomes a socket's file name, and a saved lab may contain any name.
+      let isPlain = !node.name.hasPrefix(".") && !node.name.utf8.contains { $0 == UInt8(ascii: "/") || $0 < 0x20 }
+      return LabMachine(
+        name: isLaptop ? LabSockets.laptopName(besides: planned) : isPlain ? node.name : "machine-\(number)",
+        address: node.ip, isLaptop: isLaptop,
+        isThere: world.isThere(host))
+    }
+  }
+
+  /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
+  package func machinesMark() -> Int { world.fleetMark }
+
+  /// Returns whether a node's engine is running. The laptop's own Docker always counts as running.
+  package func isUp(_ node: Int) -> Bool {
+    let host = HostID(node)
+    return node < world.plan.nodes.count ? world.node(host).isUp : host == world.laptop
+  }
+
+  /// Returns whether a machine is switched on, even if its engine is stopped.
+  package func isOn(_ node: Int) -> Bool { world.isOn(HostID(node)) }
+
+  /// Returns a node's files as its shell sees them.
+  package func files(_ node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
+
+  /// Returns the laptop's paths that are bind-mounted into containers on the laptop's own Docker.
+  package func mountedPaths() -> [String] { world.hasLaptop ? world[world.laptop].engine.mountedPaths : [] }
+
+  // MARK: Faults
+
+  /// Predicts the result of a `chaos` command line, without applying it.
+  package func check(fault arguments: [String]) -> FaultVerdict {
+    do throws(FaultParser.ParseError) {
+      return .possible(FaultOutcome(of: try FaultParser.orders(arguments, in: world), in: world))
+    } catch {
+      return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
+    }
+  }
+
+  /// Returns the active faults as table rows, after a header row.
+  package func faults() -> [[String]] { [FaultParser.listingHead] + FaultParser.listing(of: world) }
+
+  // MARK: Published ports
+
+  /// Returns a value that changes whenever a node may have opened or closed a port for a container.
+  package func portsMark() -> UInt64 { world.portsMark }
+
+  /// Starts a scan of the ports that lead to containers. The returned function lists one node's ports.
+  package func surveyPorts() -> (_ node: Int) -> [LabPort] {
+    var survey = PortSurvey(of: world)
+    return { [self] node in
+      if node >= world.plan.nodes.count { return [] }
+      return survey.ports(of: HostID(node), in: &simulation.world).compactMap { LabPort($0, of: node, in: world) }
+    }
+  }
+
+  /// Returns the name of the service or container behind a port.
+  package func destination(_ port: LabPort) -> String? {
+    let address = port.address(in: world)
+    return simulation.world.destination(of: address, over: port.transport, at: HostID(port.node))
+  }
+
+  /// Returns whether data that an external client has sent is still crossing the simulated network.
+  package func hasDataInFlight(from id: RequestID) -> Bool { world.isOnItsWay(from: id) }
+
+  // MARK: Persistent state
+
+  /// Encodes the persistent state that has changed since the last call of this method or of `wholeState`.
+  func stateChanges() -> [[UInt8]] { persisted.changes(in: &simulation.world) }
+
+  /// Encodes all persistent state.
+  func wholeState() -> [[UInt8]] {
+    let (state, bytes) = KeptWorld.whole(of: &simulation.world)
+    persisted = state
+    return bytes
+  }
+
+  // MARK: Inputs
+
+  private func apply(_ input: JournalInput) {
+    CrashReporter.note(input)
+    for input in Self.inputs(input, in: world) { simulation.accept(input) }
+  }
+
+  /// Converts a journal input to the world's inputs.
+  ///
+  /// A fault's targets are resolved against the world at that instant, so a replay resolves the same ones.
+  private static func inputs(_ input: JournalInput, in world: World) -> [Input] {
+    switch input {
+    case .request(let id, let node, let request): [.request(id, node: HostID(node), request)]
+    case .bytes(let id, let bytes): [.bytes(id, bytes)]
+    case .closeWriting(let id): [.closeWriting(id)]
+    case .hangUp(let id): [.hangUp(id)]
+    case .real(let node, let report): [.real(HostID(node), report)]
+    case .files(let node, let changes): [.files(HostID(node), changes)]
+    case .fault(let words):
+      ((try? FaultParser.orders(words, in: world)) ?? []).map {
+        .fault($0.fault, for: $0.span, selectors: $0.selectors)
+      }
+    case .connect(let id, let port):
+      [
+        .connect(
+          id, from: port.isWithin ? .node(HostID(port.node)) : .outside, to: port.address(in: world),
+          over: port.transport)
+      ]
+    case .run(let id, let node, let words): [.run(id, at: node.map { .node(HostID($0)) } ?? .outside, words)]
+    }
+  }
+}
+
+extension LabPort {
+  fileprivate var transport: Transport { isUDP ? .udp : .tcp }
+
+  /// Returns the port's address on the simulated network.
+  fileprivate func address(in world: World) -> SocketAddress {
+    let node = isWithin ? nil : IPv4Address(world.plan.nodes[self.node].ip)
+    return SocketAddress(node ?? .loopback, number)
+  }
+
+  /// Converts a node's open port. Returns nil if it cannot be reached from outside the lab.
+  fileprivate init?(_ port: NodePort, of node: Int, in world: World) {
+    let isOpenToAll = port.address == .any || port.address == IPv4Address(world.plan.nodes[node].ip)
+    guard port.transport != .sctp, isOpenToAll || port.address.isLoopback else { return nil }
+    self.init(node: node, number: port.number, isUDP: port.transport == .udp, isWithin: !isOpenToAll)
+  }
+}
