@@ -1,5 +1,6 @@
 import EngineAPI
 import EngineTypes
+import Shell
 import SimBase
 import SwarmNode
 import World
