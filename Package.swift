@@ -120,12 +120,12 @@ let package = Package(
         "Builder", nio("NIOCore"), nio("NIOEmbedded"), library("NIOHTTP2", "swift-nio-http2"),
         library("SwiftProtobuf", "swift-protobuf"),
       ], exclude: ["Messages/buildkit.proto"]),
-    module("Server", "RealContainers", ["BuildKit", "HTTP", "World"]),
-    module("Server", "LabStore", ["GuestCLI", "Personas", "RealContainers", "Simulation"]),
+    module("Server", "LabStore", ["GuestCLI", "HTTP", "Personas", "Simulation"]),
+    module("Server", "RealContainers", ["BuildKit", "LabStore"]),
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
-    module("Server", "LabServer", ["Dashboard", "Explain", "PortProxy"]),
+    module("Server", "LabServer", ["Dashboard", "Explain", "PortProxy", "RealContainers"]),
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
     module(

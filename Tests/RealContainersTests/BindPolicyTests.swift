@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import LabStore
 import Testing
 
 @testable import RealContainers

@@ -1,5 +1,6 @@
 import Crypto
 import Engine
+import LabStore
 import SimBase
 import SimSockets
 import Testing

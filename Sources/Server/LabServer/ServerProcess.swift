@@ -5,6 +5,7 @@ import NIOCore
 import NIOPosix
 import OSSupport
 import PortProxy
+import RealContainers
 import SimBase
 import SwarmNode
 

@@ -1,3 +1,4 @@
+import LabStore
 import OSSupport
 import SimBase
 

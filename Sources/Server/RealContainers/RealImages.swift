@@ -1,6 +1,7 @@
 import Engine
 import EngineAPI
 import EngineTypes
+import LabStore
 import SimBase
 import Workloads
 

@@ -2,6 +2,7 @@ import BuildKit
 import Engine
 import EngineAPI
 import EngineTypes
+import LabStore
 import NIOCore
 import SimBase
 

@@ -3,7 +3,6 @@ import EngineTypes
 import HTTP
 import OSSupport
 import Personas
-import RealContainers
 import SimBase
 
 /// What a lab is made of. It is decided when the lab is made, and kept in its folder as `lab.json`.
@@ -68,9 +67,6 @@ public struct LabPlan: Sendable, Equatable {
     self.shelf = shelf
     self.real = real
   }
-
-  /// The engine that runs its real containers.
-  public var realEngine: RealEngine? { real.map { RealEngine($0, lab: name) } }
 
   /// Whether the nodes form no swarm by themselves.
   public var isBare: Bool { managers == 0 }

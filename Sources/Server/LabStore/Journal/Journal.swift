@@ -1,6 +1,5 @@
 import EngineTypes
 import OSSupport
-import RealContainers
 import Shell
 import SimBase
 import SwarmNode

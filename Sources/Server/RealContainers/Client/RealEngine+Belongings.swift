@@ -1,4 +1,5 @@
 import EngineTypes
+import LabStore
 
 /// What a lab has on the real engine. All of it carries the lab's labels, and nothing else is listed, stopped or removed.
 extension RealEngine {

@@ -1,5 +1,6 @@
 import Archives
 import EngineTypes
+import LabStore
 import NIOCore
 import NIOPosix
 import SimBase
@@ -103,4 +104,9 @@ extension JSON {
 
   /// An object with these fields besides.
   func adding(_ more: JSON) -> JSON { .object((fields ?? []) + (more.fields ?? [])) }
+}
+
+extension LabPlan {
+  /// The Docker engine that runs the lab's real containers, or nil if all containers are simulated.
+  public var realEngine: RealEngine? { real.map { RealEngine($0, lab: name) } }
 }
