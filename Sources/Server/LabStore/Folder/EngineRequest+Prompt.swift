@@ -1,12 +1,12 @@
 import EngineTypes
 
 extension EngineRequest {
-  /// Marks a request of a lab file or of the page's terminals.
+  /// Marks a request as coming from a lab file or from a dashboard terminal.
   package static let promptHeader: String = "Swarmlab-Desk"
 
-  /// The request with the mark by which the server knows to show it none of the user's files.
+  /// Returns the request with `promptHeader` set, so that the server exposes none of the user's files to it.
   ///
-  /// A lab file chooses headers with `curl`, and a length of its own could make a second request without the mark.
+  /// Length headers are removed: with `curl`, a lab file could use them to smuggle in a second, unmarked request.
   package func fromPrompt() -> EngineRequest {
     var marked = self
     marked.headers.removeAll { header in

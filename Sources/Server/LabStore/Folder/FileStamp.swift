@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// Tells one state of a plain file from the next.
+/// A regular file's inode, size and modification time, used to detect changes.
 package struct FileStamp: Equatable {
   private let numbers: [Int]
 

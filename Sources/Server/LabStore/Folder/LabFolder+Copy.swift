@@ -1,23 +1,23 @@
 import OSSupport
 
-/// A lab that is made from a history (`fork`, `up --from`, `experiment --open`) exists whole or not at all.
+/// Creates a lab from a history (`fork`, `up --from`, `experiment --open`) atomically.
 ///
-/// Its first file is `copied` and its last one `formed`. With only the first, and no process that holds it, the folder is
-/// no lab, and whoever next takes the folders' lock removes it.
+/// The file `copied` is written first and `formed` last. An unlocked folder that has only `copied` is not a lab, and
+/// the next process that takes the `LabFolders` lock removes it.
 extension LabFolder {
-  /// The content of `copied`, so that a stranger's folder with a file of that name is never removed.
+  /// The content of `copied`. It is checked so that an unrelated folder with such a file is never removed.
   private static let copyMarker: [UInt8] = Array("swarmlab copy\n".utf8)
 
-  /// Whether the folder holds only what a killed copy left.
+  /// Whether the folder holds only the leftovers of a copy whose process was killed.
   public var isAbandonedCopy: Bool {
     guard Files.size(of: copiedPath) == Self.copyMarker.count, (try? Files.read(copiedPath)) == Self.copyMarker else {
       return false
     }
-    // In this order: without a holder, nothing is left that could write `formed`.
+    // Check the lock first: once no process holds it, nothing can still write `formed`.
     return holder == nil && !Files.exists(formedPath)
   }
 
-  /// Takes a lab that is not there yet, and begins it as a copy with this plan; nil if there is such a lab.
+  /// Creates and locks the folder for a copy with this plan. Returns nil if the lab exists already.
   public func beginCopy(_ plan: LabPlan, under lock: FileLock) throws(LabError) -> LabLock? {
     if isThere { return nil }
     try removeIfAbandonedCopy(under: lock)
@@ -28,13 +28,13 @@ extension LabFolder {
       try create(plan)
       return hold
     } catch {
-      // What stays is an abandoned copy, and goes later.
+      // If this fails, the folder counts as an abandoned copy and is removed later.
       _ = try? remove(under: lock)
       throw error
     }
   }
 
-  /// Makes the copy a lab, once all its files are written.
+  /// Marks the copy as a complete lab. Call it after all files are written.
   func finishCopy() throws(LabError) {
     try Files.removeFile(unfinishedPath)
     try Files.write([], to: formedPath)

@@ -9,23 +9,22 @@ import SimBase
   import Glibc
 #endif
 
-/// Where labs live on the laptop: a folder of state each, and short folders of sockets.
+/// The locations of labs on the laptop: each lab has a state folder and a socket folder with a short path.
 ///
 /// State is in `$SWARMLAB_HOME`, else `$XDG_STATE_HOME/swarmlab`, else `~/.local/state/swarmlab`; sockets in
-/// `$XDG_RUNTIME_DIR/swarmlab`, else `swarmlab-UID` in the temporary folder. All are for their owner alone (mode 0700).
+/// `$XDG_RUNTIME_DIR/swarmlab`, else `swarmlab-UID` in the temporary folder. All are owner-only (mode 0700).
 public struct LabFolders: Sendable {
-  /// The folder of labs.
+  /// The parent of the labs' state folders.
   public let state: String
-  /// The folder of sockets.
+  /// The parent of the labs' socket folders.
   public let runtime: String
 
-  /// Folders at these places.
   public init(state: String, runtime: String) {
     self.state = state
     self.runtime = runtime
   }
 
-  /// The folders that this environment asks for.
+  /// Determines the folders from environment variables.
   public init(environment: (String) -> String?) throws(LabError) {
     func value(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
     if let home = value("SWARMLAB_HOME") {
@@ -44,18 +43,18 @@ public struct LabFolders: Sendable {
     }
   }
 
-  /// The folders that this process's environment asks for.
+  /// Returns the folders selected by this process's environment.
   public static func current() throws(LabError) -> LabFolders {
     try LabFolders { name in getenv(name).map { String(cString: $0) } }
   }
 
-  /// The lab of this name, there or not.
+  /// Returns the folder for the lab with this name, whether or not the lab exists.
   public func lab(_ name: String) -> LabFolder { LabFolder(folders: self, name: name) }
 
-  /// The labs that there are, by name.
+  /// The existing labs, sorted by name.
   public var labs: [LabFolder] { Files.names(in: state).map(lab).filter(\.isThere) }
 
-  /// The lab of this name, or an error that names the others.
+  /// Returns the lab with this name, or throws an error that lists the existing labs.
   public func existing(_ name: String) throws(LabError) -> LabFolder {
     let folder = lab(name)
     if folder.isThere { return folder }
@@ -64,10 +63,10 @@ public struct LabFolders: Sendable {
     throw .unknownLab(name, known: labs.map(\.name))
   }
 
-  /// Makes sure that the folder of labs can be read, if it is there: else it would seem that there are none.
+  /// Throws if the state folder exists but is unreadable, which would otherwise look as if there were no labs.
   public func checkReadable() throws(LabError) { try Files.checkReadable(state) }
 
-  /// Makes both folders, and makes sure that the one of sockets, which may lie in a folder open to all, is ours.
+  /// Creates both folders, and checks that the socket folder, which may be in `/tmp`, is private to this user.
   public func prepare() throws(LabError) {
     try Files.makeFolder(state)
     try Files.makeFolder(runtime)
@@ -80,18 +79,18 @@ public struct LabFolders: Sendable {
     }
   }
 
-  /// The lock that taking, making and removing a lab need. It is held for moments only.
+  /// Takes the global lock that is needed to lock, create or remove a lab. Hold it only briefly.
   ///
-  /// Taking it removes what killed copies have left.
+  /// This also removes abandoned copies.
   public func lock() throws(LabError) -> FileLock {
     let lock = try FileLock(waitingFor: state + "/.lock")
-    // A leftover that cannot be removed must not block other labs. Whoever wants its name gets the error.
+    // A leftover that cannot be removed must not block other labs. Creating a lab with its name reports the error.
     for name in Files.names(in: state) { try? lab(name).removeIfAbandonedCopy(under: lock) }
     return lock
   }
 
-  /// The first block of loopback addresses, from 127.99.0.0/16 up, that no lab has and that answers to nobody, besides
-  /// those that have been tried.
+  /// Returns the first loopback block, from 127.99.0.0/16 up, that is not in `tried`, belongs to no lab and has no
+  /// listener.
   public func freeBlock(besides tried: Set<Int> = []) throws(LabError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.plan().block })
     for block in 99..<255 where !taken.contains(block) && Loopback.isFree(block: block) {
@@ -103,11 +102,10 @@ public struct LabFolders: Sendable {
 
 /// The folder of one lab.
 public struct LabFolder: Sendable {
-  /// Where labs live.
   public let folders: LabFolders
-  /// The lab's name. Where the folder was copied or renamed, `lab.json` may still have another.
+  /// The lab's name. If the folder was copied or renamed, `lab.json` may still contain the old name.
   public let name: String
-  /// The folder itself, as this process reaches it.
+  /// The path by which this process reaches the folder. It is `.` after `enter`.
   public private(set) var path: String
 
   init(folders: LabFolders, name: String) {
@@ -116,65 +114,66 @@ public struct LabFolder: Sendable {
     path = folders.state + "/" + name
   }
 
-  /// Where the folder is, or was when the lab's server started.
+  /// The folder's full path as of the start of the lab's server.
   public var address: String { folders.state + "/" + name }
-  /// What the lab is made of.
+  /// The file that stores the `LabPlan`.
   public var planPath: String { path + "/lab.json" }
-  /// Locked by whoever has the lab: see `LabLock`.
+  /// The file that the lab's owning process locks; see `LabLock`.
   public var pidPath: String { path + "/pid" }
-  /// What the serving process says.
+  /// The server's log file.
   public var logPath: String { path + "/log" }
-  /// The epoch's journal.
+  /// The journal of the current epoch.
   public var journalPath: String { path + "/journal" }
-  /// Bodies that are too large for the journal, by digest.
+  /// The folder of request bodies that are too large for the journal, named by digest.
   var bodiesPath: String { path + "/bodies" }
-  /// What shells that point into the lab find there: programs, and what their prompts say.
+  /// The folder of programs and prompt texts for shells that are connected to the lab.
   public var shellPath: String { path + "/shell" }
-  /// The lab file that is worked through in this lab.
+  /// The lab file (lesson) that the user is working through.
   public var lessonPath: String { path + "/book" }
-  /// How far that has come, and the files and variables of the page's terminals.
+  /// The lesson's progress, and the files and variables of the dashboard's terminals.
   public var progressPath: String { path + "/desk" }
-  /// The folders of the laptop that the user himself has mounted.
+  /// The list of laptop folders that the user's own requests have bind-mounted.
   package var mountsPath: String { path + "/mounts" }
-  /// Stands in for a damaged `lab.json`.
+  /// A backup of `lab.json`, used if that file is damaged.
   var planCopyPath: String { planPath + ".copy" }
-  /// There while the lab is being made or removed. Only then may `up` discard what the folder holds.
+  /// A marker that exists while the lab is being created or removed. Only then may `up` discard the folder's content.
   package var unfinishedPath: String { path + "/unfinished" }
   /// A line for each crash of the server since the lab last opened.
   package var crashesPath: String { path + "/crashes" }
   /// The lab's files as they were before the last recovery from a crash or from damage.
   var recoveryPath: String { path + "/recovery" }
-  /// The same from before the start that is under way, in case that crashes.
+  /// The lab's files as they were before the current start, in case that start crashes.
   package var beforeStartPath: String { recoveryPath + ".new" }
-  /// There from the beginning of a copy until its first start.
+  /// A marker that exists from the beginning of a copy until the copy's first start.
   package var copiedPath: String { path + "/copied" }
-  /// What an earlier build may have left of a `save` that was killed.
+  /// A temporary folder that an interrupted `save` of an older build may have left.
   private var draftPath: String { path + "/draft" }
-  /// There once the lab has been made to its end.
+  /// A marker that exists once the lab has been created completely.
   public var formedPath: String { path + "/formed" }
-  /// The lab's state: the nodes' disks, the faults that last, how the clock goes.
+  /// The lab's state: the nodes' disks, the active faults and the clock's settings.
   package var disksPath: String { path + "/disks" }
-  /// Pieces that are too large for the state's file, by digest.
+  /// The folder of blobs that are too large for the state file, named by digest.
   var blobsPath: String { path + "/blobs" }
-  /// The state that the present epoch began with; none for the first.
+  /// The state at the start of the current epoch. The first epoch has no such file.
   var startPath: String { path + "/start" }
-  /// How far virtual time had come in a lab of format 1.
+  /// The file with the virtual time that a lab of format 1 had reached.
   private var reachedPath: String { path + "/reached" }
-  /// All that a lab that was never formed may have left.
+  /// The files that an incompletely created lab may have left.
   var historyPaths: [String] { [journalPath, bodiesPath, disksPath, blobsPath, startPath] }
-  /// The same as an instant: it was noted each second over itself.
+  /// The instant stored at `reachedPath`, which format 1 overwrote every second.
   var reachedInFormat1: Instant {
     guard let bytes = try? Files.read(reachedPath) else { return .zero }
     return Instant(nanoseconds: Int64(String(decoding: bytes, as: UTF8.self).trimmed()) ?? 0)
   }
-  /// The port and the key of its dashboard.
+  /// The file with the dashboard's port and key.
   public var pagePath: String { path + "/page" }
-  /// Names the folder of the lab's sockets, for sessions whose environment asks for another.
+  /// The file with the path of the lab's socket folder, for sessions whose environment selects a different one.
   var socketsNotePath: String { path + "/sockets" }
 
-  /// All files that a lab's folder holds, besides the bodies: `down` removes these and nothing else. A removal that is
-  /// cut short must leave a lab that was never made to its end, for `up` to make anew or `down` to clear away: so `formed`
-  /// becomes `unfinished` first, and what shows that there is a lab goes last.
+  /// The plain files in a lab's folder, in the order in which `down` removes them. It removes no unknown files.
+  ///
+  /// An interrupted removal must look like an unfinished lab, which `up` recreates and `down` removes. So `formed` is
+  /// renamed to `unfinished` first, and the files that show that a lab exists are removed last.
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, lessonPath,
@@ -182,33 +181,33 @@ public struct LabFolder: Sendable {
     ]
   }
 
-  /// Whether there is a lab, or what is left of one whose making or removal was cut short.
+  /// Whether the lab exists, including the leftovers of an interrupted creation or removal.
   public var isThere: Bool { !isAbandonedCopy && (hasContent || Files.exists(pidPath)) }
 
-  /// Whether the folder holds a lab, be it a damaged one.
+  /// Whether the folder holds a lab, even a damaged one.
   public var hasContent: Bool {
     if isAbandonedCopy { return false }
     return [planPath, planCopyPath].contains(where: Files.exists)
       || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath)
   }
 
-  /// Makes sure that the lab has a machine of this name, be it one that came later.
+  /// Throws unless the lab has a machine with this name. Machines that were added after creation count.
   public func checkMachine(_ name: String) throws(LabError) {
     if !Files.isSocket(sockets.node(name)) { _ = try plan().index(of: name) }
   }
 
-  /// The laptop's own Docker in the lab, as `DOCKER_HOST` names it.
+  /// Returns the `DOCKER_HOST` value for the laptop's own Docker in this lab.
   public func laptopHost() throws(LabError) -> String {
     sockets.host(LabSockets.laptopName(besides: try plan().nodes.map(\.name)))
   }
 
-  /// The lab's sockets: where its server put them, even if this process's environment asks for another place.
+  /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
   public var sockets: LabSockets {
     if let kept = try? Files.read(socketsNotePath) { return LabSockets(folder: String(decoding: kept, as: UTF8.self)) }
     return LabSockets(folder: folders.runtime + "/" + name)
   }
 
-  /// The plan that the lab was made with.
+  /// Reads the lab's plan from `lab.json`, or from the backup if that file is damaged.
   public func plan() throws(LabError) -> LabPlan {
     var plan: LabPlan
     do { plan = try LabPlan.read(planPath) } catch {
@@ -220,14 +219,14 @@ public struct LabFolder: Sendable {
     return plan
   }
 
-  /// Takes the lab, there or not; nil while another process has it. Who wants it needs the folders' lock.
+  /// Locks the lab, creating its folder if needed. Returns nil if another process holds the lab's lock.
   public func take(under lock: FileLock) throws(LabError) -> LabLock? {
     try removeIfAbandonedCopy(under: lock)
     try Files.makeFolder(path)
     return try LabLock.take(self, under: lock)
   }
 
-  /// Writes down what a new lab is made of. Refuses socket paths that clients would choke on, before anything is made.
+  /// Writes the plan of a new lab. Socket paths that are too long are rejected before anything is created.
   public func create(_ plan: LabPlan) throws(LabError) {
     try LabSockets(folder: folders.runtime + "/" + name).check(plan)
     try folders.prepare()
@@ -243,8 +242,9 @@ public struct LabFolder: Sendable {
     }
   }
 
-  /// Makes the lab's folder this process's own place, and gives it as it is seen from there: its files are then found
-  /// even after somebody has renamed it, or a folder above it, while the lab runs.
+  /// Changes the working directory to the lab's folder and returns the folder with relative paths.
+  ///
+  /// The lab's files are then found even if the folder or one of its parents is renamed while the lab runs.
   public func entered() throws(LabError) -> LabFolder {
     if chdir(path) != 0 { throw .system(doing: "enter", path, errno) }
     var inside = self
@@ -252,8 +252,9 @@ public struct LabFolder: Sendable {
     return inside
   }
 
-  /// Makes the sockets' folder where this process's environment asks for it; the server does that as it starts. `listen`
-  /// opens the control socket, by which others see that the folder is in use.
+  /// Creates the socket folder at server start, where this process's environment selects.
+  ///
+  /// `listen` must open the control socket, which shows other processes that the folder is in use.
   package func settleSockets<T>(
     _ plan: LabPlan, listen: (LabSockets) throws(LabError) -> T
   ) throws(LabError) -> (LabSockets, T) {
@@ -271,8 +272,9 @@ public struct LabFolder: Sendable {
     throw .refused("\(folders.runtime) has no place for the sockets of lab \(name): \(name) to \(name)-99 are taken.")
   }
 
-  /// Removes all that the lab has on this machine, and says what stays because it is not the lab's. Nobody else may have
-  /// the lab; with the folders' lock nobody can take it. Nothing is written for that: a full disk may be the reason.
+  /// Removes the lab's files and sockets, and returns the unrelated files that were left in place.
+  ///
+  /// No other process may hold the lab's lock. Nothing is written, because the disk may be full.
   public func remove(under _: FileLock) throws(LabError) -> [Remainder] {
     let remainder = try sockets.clear(for: self)
     rename(formedPath, unfinishedPath)
@@ -283,7 +285,7 @@ public struct LabFolder: Sendable {
     }
     for file in files {
       try Files.removeFile(file)
-      try Files.removeFile(file + ".new")  // A draft that a kill left.
+      try Files.removeFile(file + ".new")  // A temporary file left by a killed process.
     }
     return [remainder, try Files.removeEmpty(path)].compactMap { $0 }
   }

@@ -6,45 +6,45 @@ import OSSupport
   import Glibc
 #endif
 
-/// What a lab is at; the words are those that people see.
+/// The run state of a lab. The raw values are shown to the user.
 public enum LabStatus: String, Sendable {
-  /// No process has it.
+  /// No process holds the lab's lock.
   case stopped
-  /// It is being made, or its history is read back: its nodes do not answer yet.
+  /// The lab is being created or its history is being replayed. Its nodes do not respond yet.
   case starting
-  /// Its nodes answer.
+  /// The lab's nodes respond to requests.
   case running
-  /// It has been told to end, and writes down what the next start needs.
+  /// The server has been asked to stop and is persisting the lab's state.
   case stopping
 }
 
-/// Who has a lab.
+/// The process that holds a lab's lock.
 public struct LabLockOwner: Sendable, Equatable {
-  /// The process, by its number there where it runs; nil where the file does not tell.
+  /// The process ID, in that process's PID namespace, or nil if the lock file contains none.
   public var pid: Int32?
-  /// What it is at.
   public var standing: LabStatus
 }
 
-/// The hold on a lab. Who has it, and nobody else, may serve the lab, change its files or clear them away.
+/// The exclusive lock on a lab. Only its holder may serve the lab, or change or remove the lab's files.
 ///
-/// It is a lock on the lab's file `pid`, whose first line says who has it and, unless the lab is running, what it is at.
-/// `up` takes the hold before the lab can be seen and hands it on to the server that it starts, so that at no moment
-/// another `up` or `down` finds a lab that is new and nobody's.
+/// It is a lock on the file `pid`, whose first line has the holder's process ID and, unless the lab is running, its
+/// status. `up` takes the lock before the lab becomes visible and passes it to the server that it starts, so a
+/// concurrent `up` or `down` never finds a new lab unlocked.
 public final class LabLock: Sendable {
   private let lock: FileLock
 
-  /// The descriptor on which a server inherits the hold from whoever started it.
+  /// The file descriptor on which a server inherits the lock from its parent process.
   package static let descriptor: Int32 = 4
 
   private init(_ lock: FileLock) { self.lock = lock }
 
-  /// Takes a lab that nobody has; nil where somebody does. Only who has the folders' lock may try: so two never take
-  /// one lab, and the folder stays where it is meanwhile.
+  /// Locks a lab, or returns nil if it is locked already.
+  ///
+  /// The caller must hold the `LabFolders` lock, so that no other process locks or removes the lab meanwhile.
   package static func take(_ folder: LabFolder, under _: FileLock) throws(LabError) -> LabLock? {
     if folder.holder != nil { return nil }
-    // A new file, locked and whole before it can be seen: the old one may name a process that ended long ago or, in a
-    // copied folder, the one that serves the original.
+    // Lock and write a new file before renaming it into place. The old file may name a dead process or, in a copied
+    // folder, the server of the original lab.
     let draft = folder.pidPath + ".new"
     unlink(draft)
     do throws(LabError) {
@@ -58,19 +58,19 @@ public final class LabLock: Sendable {
     }
   }
 
-  /// The hold that this process was started with; nil where it was not started by `up`.
+  /// Returns the lock inherited from the parent process, or nil if this process was not started by `up`.
   public static func inherited(_ folder: LabFolder) -> LabLock? {
     guard let lock = FileLock(inherited: descriptor), lock.isOf(folder.pidPath) else { return nil }
     return LabLock(lock)
   }
 
-  /// What another descriptor of the hold is made from.
+  /// The lock's file descriptor, for passing to a child process.
   package var file: Int32 { lock.descriptor }
 
-  /// Whether the lab's folder has been removed by hand, so that no verb finds the lab any more.
+  /// Whether the lab's folder has been deleted manually, so that no command can find the lab.
   package var isAbandoned: Bool { lock.isRemoved }
 
-  /// Says that this process has the lab, and what it is at; false where that cannot be written.
+  /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
   package func note(_ standing: LabStatus) -> Bool {
     lock.note(standing == .running ? "\(ProcessFacts.pid)" : "\(ProcessFacts.pid) \(standing.rawValue)")
@@ -78,23 +78,22 @@ public final class LabLock: Sendable {
 }
 
 extension LabFolder {
-  /// Who has the lab now; nil where nobody does.
+  /// The process that holds the lab's lock, or nil if the lab is unlocked.
   public var holder: LabLockOwner? {
     if !FileLock.isHeld(pidPath) { return nil }
     let text = String(decoding: (try? Files.read(pidPath)) ?? [], as: UTF8.self)
     let words = text.prefix { $0 != "\n" }.split(separator: " ")
-    // Servers of older builds write their number alone, whatever they are at.
+    // Servers of older builds write only their process ID, whatever their status.
     let standing = words.dropFirst().first.flatMap { LabStatus(rawValue: String($0)) } ?? .running
     return LabLockOwner(pid: words.first.flatMap { Int32($0) }, standing: standing)
   }
 
-  /// What the lab is at.
   public var standing: LabStatus { holder?.standing ?? .stopped }
 
-  /// Whether the lab's nodes answer now.
+  /// Whether the lab's nodes respond to requests.
   public var isRunning: Bool { standing == .running }
 
-  /// Makes sure that the lab's nodes answer.
+  /// Throws unless the lab is running.
   public func checkRuns() throws(LabError) {
     switch standing {
     case .running: return
@@ -103,8 +102,9 @@ extension LabFolder {
     }
   }
 
-  /// Whether the process is one that has the lab's lock. Its number alone proves nothing: where containers share the
-  /// folder, they count their processes each for itself.
+  /// Returns whether the process has the lab's lock file open.
+  ///
+  /// The ID in the file is not enough: containers that share the folder have separate PID namespaces.
   package func isHeld(by pid: Int32) -> Bool {
     #if canImport(Darwin)
       return kill(pid, 0) == 0

@@ -5,18 +5,17 @@ import OSSupport
 import Personas
 import SimBase
 
-/// What a lab is made of. It is decided when the lab is made, and kept in its folder as `lab.json`.
+/// A lab's configuration. It is fixed when the lab is created, and stored in the lab's folder as `lab.json`.
 public struct LabPlan: Sendable, Equatable {
   /// A virtual node.
   public struct Node: Sendable, Equatable {
-    /// Its host name.
+    /// The node's hostname.
     public var name: String
-    /// Its address inside the lab.
+    /// The node's IP address on the simulated network.
     public var address: String
-    /// What its engine is started with.
+    /// The flags that the node's dockerd starts with.
     public var daemon: DaemonFlags
 
-    /// A node.
     public init(name: String, address: String, daemon: DaemonFlags = DaemonFlags()) {
       self.name = name
       self.address = address
@@ -26,34 +25,33 @@ public struct LabPlan: Sendable, Equatable {
 
   /// The lab's name.
   public var name: String
-  /// What every random choice comes from.
+  /// The seed for all random choices.
   public var seed: UInt64
   /// The nodes, managers first.
   public var nodes: [Node]
-  /// How many of the nodes form the swarm as managers; 0 for nodes without a swarm.
+  /// The number of nodes that become managers, or 0 if the nodes form no swarm.
   public var managers: Int
   /// Virtual seconds per second.
   public var speed: Double
   /// The second byte of the loopback addresses that lead to the nodes: 127.k.0.0/16.
   public var block: Int
-  /// The images that there are.
+  /// The images that are available in the lab.
   public var shelf: PersonaShelf
-  /// Which containers are real; nil if none.
+  /// The settings for real containers, or nil if all containers are simulated.
   public var real: RealSettings?
-  /// Whether a stranger uses it: it opens no port on this machine, reads none of its files, and has `StudentLimits`.
+  /// Whether the lab is for an untrusted user: it opens no host ports, reads no host files and has `StudentLimits`.
   package var isConfined: Bool = false
-  /// The format of its folder when it was made.
+  /// The folder format in which the lab was created.
   var firstFormat = LabFormat.current
-  /// The format of its folder when this was read.
+  /// The folder format at the time this plan was read.
   var format: Int = LabFormat.current
-  /// What the keys of the TLS ports are derived from. Labs made before format 5 have none, and use their seed.
+  /// The secret from which TLS keys are derived. Labs created before format 5 have none and use their seed.
   public var tlsSecret: String? = LabPlan.newSecret()
 
   static func newSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
 
   package var authority: DockerAuthority.KeySource { tlsSecret.map { .secret($0) } ?? .seed(seed) }
 
-  /// A plan.
   public init(
     name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,
     shelf: PersonaShelf = PersonaShelf(), real: RealSettings? = nil
@@ -68,12 +66,12 @@ public struct LabPlan: Sendable, Equatable {
     self.real = real
   }
 
-  /// Whether the nodes form no swarm by themselves.
+  /// Whether the nodes start without forming a swarm.
   public var isBare: Bool { managers == 0 }
   /// How many of the nodes join as workers.
   public var workers: Int { isBare ? 0 : nodes.count - managers }
 
-  /// The plan in a few words: `1 manager and 3 workers`.
+  /// A short description, such as `1 manager and 3 workers`.
   public var summary: String {
     if nodes.isEmpty { return "only the laptop" }
     if isBare { return nodes.count == 1 ? "1 bare node" : "\(nodes.count) bare nodes" }
@@ -81,7 +79,7 @@ public struct LabPlan: Sendable, Equatable {
     return "\(leading) and \(workers == 1 ? "1 worker" : "\(workers) workers")"
   }
 
-  /// The place of the node with this name.
+  /// Returns the index of the node with this name.
   public func index(of name: String) throws(LabError) -> Int {
     if let index = nodes.firstIndex(where: { $0.name == name }) { return index }
     throw .unknownNode(name, lab: self.name, known: nodes.map(\.name))
@@ -94,7 +92,7 @@ public struct LabPlan: Sendable, Equatable {
 }
 
 extension LabPlan {
-  /// The plan as `lab.json` holds it.
+  /// The plan encoded for `lab.json`.
   public var json: [UInt8] {
     var writer = JSONWriter()
     writer.object {
@@ -154,7 +152,7 @@ extension LabPlan {
     return plan
   }
 
-  /// Reads `lab.json`; nil where something is missing.
+  /// Parses `lab.json`. Returns nil if a field is missing or invalid.
   public init?(json bytes: [UInt8]) {
     guard let document = try? JSON.parse(bytes), let name = document["name"].string,
       let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
@@ -189,12 +187,12 @@ extension LabPlan {
   }
 }
 
-/// Virtual addresses of nodes: 192.168.99.100 and up unless a subnet is asked for.
+/// Allocates the nodes' simulated IP addresses, by default from 192.168.99.100 up.
 public struct NodeAddresses: Sendable {
   private let subnet: IPv4Subnet
   private let text: String
 
-  /// Addresses from a subnet written `10.0.0.0/24`. The first hundred are left to people where there is room for that.
+  /// Parses a subnet such as `10.0.0.0/24`. In a /24 or larger, the first 100 addresses are left to the user.
   public init(subnet text: String) throws(LabError) {
     guard let (_, subnet) = IPv4Subnet.parse(text), (8...30).contains(subnet.prefixLength) else {
       throw .malformed("'\(text)' is no subnet: write it as 192.168.99.0/24.")
@@ -203,7 +201,7 @@ public struct NodeAddresses: Sendable {
     self.text = text
   }
 
-  /// The address of the node at this place.
+  /// Returns the address of the node with this index.
   public func address(_ index: Int) throws(LabError) -> String {
     let offset = (subnet.count >= 256 ? 100 : 1) + UInt64(index)
     if offset >= subnet.count - 1 {
@@ -214,7 +212,7 @@ public struct NodeAddresses: Sendable {
 }
 
 extension LabPlan {
-  /// What the nodes of a formed swarm are called.
+  /// Returns the default node names: `manager1`, …, `worker1`, ….
   public static func names(managers: Int, workers: Int) -> [String] {
     (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
   }

@@ -8,16 +8,15 @@ import OSSupport
 
 /// The folder of a lab's sockets.
 ///
-/// It lies where sessions look for it, not in the lab's own folder. So it bears a mark, which says whose it is and what has
-/// been put there: that much is removed again, by name and only where it is a socket, and the folder goes if nothing else
-/// is in it. What a lab's file `sockets` says is no proof: people copy and edit files.
+/// It is outside the lab's state folder, so a marker file records the owning lab and the names of its sockets. Cleanup
+/// removes only sockets with those names, and then the folder if it is empty. The lab's own file `sockets` does not
+/// prove ownership, because users copy and edit files.
 public struct LabSockets: Sendable {
-  /// The folder that they are in.
   public let folder: String
 
-  /// The socket for the lab's own verbs. No node's name begins with a dot.
+  /// The path of the control socket. It cannot collide with a node's socket, since no node name begins with a dot.
   public var control: String { folder + "/" + LabSockets.controlName }
-  /// The dashboard and the proxy of a confined lab, which has no ports.
+  /// The sockets for the dashboard and the proxy of a confined lab, which opens no TCP ports.
   package var page: String { folder + "/" + LabSockets.pageName }
   package var proxy: String { folder + "/" + LabSockets.proxyName }
   /// The socket of a node's Engine API.
@@ -25,7 +24,7 @@ public struct LabSockets: Sendable {
   /// The socket of a node's Engine API, as `DOCKER_HOST` names it.
   public func host(_ name: String) -> String { "unix://" + node(name) }
 
-  /// What the socket of the laptop's own Docker is called, and that machine beside the lab's nodes.
+  /// Returns a name for the laptop's own Docker and its socket that no node uses.
   package static func laptopName(besides nodes: [String]) -> String {
     ["host", "laptop", "laptop.docker"].first { !nodes.contains($0) } ?? "host.docker"
   }
@@ -35,7 +34,7 @@ public struct LabSockets: Sendable {
   private static let proxyName: String = ".proxy.sock"
   private var markPath: String { folder + "/.lab" }
 
-  /// Refuses paths that clients would choke on: the system takes 107 bytes, the real CLI panics on one.
+  /// Rejects socket paths that are too long. The system's limit is 107 bytes, and the real CLI panics beyond it.
   func check(_ plan: LabPlan) throws(LabError) {
     let paths = plan.nodes.map { node($0.name) } + [control]
     if let longest = paths.max(by: { $0.utf8.count < $1.utf8.count }), longest.utf8.count > 100 {
@@ -43,9 +42,9 @@ public struct LabSockets: Sendable {
     }
   }
 
-  // MARK: Whose it is
+  // MARK: Ownership
 
-  /// The mark: a line for the lab's folder, one for what tells it from a copy, then the sockets' names.
+  /// The marker file. Its lines are the lab folder's path, that folder's `FileIdentity`, and the socket names.
   private struct Mark {
     var lab: String
     var identity: String
@@ -66,23 +65,23 @@ public struct LabSockets: Sendable {
 
     var bytes: [UInt8] { Array(([lab, identity] + names).joined(separator: "\n").utf8) + [0x0A] }
 
-    /// Whether it is this lab's: its folder may have been renamed, or brought back to its place from a copy.
+    /// Returns whether the marker names this lab, even if its folder was renamed or restored from a copy.
     func isOf(_ folder: LabFolder) -> Bool {
       lab == folder.address || FileIdentity(at: folder.path)?.description == identity
     }
 
-    /// Whether the lab that it names is still where it was.
+    /// Whether the lab that the marker names still exists at the recorded path.
     var isKept: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
-  /// Whether the sockets here are this lab's. While a lab does not run, another of its name may take their place.
+  /// Returns whether these sockets are this lab's. While a lab is stopped, another with its name may take the folder.
   package func belong(to lab: LabFolder) -> Bool { Mark(at: markPath)?.isOf(lab) == true }
 
   private static func names(_ plan: LabPlan) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
   }
 
-  /// Takes a name for a machine that has come to the lab.
+  /// Records the socket name of a newly added machine in the marker file.
   package func add(_ name: String, for lab: LabFolder) throws(LabError) {
     guard var mark = Mark(at: markPath), !mark.names.contains(name + ".sock") else { return }
     mark.names.append(name + ".sock")
@@ -92,8 +91,9 @@ public struct LabSockets: Sendable {
   /// Whether a server listens here.
   private var isServed: Bool { SocketProbe.isListening(control) }
 
-  /// Makes the folder this lab's, and clears away what a killed server left there. False where it is not to be had:
-  /// another lab has it, of the same name in another home, or something else has the names.
+  /// Claims the folder for this lab and removes stale sockets.
+  ///
+  /// Returns false if a lab of the same name in another home owns the folder, or if other files use the socket names.
   package func take(for lab: LabFolder, _ plan: LabPlan) throws(LabError) -> Bool {
     let names = LabSockets.names(plan)
     if Files.exists(folder) {
@@ -102,7 +102,7 @@ public struct LabSockets: Sendable {
         if !mark.isOf(lab) && mark.isKept { return false }
         _ = try sweep(mark.names)
       } else if Files.exists(control) {
-        _ = try sweep(names)  // Builds before the mark left none.
+        _ = try sweep(names)  // Older builds wrote no marker file.
       }
     }
     try Files.makeFolder(folder)
@@ -112,22 +112,22 @@ public struct LabSockets: Sendable {
     return true
   }
 
-  /// Removes what this lab's server left here, if it was killed. What stays is told, unless it is another lab's.
+  /// Removes the sockets left by this lab's killed server. Returns the remaining files, unless another lab owns them.
   func clear(for lab: LabFolder) throws(LabError) -> Remainder? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = Mark(at: markPath) {
       if !mark.isOf(lab) { return nil }
       let remainder = try sweep(mark.names)
-      // What stays is nobody's that we know.
+      // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
     }
-    // Builds before the mark left none.
+    // Older builds wrote no marker file.
     if Files.exists(control), let plan = try? lab.plan() { return try sweep(LabSockets.names(plan)) }
     return Files.exists(lab.socketsNotePath) ? Remainder(folder: folder, names: []) : nil
   }
 
-  /// Removes the sockets of the server that this process is.
+  /// Removes the sockets of this server process.
   package func close(_ plan: LabPlan) throws(LabError) {
     _ = try sweep(Mark(at: markPath)?.names ?? LabSockets.names(plan))
   }
@@ -143,30 +143,30 @@ public struct LabSockets: Sendable {
 }
 
 extension LabFolders {
-  /// Where the sockets of these labs are, and where those of the next ones will be.
+  /// The socket folders of all running labs, and the parent folder that future labs will use.
   package var socketFolders: [String] { [runtime] + labs.filter(\.isRunning).map(\.sockets.folder) }
 }
 
-/// Asks whether somebody listens on a unix socket.
+/// Checks whether a process listens on a Unix socket.
 package enum SocketProbe {
-  /// False only where the system says that nobody does.
+  /// Returns false only if the system confirms that nothing listens at the path.
   package static func isListening(_ path: String) -> Bool {
     #if canImport(Darwin)
       let type = SOCK_STREAM
     #else
       let type = Int32(SOCK_STREAM.rawValue)
     #endif
-    var place = sockaddr_un()
-    place.sun_family = sa_family_t(AF_UNIX)
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
     let bytes = Array(path.utf8)
-    if bytes.count >= MemoryLayout.size(ofValue: place.sun_path) { return false }
-    withUnsafeMutableBytes(of: &place.sun_path) { $0.copyBytes(from: bytes) }
+    if bytes.count >= MemoryLayout.size(ofValue: address.sun_path) { return false }
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: bytes) }
     let file = socket(AF_UNIX, type, 0)
     if file < 0 { return true }
     defer { close(file) }
-    // A server whose queue is full is one that listens: do not wait for it.
+    // Do not block: a server with a full backlog counts as listening.
     _ = fcntl(file, F_SETFL, O_NONBLOCK)
-    let result = withUnsafePointer(to: &place) {
+    let result = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         connect(file, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
       }

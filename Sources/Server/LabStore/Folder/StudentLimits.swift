@@ -1,15 +1,15 @@
 import Engine
 import OSSupport
 
-/// The limits of a confined lab, which a stranger uses. `docs/CLASS.md` lists them.
+/// The resource limits of a confined lab, which has an untrusted user. `docs/CLASS.md` lists them.
 package enum StudentLimits {
   package static let nodes: Int = 12
   package static let tasks: Int = 300
-  /// The lab's folder.
+  /// The maximum size of the lab's folder.
   package static let diskBytes: Int = 128 << 20
-  /// The files of a prompt, and what the containers of a node write.
+  /// The maximum size of a prompt's files, and of the files that one node's containers write.
   package static let fileBytes: Int = 8 << 20
-  /// What may wait for a client that does not read.
+  /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20
 
   /// Limits this process if the lab that it works for is confined. A busy child of the server must not outlive it.

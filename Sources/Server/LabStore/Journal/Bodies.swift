@@ -2,44 +2,43 @@ import Crypto
 import OSSupport
 import SimBase
 
-/// Large pieces of bytes in a folder, each once, under its digest.
+/// A content-addressed store: a folder of large byte arrays (blobs), each named by its SHA-256 digest.
 ///
-/// A piece that is known here stays where it is in memory, so it is recognised by its place, and its digest need not be found
-/// again: until it is written down once or, where pieces come again and again, as long as they are in use.
+/// The store retains known blobs and recognises them by their memory address, to avoid hashing them again. It releases
+/// a blob after writing it or, with `comeAgain`, once nothing else uses it.
 package final class Bodies {
-  /// From this size on a piece lies here, and records name it.
+  /// The size from which data is stored as a blob, with only its digest in the record.
   package static let leastSize = 4_097
 
   static let copySuffix: String = ".copy"
 
-  /// Where they lie.
   package let folder: String
   private let comeAgain: Bool
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
-  /// Those of them that were in use at the last `releaseUnshared`.
+  /// The addresses of the blobs that were in use at the last `releaseUnshared`.
   private var lasting: Set<UnsafeRawPointer> = []
-  /// The digests that were asked for or given since `forgetUse`.
+  /// The digests that were read or written since `resetUsage`.
   private(set) var used: Set<[UInt8]> = []
-  /// The digests whose files `get` found damaged or missing: `put` writes them anew.
+  /// The digests whose files `get` found damaged or missing. `put` rewrites these files.
   private var damaged: Set<[UInt8]> = []
   private var codes: [[UInt8]: RepairCode] = [:]
-  /// Written, and perhaps not yet on the disk.
+  /// The paths that were written but not yet synced to disk.
   private var unsynced: [String] = []
-  /// Where it is not nil, `put` collects pieces here by digest, and nothing is written.
+  /// If this is not nil, `put` collects blobs here by digest instead of writing files.
   var collected: [[UInt8]: [UInt8]]?
 
-  /// The bodies in this folder, which is made at the first.
+  /// Creates a store. The folder is created when the first blob is written.
   package init(_ folder: String, comeAgain: Bool = false) {
     self.folder = folder
     self.comeAgain = comeAgain
   }
 
-  /// Takes note of a piece that lies here already.
+  /// Registers a blob that another thread has already written to the folder.
   package func adopt(_ body: StoredBody) {
     if let place = body.place { known[place] = (body.bytes, body.digest) }
   }
 
-  /// Puts a piece there, and returns its digest.
+  /// Stores a blob and returns its digest.
   func put(_ bytes: [UInt8]) throws(LabError) -> [UInt8] {
     let place = bytes.withUnsafeBytes { $0.baseAddress }
     let digest = place.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
@@ -57,11 +56,10 @@ package final class Bodies {
     return digest
   }
 
-  /// The piece with this digest.
+  /// Reads and verifies the blob with this digest.
   package func get(_ digest: [UInt8]) throws(LabError) -> [UInt8] {
     damaged.insert(digest)
     let bytes = try Files.read(path(digest))
-    // Its name is its check.
     if SHA256.digest(bytes) != digest { throw .damaged(path(digest), why: "its content is not what its name says") }
     damaged.remove(digest)
     used.insert(digest)
@@ -69,51 +67,53 @@ package final class Bodies {
     return bytes
   }
 
-  /// Stores a second copy of a piece, to stand in for the first.
+  /// Stores a backup copy of a blob, for use if the first is damaged.
   func duplicate(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
     let copy = path(digest) + Bodies.copySuffix
     if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
   }
 
-  /// The repair code of the piece with this digest.
+  /// Returns the error-correcting code of the blob with this digest.
   package func code(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
     let code = codes[digest] ?? RepairCode(of: bytes)
     codes[digest] = code
     return code
   }
 
-  /// Lets go of the pieces that nothing else holds in memory: they cannot come again. Returns the size of those that
-  /// were in use before, which tells removed content from bytes that were only encoded to be written.
+  /// Releases the blobs that nothing else references in memory.
+  ///
+  /// Returns the size of those that were in use at the previous call. That counts deleted content, but not bytes that
+  /// were only encoded for writing.
   @discardableResult
   func releaseUnshared() -> Int {
     var removedBytes = 0
-    for place in Array(known.keys) where known[place]?.bytes.isUnshared() == true {
-      let size = known.removeValue(forKey: place)?.bytes.count ?? 0
-      if lasting.contains(place) { removedBytes += size }
+    for address in Array(known.keys) where known[address]?.bytes.isUnshared() == true {
+      let size = known.removeValue(forKey: address)?.bytes.count ?? 0
+      if lasting.contains(address) { removedBytes += size }
     }
     lasting = Set(known.keys)
     return removedBytes
   }
 
-  /// Waits until all pieces are on the disk: before a record there names them.
+  /// Syncs all written blobs to disk. Call it before syncing a record that refers to them.
   package func sync() throws(LabError) {
     for path in unsynced { try Files.sync(path) }
     unsynced = []
   }
 
-  /// Whether a piece was put or got here, and is still where it was in memory.
+  /// Returns whether this array, identified by its memory address, is a known blob.
   package func has(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
 
-  /// Begins to count anew which pieces are used.
+  /// Clears the set of used digests.
   func forgetUse() { (used, codes) = ([], [:]) }
 
-  /// Removes pieces that nobody names any more.
+  /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {
     for digest in digests { for suffix in ["", Bodies.copySuffix] { try? Files.remove(path(digest) + suffix) } }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
-  /// Removes all that has not been used: what a killed server left.
+  /// Deletes all files that are not in `used`, such as those left by a killed server.
   package func removeUnused() {
     let names = Set(used.map(hexText).flatMap { [$0, $0 + Bodies.copySuffix] })
     for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }

@@ -1,43 +1,43 @@
 import SimBase
 
-/// Records on the laptop's disk, one after the other: each is its length and a checksum in eight bytes, then its content.
+/// Reads and encodes the records of the journal and the state file. Each has a 4-byte length, a 4-byte checksum and
+/// data.
 ///
-/// The lab's journal and its kept state are made of them. What a crash tore off at the end was never acknowledged and is as
-/// if it had not been written. Anything else that does not add up is damage: one flipped bit is found and put right, more is
-/// named with its place, and nothing behind it is taken for lost in silence.
+/// A torn record at the end of the file was never acknowledged and is ignored. Any other mismatch is damage: a single
+/// flipped bit is corrected, and anything worse is reported with its offset, so no later record is dropped silently.
 struct Frames {
-  /// What stands at a place in a file.
+  /// The result of reading at an offset.
   enum Piece: Equatable {
-    /// A whole record.
+    /// A complete record.
     case record([UInt8])
-    /// The file is at its end.
+    /// The end of the file.
     case end
-    /// The file ends with what a crash left of a record.
+    /// The file ends with a partial record, left by a crash.
     case torn
-    /// Something is here that nobody wrote.
+    /// The bytes are corrupt.
     case damage
   }
 
   /// The bytes of the file.
   let bytes: [UInt8]
-  /// Where the next record begins.
+  /// The offset of the next record.
   private(set) var offset: Int
-  /// How many records were put right on the way.
+  /// The number of records in which a flipped bit has been corrected so far.
   private(set) var mended = 0
 
   private static let headSize = 8
   /// Records up to this size are searched for a flipped bit: a tenth of a second at most.
   private static let mendLimit = 8_192
-  /// How far behind damage the next whole record is looked for.
+  /// How many bytes after a bad record are searched for a valid one.
   private static let searchLimit = 262_144
 
-  /// The records of a file from a place on.
+  /// Starts reading at `offset`.
   init(_ bytes: [UInt8], from offset: Int) {
     self.bytes = bytes
     self.offset = offset
   }
 
-  /// A record as it stands in a file.
+  /// Encodes a record by prefixing the content with its length and checksum.
   static func framed(_ content: [[UInt8]]) -> [UInt8] {
     let check = content.reduce(FNV.start) { FNV.hash($1, after: $0) }
     var bytes: [UInt8] = []
@@ -49,7 +49,7 @@ struct Frames {
     return bytes
   }
 
-  /// What comes next; the place moves on behind a whole record, and stays at anything else.
+  /// Reads the next record. The offset advances only if a complete record is found.
   ///
   /// Not inlined: where a caller ignores the record, Swift 6.3's optimiser frees the array before it has filled it.
   @inline(never) mutating func next() -> Piece {
@@ -66,8 +66,8 @@ struct Frames {
     return hasRecordLater ? .damage : .torn
   }
 
-  private func word(_ place: Int) -> UInt32 {
-    place + 4 > bytes.count ? .max : bytes[place..<place + 4].reduce(0) { $0 << 8 | UInt32($1) }
+  private func word(_ index: Int) -> UInt32 {
+    index + 4 > bytes.count ? .max : bytes[index..<index + 4].reduce(0) { $0 << 8 | UInt32($1) }
   }
 
   private func content(at offset: Int, length: UInt32) -> Range<Int>? {
@@ -77,7 +77,7 @@ struct Frames {
     return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == word(offset + 4) ? content : nil
   }
 
-  /// The record here if a single flipped bit is all that is wrong with it: in its length, its checksum or its content.
+  /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
   private func mendedContent() -> (content: [UInt8], end: Int)? {
     let (length, check) = (word(offset), word(offset + 4))
     for bit in 0..<UInt32(32) {
@@ -90,7 +90,7 @@ struct Frames {
     let end = start + Int(length)
     var content = Array(bytes[start..<end])
     if (UInt32(truncatingIfNeeded: FNV.hash(content)) ^ check).nonzeroBitCount == 1 { return (content, end) }
-    // The hash of what is before a byte need not be found again for each of its bits.
+    // Reuse the hash of the preceding bytes for each bit that is tried.
     var before = FNV.start
     for index in content.indices {
       let byte = content[index]
@@ -104,12 +104,12 @@ struct Frames {
     return nil
   }
 
-  /// Whether something stands behind this place that a crash cannot have left there, as it tears the last record alone.
+  /// Whether more data follows the bad record. A crash tears only the last record, so this means damage.
   private var hasRecordLater: Bool {
     let length = Int(word(offset))
     if length < bytes.count - offset - Frames.headSize { return true }
-    for place in offset + 1..<min(bytes.count, offset + Frames.searchLimit) where word(place) <= Frames.mendLimit {
-      if let content = content(at: place, length: word(place)), content.count > 2 { return true }
+    for start in offset + 1..<min(bytes.count, offset + Frames.searchLimit) where word(start) <= Frames.mendLimit {
+      if let content = content(at: start, length: word(start)), content.count > 2 { return true }
     }
     return false
   }

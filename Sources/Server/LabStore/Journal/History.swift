@@ -1,23 +1,23 @@
 import OSSupport
 import SimBase
 
-/// An epoch of a lab as its folder holds it: what it began with, and what was asked of it since.
+/// An epoch as stored in a lab's folder: its initial world and the inputs since then.
 package struct PastEpoch {
-  /// The world as it began.
+  /// The world at the start of the epoch.
   package let world: ServedWorld
-  /// Its number; 0 for the first, which began with new machines.
+  /// The epoch's number. Epoch 0 starts with new machines.
   package let number: UInt64
-  /// What its part of the journal holds.
+  /// The epoch's journal records.
   package let journal: Journal.Past
-  /// The large bodies of that.
+  /// The large request bodies that the journal refers to.
   package let bodies: Bodies
-  /// What its beginning needs of the state's bodies.
+  /// The digests of the blobs that the epoch's initial state refers to.
   let startBodies: Set<[UInt8]>
 
   package static let fullRemark: String =
     "The history ends where the journal reached its limit of \(InputLimits.historyBytes >> 20) MiB. `stop` and `up` begin a new one."
 
-  /// The folder with the journal that a path means: itself, or the one that the file at the path is in.
+  /// Returns the folder that contains the journal: the path itself, or the parent of the file at that path.
   package static func folder(of path: String) throws(LabError) -> String {
     let around = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
     if Files.exists(path + "/journal") { return path }
@@ -52,21 +52,22 @@ package struct PastEpoch {
   }
 }
 
-/// What a journal's replay came to.
+/// The result of replaying a journal.
 public struct History: Sendable {
   /// How many inputs the journal held.
   public var inputs: Int
-  /// The instant of the last.
+  /// The instant of the last input.
   public var end: Instant
   /// The hash of the history.
   public var traceHash: UInt64
-  /// The seed that it began with.
+  /// The lab's seed.
   public var seed: UInt64
-  /// Says that the journal lacks the latest inputs; nil if it has all.
+  /// A notice that the journal lacks the latest inputs, or nil if it is complete.
   public var shortfall: String?
 
-  /// Runs a journal again in a new world: the one in this folder of a lab, or this file in such a folder; of a lab that was
-  /// stopped, what came after its last start. Throws where the history parts from what the journal says of it.
+  /// Replays the inputs since the lab's last start in a new world. `path` is a lab's folder or a file in it.
+  ///
+  /// Throws if the replay diverges from the hashes in the journal.
   public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> History {
     let folder = try PastEpoch.folder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")

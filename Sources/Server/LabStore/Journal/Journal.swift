@@ -10,19 +10,18 @@ import SwarmNode
   import Glibc
 #endif
 
-/// An input as the journal keeps it.
+/// An input as recorded in the journal.
 package struct JournalRecord: Sendable, Equatable {
-  /// When the world took it in.
+  /// The virtual time at which the world accepted the input.
   package var instant: Instant
-  /// The history's hash just before: replay compares it, and so finds the first input that went another way.
+  /// The replay hash just before the input. A replay compares it to find the first divergence.
   package var replayHash: UInt64
-  /// What came in.
   var input: JournalInput
 }
 
-/// What the journal of an epoch begins with.
+/// The first record of a journal.
 package struct JournalHeader: Sendable, Equatable {
-  /// The build that wrote it; another build may take another way from the same inputs.
+  /// The build that wrote the journal. Another build may behave differently on the same inputs.
   package var build: String
   /// The epoch's seed.
   package var seed: UInt64
@@ -30,27 +29,26 @@ package struct JournalHeader: Sendable, Equatable {
   package var epoch: UInt64 = 0
 }
 
-/// The inputs of a lab, in order, on disk. What an epoch began with, its seed and its part of the journal are its whole
-/// history.
+/// The on-disk log of a lab's inputs. An epoch's initial state, seed and journal determine its whole history.
 ///
-/// An epoch is what happens from one start of all machines to the next, and each begins a new journal. It holds
-/// `InputLimits.historyBytes` at most; an empty record then marks that the rest is missing.
-/// Records are `Frames`; large bodies lie beside (`Bodies`). A record is in the kernel's hands when `append` returns,
-/// which a killed process survives.
+/// An epoch lasts from one boot of all machines to the next, and each epoch starts a new journal. A journal holds at
+/// most `InputLimits.historyBytes`; an empty record then marks that later inputs are missing.
+/// Records are `RecordFrames`, and large bodies are in a `BlobStore`. When `append` returns, the record has been
+/// written but not synced, so it survives a killed process.
 package final class Journal {
-  /// What an epoch's part of a journal holds.
+  /// The records that were read from a journal for one epoch.
   package struct Past {
     package var header: JournalHeader
     package var records: [JournalRecord] = []
-    /// How many bytes are whole, from the file's beginning.
+    /// The offset at which the valid records end.
     package var end: Int
-    /// Whether what follows there is damage, and not a record that a crash tore.
+    /// Whether the bytes after `end` are damaged, rather than a record torn by a crash.
     package var isDamaged = false
-    /// How many records had a flipped bit that could be put right.
+    /// The number of records in which a flipped bit was corrected.
     var mended = 0
-    /// Whether it reached its size limit, and lacks what came later.
+    /// Whether the journal reached its size limit and lacks later inputs.
     package var isFull: Bool = false
-    /// Where the records begin that may have changed something.
+    /// The offsets of the records that may have changed the lab.
     var changeOffsets: [Int] = []
   }
 
@@ -58,15 +56,15 @@ package final class Journal {
   private let path: String
   /// The large bodies.
   package let bodies: Bodies
-  /// How long the file is.
+  /// The file's length in bytes.
   private(set) var length: Int
   /// How much of the size limit the bodies take.
   private var bodyBytes: Int = 0
   package private(set) var isFull: Bool = false
-  /// Records that wait to be written together.
+  /// Encoded records that are buffered until `flush`.
   private var gathered: [UInt8] = []
 
-  /// Begins a new journal, in the place of any that is there.
+  /// Creates a new journal, replacing any existing file.
   init(creating path: String, bodies: Bodies, _ header: JournalHeader) throws(LabError) {
     self.path = path
     self.bodies = bodies
@@ -82,7 +80,7 @@ package final class Journal {
     if file < 0 { throw .system(doing: "write", path, errno) }
   }
 
-  /// Goes on with a journal that is there. What a crash left of a record behind `end` is cut off; everything else stays.
+  /// Opens an existing journal for appending, and truncates it at `end` to drop a torn record.
   init(resuming path: String, bodies: Bodies, at end: Int) throws(LabError) {
     self.path = path
     self.bodies = bodies
@@ -95,7 +93,7 @@ package final class Journal {
 
   deinit { close(file) }
 
-  /// Adds a record. One that cannot be written leaves nothing behind.
+  /// Writes a record. If the write fails, the file is unchanged.
   package func append(_ record: JournalRecord) throws(LabError) {
     try gather(record)
     try writeGathered()
@@ -106,7 +104,7 @@ package final class Journal {
     !isFull && length + gathered.count + bodyBytes + size <= InputLimits.historyBytes
   }
 
-  /// Takes a record, to be written with others.
+  /// Buffers a record until the next `flush`.
   package func gather(_ record: JournalRecord) throws(LabError) {
     let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
     guard hasRoom(for: size) else {
@@ -122,7 +120,7 @@ package final class Journal {
     gathered += Frames.framed(archive.exactPieces)
   }
 
-  /// Writes what was gathered, all of it or nothing.
+  /// Writes all buffered records, or none if the write fails.
   func writeGathered() throws(LabError) {
     if gathered.isEmpty { return }
     defer { gathered.removeAll(keepingCapacity: gathered.count <= 1 << 20) }
@@ -134,7 +132,7 @@ package final class Journal {
     length += gathered.count
   }
 
-  /// A part of the file.
+  /// Reads a range of the file.
   func bytes(in range: Range<Int>) throws(LabError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: range.count)
     if pread(file, &bytes, range.count, off_t(range.lowerBound)) != range.count {
@@ -143,7 +141,7 @@ package final class Journal {
     return bytes
   }
 
-  /// The records in a part of the file, up to and with those of an instant, and where the last of them ends.
+  /// Reads the records in a byte range up to and including `instant`, and returns the offset after the last one.
   func records(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
     var (frames, records, end) = (Frames(try bytes(in: range), from: 0), [JournalRecord](), range.lowerBound)
     while end < range.upperBound {
@@ -156,16 +154,16 @@ package final class Journal {
     return (records, end)
   }
 
-  /// Puts other records in the place of those from an offset on.
+  /// Replaces everything from an offset on with these encoded records.
   func replace(from start: Int, by records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
     (length, gathered) = (start, records)
     try writeGathered()
-    // After a power cut, records that were cut off must not be back.
+    // Sync, so that the truncated records cannot reappear after a power cut.
     if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
   }
 
-  /// Whether a record from a place on is damaged, be it only by a bit. It looks at no bodies.
+  /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(_ path: String, from start: Int) -> Bool {
     guard let bytes = try? Files.read(path), let first = try? LabFormat.check(bytes, is: "journal", path) else {
       return false
@@ -175,12 +173,12 @@ package final class Journal {
     return frames.mended > 0 || frames.next() == .damage
   }
 
-  /// What a journal holds from a place on, by default from its first record.
+  /// Reads a journal from an offset on, by default from its first record.
   package static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(LabError) -> Past {
     try read(Files.read(path), of: path, bodies: bodies, from: start)
   }
 
-  /// The same for bytes that were read from the journal at `path`.
+  /// Parses bytes that were read from the journal at `path`.
   static func read(_ bytes: [UInt8], of path: String, bodies: Bodies, from start: Int) throws(LabError) -> Past {
     let headingEnd = try LabFormat.check(bytes, is: "journal", path)
     var frames = Frames(bytes, from: headingEnd)
@@ -206,7 +204,7 @@ package final class Journal {
   }
 }
 
-// The byte form of inputs. The numbers of the kinds are for ever.
+// The binary encoding of inputs. The kind numbers are stored on disk and must never change.
 extension Journal {
   private func write(_ input: JournalInput, into archive: inout Archive) throws(LabError) {
     var kind: UInt64
@@ -262,8 +260,8 @@ extension Journal {
     }
   }
 
-  /// Pieces of a stream up to this size, which is what one read gives, stand in the journal itself: to find their digests would
-  /// take longer than to write them.
+  /// Stream chunks up to this size, which is one socket read, are stored inline: hashing them would take longer than
+  /// writing them.
   private static let pieceLimit = 64 << 10
 
   private func write(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
@@ -343,7 +341,6 @@ extension Archive {
 }
 
 extension LabPort: Archivable {
-  /// All fields.
   package mutating func archive(_ a: inout Archive) {
     a.field(&node)
     a.field(&number)
@@ -353,7 +350,7 @@ extension LabPort: Archivable {
 }
 
 extension EngineRequest {
-  /// Method, target and headers; the body may stand apart.
+  /// Encodes or decodes the method, target and headers. The body is stored separately.
   fileprivate mutating func archiveHead(_ archive: inout Archive) {
     archive.field(&method)
     archive.field(&target)

@@ -2,29 +2,30 @@ import Engine
 import EngineTypes
 import Shell
 
-/// What may change a world from outside, as the server journals it: a fault is still its words, so that the journal's form
-/// does not grow with the faults there are.
+/// An external input to a world, as the server journals it.
+///
+/// A fault is stored as its command line, so that new kinds of fault need no new journal format.
 package enum JournalInput: Sendable, Equatable {
-  /// A whole request to a node's engine.
+  /// A complete request to a node's engine.
   case request(RequestID, node: Int, EngineRequest)
   /// Bytes from the client of a hijacked connection.
   case bytes(RequestID, [UInt8])
   /// The client will write no more.
   case closeWriting(RequestID)
-  /// The client is gone.
+  /// The client has disconnected.
   case hangUp(RequestID)
   /// A fault, as its command line: `kill node1`.
   case fault([String])
-  /// Somebody outside connects to a port of a node; `bytes`, `closeWriting` and `hangUp` go on with it.
+  /// An external client connects to a node's port. `bytes`, `closeWriting` and `hangUp` continue the connection.
   case connect(RequestID, LabPort)
-  /// Somebody runs a network command on a node, or with nil on a machine beside them.
+  /// Runs a network command on a node or, if `node` is nil, on an outside machine.
   case run(RequestID, node: Int?, [String])
-  /// What has happened at the real engine that runs containers for a node.
+  /// An event from the real engine that runs a node's containers.
   case real(node: Int, RealReport)
   /// A prompt has changed a node's files.
   case files(node: Int, FileChanges)
 
-  /// Whether it asks for a change.
+  /// Whether the input may change the lab's persistent state.
   var isChange: Bool {
     switch self {
     case .request(_, _, let request): request.method != "GET" && request.method != "HEAD"
@@ -33,7 +34,7 @@ package enum JournalInput: Sendable, Equatable {
     }
   }
 
-  /// The request that it begins with; nil for one that goes on, and for a fault.
+  /// The ID of the request that this input starts, or nil if it starts none.
   var opened: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _), .run(let id, _, _): id
@@ -42,15 +43,13 @@ package enum JournalInput: Sendable, Equatable {
   }
 }
 
-/// A port of a node, as somebody outside the lab means it.
+/// A node's port, as an external client addresses it.
 package struct LabPort: Sendable, Hashable {
-  /// The node.
+  /// The node's index.
   package var node = 0
-  /// The port's number.
   package var number: UInt16 = 0
-  /// Whether it takes datagrams instead of connections.
   package var isUDP = false
-  /// Whether it is open on the node's own 127.0.0.1 alone, so that one has to ask there.
+  /// Whether the port is bound only to the node's 127.0.0.1, so that connections must come from that node.
   package var isWithin = false
 
   package init() {}

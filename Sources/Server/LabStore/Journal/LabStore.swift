@@ -2,42 +2,41 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// All that a lab writes down while it runs: its history, which can be repeated, and its state, which need not be.
+/// Persists a running lab: the journal of its inputs, for replay, and its current state.
 ///
-/// A change is in the state before its answer goes out, so a killed lab has it, and one whose laptop lost power. The history
-/// is in the kernel's hands alone: where some of it is lost, the state is still whole.
+/// A change is synced to the state file before its response is sent, so it survives a kill or a power cut. The journal
+/// is not synced; if part of it is lost, the state is still complete.
 ///
-/// A change may come with a hundred megabytes, an image's layer say. Other threads digest and write such pieces, and the answer
-/// waits for them; who changes something meanwhile waits too, since changes are written down in order, and nobody else does.
+/// A change may include a large blob, such as an image layer. Other threads hash and write it while the response
+/// waits. Later changes wait too, because changes are written in order, but read-only requests do not.
 package final class LabStore {
-  /// What is to be written: a change of the state, or all of it.
+  /// A pending write: either a state change or the whole state.
   private struct Part {
     var isWhole: Bool
     var serverState: ServerState
     var pieces: [[UInt8]]
   }
 
-  /// What the server adds to the state.
+  /// The server's own part of the persisted state.
   package var serverState: ServerState
 
   private let world: ServedWorld
   let journal: Journal
   private let state: StateFile
-  /// What the present epoch's beginning needs of the state's bodies.
+  /// The digests of the blobs that the current epoch's initial state refers to.
   let startBodies: Set<[UInt8]>
-  /// What the epoch had cost, and this thread had used, when the store was opened.
+  /// The CPU time that the epoch and this thread had used when the store was opened, in nanoseconds.
   private let workBefore: Int64
   private var threadBefore: Int64
-  /// Whether the last attempt to write the state failed: what it held is then only in a whole new one.
+  /// Whether the last state write failed. If so, the next write must contain the whole state.
   private var hasFailed = false
-  /// What has been taken over from the world, and is yet to be written.
+  /// State that has been captured from the world but not yet written.
   private var parts: [Part] = []
-  /// Whether other threads are writing large pieces of it.
+  /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
-  /// Who waits until they have.
+  /// The callers that wait for those threads to finish.
   private var waiting: [(synced: Bool, goOn: (LabError?) -> Void)] = []
 
-  /// A store of this world.
   package init(
     world: ServedWorld, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
   ) {
@@ -50,34 +49,35 @@ package final class LabStore {
     threadBefore = ProcessFacts.threadTime
   }
 
-  /// The large bodies of the history.
+  /// The journal's large request bodies.
   package var bodies: Bodies { journal.bodies }
 
   /// Whether the history would still record a body of this size.
   package func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
 
-  /// Frees the large pieces that the world has let go of.
+  /// Frees the blobs that the world no longer references.
   package func releaseMemory() {
     if isStoring { return }
     state.releaseRemoved()
     journal.bodies.releaseUnshared()
   }
 
-  /// Writes an input into the history, at the world's present instant. A request is there when this returns, for it can still
-  /// be refused; other inputs are once `noteGathered` was called.
+  /// Journals an input at the world's current instant.
+  ///
+  /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
   package func note(_ input: JournalInput) throws(LabError) {
     try journal.gather(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { noteGap() }
     if case .request = input { try journal.writeGathered() }
   }
 
-  /// Writes down what was noted and only gathered.
+  /// Writes the buffered journal records.
   package func noteGathered() throws(LabError) { try journal.writeGathered() }
 
-  /// Counts the history so far as free, so that the next start replays it however long that takes.
+  /// Resets the measured CPU cost of the history, so that the next start replays it however long that takes.
   func forgetWork() { threadBefore = ProcessFacts.threadTime }
 
-  /// Takes note that the world has heard of something that could not be written: from here on the epoch cannot be repeated.
+  /// Records that the world accepted an input that the journal lacks, so the epoch can no longer be replayed.
   package func noteGap() { serverState.hasGap = true }
 
   /// Brings the state on the laptop's disk up to date. With `synced` it also survives a power cut.
@@ -86,7 +86,7 @@ package final class LabStore {
     try write(synced: synced)
   }
 
-  /// Does the same, and then goes on: at once, or when other threads have written what is large.
+  /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
   package func keep(synced: Bool, on loop: any EventLoop, then goOn: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, goOn)) }
     takeOver()
@@ -95,7 +95,7 @@ package final class LabStore {
     isStoring = true
     let storing = large.map { StoredBody.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
-      // What could not be stored is tried again below, and then there are words for what is in the way.
+      // A blob that failed is retried below, which also yields the error to report.
       for case .success(let body) in results { state.bodies.adopt(body) }
       isStoring = false
       goOn(trouble(synced: synced))
@@ -107,12 +107,13 @@ package final class LabStore {
     }
   }
 
-  /// An estimate of the memory that the world's lasting state takes.
+  /// An estimate of the memory that the world's persistent state uses.
   var stateSize: Int { state.size }
 
-  /// Writes down a world that has been replaced, with its journal from an offset on. Where it throws, the folder is as it was.
+  /// Persists a replaced world and replaces the journal from an offset on. If it throws, the folder is unchanged.
   ///
-  /// A kill at any point leaves the old lab or the new one: until the journal fits the new state, that says it has a gap.
+  /// A kill at any point leaves either the old lab or the new one: the new state has `hasGap` until the journal
+  /// matches.
   ///
   /// - Returns: Why the history could not be stored, if only the state was.
   func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
@@ -143,7 +144,7 @@ package final class LabStore {
   }
 
   private func write(synced: Bool) throws(LabError) {
-    // Somebody who could not wait has tried meanwhile, and what was there then is in a whole new state alone.
+    // A synchronous write has failed meanwhile and dropped the pending parts, so the whole state must be written.
     if parts.isEmpty && hasFailed { takeOver() }
     let parts = parts
     self.parts = []

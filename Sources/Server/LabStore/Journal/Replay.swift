@@ -4,30 +4,30 @@ import OSSupport
 import SimBase
 import SwarmNode
 
-/// Runs a journal's inputs again.
+/// Replays a journal's inputs in a world.
 package struct Replay {
-  /// What to do where the world goes another way than the journal says.
+  /// What to do if the world diverges from the hashes in the journal.
   package enum Parting {
-    /// Stop there.
+    /// Stop and throw an error.
     case refused
-    /// Go on: what was asked of the lab is asked again.
+    /// Continue to apply the remaining inputs.
     case accepted
   }
 
-  /// What a replay came to.
+  /// The result of a replay.
   package struct Outcome: Equatable {
     /// The highest request number.
     package var lastRequest: UInt64 = 0
     /// The requests that were still open.
     package var open: [RequestID] = []
-    /// The first input before which the world had gone another way; nil if none.
+    /// The index of the first input before which the world had diverged, or nil if it never did.
     package var partedAt: Int?
   }
 
   package let world: ServedWorld
   package let build: String
   package let report: (String) -> Void
-  /// Called after every stretch of events, for whoever watches.
+  /// Called after each batch of events.
   var watch: () -> Void = {}
 
   package init(world: ServedWorld, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {})
@@ -38,8 +38,9 @@ package struct Replay {
     self.watch = watch
   }
 
-  /// Brings the world to where the journal ends, or to `reached` if that is later. The answers go nowhere: they were
-  /// given. `open` are the requests that are under way at the beginning.
+  /// Runs the world to the end of the journal, or to `reached` if that is later. Outputs are discarded.
+  ///
+  /// `open` lists the requests that are in progress at the start.
   package func run(
     _ records: [JournalRecord], to reached: Instant, parting: Parting = .refused, open: [RequestID] = []
   ) throws(LabError) -> Outcome {

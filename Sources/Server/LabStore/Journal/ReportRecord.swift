@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// A report as the journal keeps it: the number of its kind, which is for ever, and those of these fields that it has.
+/// The journal's encoding of a `RealReport`. The kind numbers are stored on disk and must never change.
 public struct ReportRecord: Archivable {
   private var kind = 0
   private var process = RealProcessID()
@@ -13,10 +13,8 @@ public struct ReportRecord: Archivable {
 
   private static let questions: [NameQuestion.Kind] = [.host, .a, .aaaa, .pointer]
 
-  /// A blank one.
   public init() {}
 
-  /// The record of a report.
   public init(_ report: RealReport) {
     switch report {
     case .image(let image, let name): (kind, bytes, text) = (1, image.archived(), name)
@@ -29,11 +27,11 @@ public struct ReportRecord: Archivable {
       (kind, process, numbers) = (7, id, [Int(code), isOutOfMemory ? 1 : 0])
     case .talked(let id, let order):
       process = id
-      note(order)
+      encode(order)
     }
   }
 
-  private mutating func note(_ order: NetOrder) {
+  private mutating func encode(_ order: NetOrder) {
     switch order {
     case .resolve(let question):
       (kind, text, numbers) = (8, question.name, [ReportRecord.questions.firstIndex(of: question.kind) ?? 0])
@@ -48,7 +46,7 @@ public struct ReportRecord: Archivable {
     }
   }
 
-  /// The report; nil where the record makes no sense.
+  /// The decoded report, or nil if the record is invalid.
   public var report: RealReport? {
     let numbers = numbers + [0, 0, 0, 0]
     let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .own(numbers[0])
@@ -73,7 +71,6 @@ public struct ReportRecord: Archivable {
     }
   }
 
-  /// All fields.
   public mutating func archive(_ a: inout Archive) {
     a.field(&kind)
     a.field(&process)

@@ -3,17 +3,17 @@ import OSSupport
 import SimBase
 
 extension StateFile {
-  /// What a file holds, as far as it can be read.
+  /// The readable content of a state file.
   package struct Content {
     /// The server's part of the last record.
     package var serverState: ServerState = ServerState()
-    /// The world's part of each, in pieces.
+    /// The world's part of each record, as a list of encoded pieces.
     package var changes: [[[UInt8]]] = []
     /// Why later records are missing; nil if none are.
     package var damage: String?
     /// The files that were damaged and could be corrected.
     package var repaired: [String] = []
-    /// The blobs that could not, each with the bytes that stand in for it in `changes`.
+    /// The blobs that could not be repaired, each with the bytes that replace it in `changes`.
     package var lost: [(path: String, substitute: [UInt8])] = []
   }
 

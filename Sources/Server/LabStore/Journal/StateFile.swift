@@ -7,30 +7,29 @@ import SimBase
   import Glibc
 #endif
 
-/// What a lab's listener must not forget, beside its world.
+/// The server's own persistent state, stored with the world's.
 package struct ServerState: Sendable, Equatable {
-  /// How often all machines have started together from their disks: each time draws its own dice.
+  /// The number of times that all machines have rebooted from their disks. Each epoch has its own random seed.
   package var epoch: UInt64 = 0
-  /// Where the epoch's records begin in the journal; 0 for behind the header.
+  /// The journal offset of the epoch's first record, or 0 if it follows the header.
   var journalStart = 0
-  /// How long the journal was.
+  /// The journal's length when this state was written.
   var journalEnd = 0
-  /// What it has cost to bring the world here since the epoch began, in nanoseconds of processor time.
+  /// The CPU time used since the epoch began, in nanoseconds. It estimates the cost of a replay.
   var work: Int64 = 0
-  /// Whether the journal lacks something, because it or the disk was full: the epoch cannot be repeated.
+  /// Whether the journal lacks inputs because it or the disk was full. If so, the epoch cannot be replayed.
   var hasGap = false
   /// Virtual seconds per second.
   package var speed = 1.0
-  /// Whether virtual time stands still.
+  /// Whether the virtual clock is paused.
   package var isPaused = false
-  /// Whether the lab was stopped in good order.
+  /// Whether the lab was shut down cleanly.
   package var isStopped = false
 
   package init() {}
 }
 
 extension ServerState: Archivable {
-  /// All fields.
   package mutating func archive(_ a: inout Archive) {
     a.field(&epoch)
     a.field(&journalStart)
@@ -45,27 +44,27 @@ extension ServerState: Archivable {
   }
 }
 
-/// A lab's state on the laptop's disk: all of it once, then what has changed, record after record.
+/// The file with a lab's state: one record with the whole state, followed by a record for each change.
 ///
-/// It is written anew as a whole when the changes have become more than the state itself. So to open a lab costs what it
-/// holds, however old it is. A change is here before its answer goes out.
+/// The file is compacted once the changes outgrow the state, so the time to open a lab depends on its size and not on
+/// its age. A change is written before its response is sent.
 package final class StateFile {
   private let path: String
-  /// The large pieces.
+  /// The blobs that the records refer to.
   package let bodies: Bodies
   private var file: Int32 = -1
   private var length = 0
-  /// How long the file may become before it is written anew.
+  /// The length at which the file is compacted.
   private var limit = 0
   private var isDirty = false
-  /// The size of the blobs that it names, and of those among them that are no longer needed.
+  /// The total size of the blobs that the file refers to, and the size of those that are no longer needed.
   private var blobBytes: Int = 0
   private var removedBytes: Int = 0
 
-  /// The least length at which a file is written anew.
+  /// The smallest length at which a file is compacted.
   private static let leastLimit = 4 << 20
 
-  /// The state in this file, which is yet to be written.
+  /// Prepares to write a state file at this path. Nothing is written until `writeWhole`.
   package init(_ path: String, bodies: Bodies) {
     self.path = path
     self.bodies = bodies
@@ -76,19 +75,19 @@ package final class StateFile {
   /// Pieces alternate between encoded fields and the content that they share (`Archive.field(sharing:)`).
   static func isFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
 
-  /// Frees the content that has been removed. Once that is half of all, the next record is the whole state, without it.
+  /// Frees deleted content. Once that exceeds half of the total, the next write compacts the file.
   func releaseRemoved() {
     removedBytes += bodies.releaseUnshared()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
-  /// An estimate of the memory that what it holds takes: fields are about four times as large there.
+  /// An estimate of the state's size in memory, where fields are about four times as large as on disk.
   var size: Int { 4 * length + blobBytes }
 
-  /// Whether the next record had better be the whole state.
+  /// Whether the next write should be the whole state.
   package var wantsWhole: Bool { file < 0 || length > limit }
 
-  /// Writes the whole state, in the place of all that was there.
+  /// Replaces the file with one that contains the whole state.
   package func begin(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = []) throws(LabError)
   {
     let before = bodies.used
@@ -107,7 +106,7 @@ package final class StateFile {
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 
-  /// The file that `begin` would write, and its blobs by digest.
+  /// Returns the file that `writeWhole` would write, and its blobs by digest.
   static func inMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {
@@ -118,7 +117,7 @@ package final class StateFile {
     return (LabFormat.heading("disks") + record, bodies.collected ?? [:])
   }
 
-  /// Adds what has changed. It survives a killed process at once, and a power cut after `sync`.
+  /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
   package func add(_ serverState: ServerState, _ changes: [[UInt8]]) throws(LabError) {
     var written = 0
     let bytes = try record(serverState, changes, isWhole: false, &written)
@@ -133,7 +132,7 @@ package final class StateFile {
     isDirty = true
   }
 
-  /// Puts what was added on the disk.
+  /// Syncs the appended records and their blobs to disk.
   package func sync() throws(LabError) {
     if !isDirty { return }
     try bodies.sync()
@@ -157,7 +156,7 @@ package final class StateFile {
       let usedBefore = bodies.used.count
       var stored = isApart ? try bodies.put(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
-      // The journal can stand in for a change, but nothing for the fields of the whole state.
+      // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
       if isApart && isFields && isWhole { try bodies.duplicate(piece, stored) }
       var code = isApart ? bodies.code(of: piece, stored) : RepairCode()
       archive.field(&isApart, adding: &code)
@@ -166,7 +165,7 @@ package final class StateFile {
     return Frames.framed(archive.exactPieces)
   }
 
-  /// Notes beside the file how long it is at least. That tells a file that was cut short from one that a crash tore.
+  /// Writes the file's minimum length to a side file, to distinguish a truncated file from a torn last record.
   private func note(length: Int, synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }

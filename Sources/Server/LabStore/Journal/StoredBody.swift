@@ -11,20 +11,20 @@ import Synchronization
   import Glibc
 #endif
 
-/// A large body that lies in its folder under its digest, and on the disk.
+/// A large request body or blob that has been written to disk under its digest.
 ///
-/// A hundred megabytes take a second to digest and to write. That is done beside the loop, before the request is taken in, so
-/// that everybody else is served meanwhile.
+/// Hashing and writing 100 MB takes a second. That is done off the event loop, before the request is accepted, so that
+/// other clients are served meanwhile.
 package struct StoredBody: Sendable {
-  /// The body; as long as it is here it stays where it is.
+  /// The content. Holding the array keeps its memory address stable.
   package let bytes: [UInt8]
-  /// What it lies under.
+  /// The SHA-256 digest, which is the file's name.
   package let digest: [UInt8]
 
-  /// From this size on it is worth another thread: below, it is done in a millisecond.
+  /// The size from which another thread is worthwhile. Smaller bodies take about a millisecond.
   package static let leastSize = 256 << 10
 
-  /// Where in memory the body begins.
+  /// The memory address of the content.
   package var place: UnsafeRawPointer? { bytes.withUnsafeBytes { $0.baseAddress } }
 
   /// Stores a body on a thread of its own.
@@ -38,7 +38,7 @@ package struct StoredBody: Sendable {
     let path = folder + "/" + hexText(digest)
     if Files.exists(path) { return }
     try Files.makeFolder(folder)
-    // The same body may come twice at once: each has a draft of its own.
+    // The same body may be stored twice concurrently, so each write uses its own temporary file.
     let draft = path + ".\(StoredBody.count.wrappingAdd(1, ordering: .relaxed).newValue)"
     try Files.write(body, to: draft)
     if rename(draft, path) != 0 { throw .system(doing: "write", path, errno) }

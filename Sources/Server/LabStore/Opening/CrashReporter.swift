@@ -7,7 +7,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// Records why the server dies: in its log, and in the lab's file `crashes`, by which the next start avoids the cause.
+/// Records the cause of a server crash in the log and in the lab's file `crashes`, which guides the next start.
 ///
 /// The signal handler must not allocate, so its texts are prepared in static memory.
 package enum CrashReporter {
@@ -24,7 +24,7 @@ package enum CrashReporter {
     (SIGVTALRM, "a hang while the lab was opening"),
   ]
 
-  /// Call it on the thread that runs the world: that thread gets a second stack, to report an overflow of its own.
+  /// Installs the signal handlers. Call it on the world's thread, which gets a signal stack to report stack overflows.
   package static func install(for folder: LabFolder) {
     path = strdup(folder.crashesPath)
     for text in [lastInput, lastChange] { strcpy(text, "none") }
@@ -42,7 +42,7 @@ package enum CrashReporter {
     for cause in causes { sigaction(cause.signal, &action, nil) }
   }
 
-  /// Treats it as a crash if the process uses so much more CPU time. 0 ends the watch.
+  /// Reports a hang as a crash once the process has used this much more CPU time. 0 disables the watchdog.
   package static func watchForHang(cpuSeconds: Int) {
     guard path != nil else { return }
     hangSeconds = cpuSeconds
@@ -55,7 +55,7 @@ package enum CrashReporter {
     #endif
   }
 
-  /// Restarts the watch: a lab whose clock moves is slow, not hung.
+  /// Restarts the watchdog: a lab whose clock advances is slow, not hung.
   package static func noteProgress() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
 
   /// Remembers an input for the report.

@@ -6,7 +6,7 @@ import World
 
 extension LabOpening {
   /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
-  /// Its server replays that, and begins paused at `end`.
+  /// The new lab's server replays the history and starts paused at `end`.
   package func adopt(_ history: [Recorder.Entry], end: Instant, traceHash: UInt64) throws(LabError) {
     let lab = try open()
     func advance(to instant: Instant) {
@@ -34,7 +34,7 @@ extension LabOpening {
 }
 
 extension JournalInput {
-  /// Nil for the kinds that a journal holds in another form.
+  /// Converts a world input. Returns nil for the kinds that the journal stores in a different form.
   fileprivate init?(_ input: Input) {
     switch input {
     case .request(let id, let node, let request): self = .request(id, node: node.index, request)

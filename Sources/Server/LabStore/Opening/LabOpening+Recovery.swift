@@ -8,7 +8,7 @@ import World
   import Glibc
 #endif
 
-/// Opens a lab after crashes and damage. Whatever is given up is named, and kept in the folder `recovery`.
+/// Opens a lab after crashes or file damage. Any loss is reported, and the old files are saved in `recovery`.
 extension LabOpening {
   /// How many of the last changes are undone after the second crash in a row, the third, and so on.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
@@ -26,7 +26,7 @@ extension LabOpening {
     }
   }
 
-  /// Reads what can be read of a state. Throws only what is no damage, such as a later format or a denied access.
+  /// Reads as much of a state file as possible. Throws only for other errors, such as a newer format or denied access.
   func readState(_ path: String) throws(LabError) -> StateFile.Content {
     do {
       let state = try StateFile.read(path, bodies: blobs)
@@ -41,7 +41,7 @@ extension LabOpening {
     }
   }
 
-  /// Says where the journal and a state that seems whole do not end together.
+  /// Warns if the journal's length does not match the one recorded in an apparently intact state.
   func compareWithJournal(_ serverState: ServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
@@ -49,7 +49,7 @@ extension LabOpening {
         "\(Files.absolute(folder.journalPath)) is short or missing. That costs only the history, not the lab's content."
       )
     }
-    // With a noted length, a short state has been recognised already.
+    // If the length file exists, a truncated state has been detected already.
     guard length > serverState.journalEnd, !Files.exists(folder.disksPath + ".length"),
       let later = try? Journal.read(
         folder.journalPath, bodies: Bodies(folder.bodiesPath), from: serverState.journalEnd),
@@ -93,8 +93,9 @@ extension LabOpening {
 
   // MARK: Crashes
 
-  /// After one crash the lab starts from its state, without a replay: nil. If that crashes too, the cause is in the
-  /// state, and the last changes are undone.
+  /// Undoes the last changes after repeated crashes, whose cause must be in the state.
+  ///
+  /// Returns nil after a single crash: the lab then starts from its stored state, without a replay.
   func recoverFromCrashes() throws(LabError) -> Opened? {
     let crashes = folder.crashes
     guard let last = crashes.last else { return nil }
@@ -122,7 +123,7 @@ extension LabOpening {
     return nil
   }
 
-  /// Copies the lab's files into `recovery`, which `swarmlab replay` reads, and returns a sentence about it.
+  /// Copies the lab's files into `recovery`, which `swarmlab replay` can read, and returns a message for the user.
   private func keepAside() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
@@ -136,7 +137,7 @@ extension LabOpening {
     }
   }
 
-  /// Makes a second lab folder. Blobs and bodies never change, and are linked.
+  /// Copies the lab's files to another folder. Blobs and bodies are immutable, so they are hard-linked.
   func preserveFiles(in target: String, by copy: (String, String) throws(LabError) -> Void) throws(LabError) {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {

@@ -2,6 +2,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 import SwarmNode
+import Simulation
 import World
 
 #if canImport(Darwin)
@@ -10,17 +11,17 @@ import World
   import Glibc
 #endif
 
-/// Opens a lab's folder: makes a new world, or brings back the one that it holds.
+/// Opens a lab's folder by creating a new world or restoring the stored one.
 ///
-/// | What the folder holds | How the lab comes back |
+/// | Content of the folder | Result |
 /// |---|---|
-/// | nothing, or a start that never came to its end | new |
+/// | nothing, or an unfinished creation | a new world |
 /// | a lab that was stopped | all machines start from their disks, as after a laptop's reboot |
-/// | one whose server was killed, and that has not done much since its last start | its history is repeated, and it goes on as if nothing had happened |
-/// | one whose server was killed, and that has done more, has real containers, or whose history cannot be repeated | all machines start from their disks, as after a power cut |
-/// | a fork or a saved lab, at its first start | as one that was killed, but a longer history is repeated |
-/// | one whose server crashed, or whose files are damaged | see `LabOpening+Recovery` |
-/// | a folder of format 1 | its history is repeated, to the byte or, where this build does otherwise, as requests |
+/// | a killed server that had done little since its last start | the journal is replayed, and the lab continues where it was |
+/// | a killed server with a long or unusable history, or with real containers | all machines start from their disks, as after a power cut |
+/// | a fork or a saved lab, at its first start | as for a killed server, but a longer history is replayed |
+/// | a crashed server, or damaged files | see `LabOpening+Recovery` |
+/// | a folder of format 1 | the journal is replayed, even if this build diverges from it |
 package struct LabOpening {
   /// A lab that is ready to be served.
   package struct Opened {
@@ -30,22 +31,22 @@ package struct LabOpening {
     package var lastRequest: UInt64 = 0
     /// Requests whose clients are gone.
     package var orphans: [RequestID] = []
-    /// Whether all its machines have just started from their disks.
+    /// Whether all machines have just booted from their disks.
     package var isWaking = false
   }
 
   package let folder: LabFolder
   package let plan: LabPlan
-  /// Told how a long start goes on.
+  /// Receives progress messages during a long start.
   private let progress: (String) -> Void
-  /// Told what a person should know of how the lab came back.
+  /// Receives notices for the user about how the lab was restored.
   package let remark: (String) -> Void
   private let bodies: Bodies
   let blobs: Bodies
 
-  /// What a history may have cost, in nanoseconds of processor time, to be repeated rather than left behind.
+  /// The highest CPU cost, in nanoseconds, at which a history is replayed instead of discarded.
   private static let repeatLimit: Int64 = 500_000_000
-  /// The same at the first start of a fork or a saved lab, which is to go on exactly where the original was.
+  /// The replay limit for the first start of a fork or saved lab, which should continue exactly like the original.
   private static let repeatLimitOfCopy: Int64 = 60_000_000_000
 
   package init(
@@ -59,7 +60,6 @@ package struct LabOpening {
     blobs = Bodies(folder.blobsPath, comeAgain: true)
   }
 
-  /// Opens it.
   package func open() throws(LabError) -> Opened {
     let holdsData = (folder.historyPaths + [folder.formedPath]).contains(where: Files.exists)
     if Files.exists(folder.unfinishedPath) || !holdsData { return try makeNew() }
@@ -72,7 +72,7 @@ package struct LabOpening {
     let isCopy = Files.exists(folder.copiedPath)
     let limit = isCopy ? LabOpening.repeatLimitOfCopy : LabOpening.repeatLimit
     if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty {
-      // A quick build may have to repeat what an optimised one did.
+      // Allow for a debug build that replays the history of an optimised one.
       CrashReporter.watchForHang(cpuSeconds: 10)
       defer { CrashReporter.watchForHang(cpuSeconds: 0) }
       if let lab = try? repeatEpoch(state) { return lab }
@@ -91,7 +91,7 @@ package struct LabOpening {
   }
 
   private func makeNew() throws(LabError) -> Opened {
-    // What is left of a start that never came to its end.
+    // Remove the leftovers of an unfinished creation.
     try Files.write([], to: folder.unfinishedPath, synced: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = ServedWorld(plan)
@@ -104,7 +104,7 @@ package struct LabOpening {
 
   // MARK: From the history
 
-  /// Repeats the present epoch, to the byte; throws where that cannot be.
+  /// Replays the current epoch exactly, or throws if that is impossible.
   func repeatEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
     let past = try PastEpoch(folder.path, plan)
     var serverState = state.serverState
@@ -112,7 +112,7 @@ package struct LabOpening {
     let isCovered =
       past.number == serverState.epoch ? past.journal.end >= serverState.journalEnd : past.number > serverState.epoch
     if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal lacks something.") }
-    // Only the next record's hash shows whether another build has answered a change alike.
+    // Only the next record's hash can show whether another build handled a change in the same way.
     if state.damage == nil, past.journal.header.build != Build.identity,
       past.journal.records.last?.input.isChange == true,
       past.journal.end == serverState.journalEnd
@@ -136,8 +136,8 @@ package struct LabOpening {
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
-  /// A folder that has a history and no state. Where this build does otherwise than the one that wrote it, what was asked of
-  /// the lab is asked again.
+  /// Opens a folder that has a journal but no state. All inputs are applied, even if this build diverges from the one
+  /// that wrote them.
   private func openFormat1() throws(LabError) -> Opened {
     let past = try PastEpoch(folder.path, plan)
     let (records, end) = (past.journal.records, past.journal.end)
@@ -164,9 +164,9 @@ package struct LabOpening {
 
   // MARK: From the disks
 
-  /// Begins a new epoch with what the machines have on their disks.
+  /// Begins a new epoch by booting the machines from their persisted disks.
   func startFromDisks(_ kept: KeptWorld, _ serverState: ServerState) throws(LabError) -> Opened {
-    // A damaged journal is not cut at once: the epoch begins behind it, and the next one replaces both.
+    // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
       Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
     if start > 0 {
@@ -204,7 +204,7 @@ package struct LabOpening {
 }
 
 extension StateFile.Content {
-  /// The world's part of it.
+  /// Decodes the world's persisted state from the records.
   package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> KeptWorld {
     var kept = KeptWorld(nodes: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.take(change)) {

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Where the commands began that changed something: what `clock rewind` without a span goes back over.
+/// Records where each modifying command began, so that `clock rewind` without a duration can undo the last one.
 ///
 /// A command line makes several requests. It begins with `/_ping`, so the changes from one ping to the next are one
 /// command. So are consecutive changes with the same `EngineRequest.commandHeader`. Each change of another client, such
@@ -16,9 +16,9 @@ package struct CommandLog {
   struct Command {
     let number: Int
     let start: Position
-    /// Its first change, for people.
+    /// A description of the command's first change, shown to the user.
     let summary: String
-    /// What later changes must have in common with it to be part of it; nil if none can be.
+    /// The key that later changes must match to belong to this command, or nil if none can.
     let group: Group?
     var changeCount: Int = 1
   }
@@ -28,7 +28,7 @@ package struct CommandLog {
     case header(String)
   }
 
-  /// A request that counts as a change until its answer says otherwise.
+  /// A request that counts as a change unless its response shows that it had no effect.
   package struct PendingChange {
     fileprivate let command: Int
     fileprivate let instant: Instant
@@ -51,8 +51,8 @@ package struct CommandLog {
 
   private static let countLimit: Int = 1_000
 
-  /// Takes note of a client's request; nil if it changes nothing. A build belongs to the client that pinged last, since
-  /// BuildKit sends it on that client's behalf.
+  /// Records a client's request, or returns nil if it is read-only. A build belongs to the client that pinged last,
+  /// since BuildKit sends it on that client's behalf.
   mutating func note(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
     let agent = request.header("User-Agent")
     if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
@@ -73,7 +73,7 @@ package struct CommandLog {
     if commands.count > Self.countLimit { commands.removeFirst() }
   }
 
-  /// Takes back a change that had no effect. A command that has no other is forgotten.
+  /// Removes a change that had no effect, and its command if that has no other changes.
   mutating func withdraw(_ change: PendingChange) {
     guard let index = commands.lastIndex(where: { $0.number == change.command }) else { return }
     commands[index].changeCount -= 1

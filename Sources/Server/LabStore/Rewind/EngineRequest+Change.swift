@@ -3,7 +3,7 @@ import SimBase
 
 /// Which requests `clock rewind` counts as changes.
 extension EngineRequest {
-  /// Has the same value in all requests of one command. The server removes it before the world sees the request.
+  /// A header with the same value in all requests of one command. The server strips it before the world sees it.
   package static let commandHeader: String = "Swarmlab-Command"
 
   /// Programs that only read, whatever their arguments.

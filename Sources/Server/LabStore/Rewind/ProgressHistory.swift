@@ -4,15 +4,16 @@ import SimBase
 
 /// The versions that a lab's progress file has had since the lab started, for rewinds and forks.
 ///
-/// Sessions write that file in processes of their own. Each asks the server for the instant first and puts it into the
-/// file, so a server that looks at every control request sees every version.
+/// Sessions write that file from their own processes. Each first asks the server for the current instant and stores it
+/// in the file, so a server that checks the file at every control request sees every version.
 package struct ProgressHistory {
-  /// The key of that instant, in nanoseconds, in the JSON with which the file begins.
+  /// The key under which the file's leading JSON stores the instant of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
   private struct Version {
     let position: CommandLog.Position
-    /// The file in two parts. The second holds the prompts' files, and is shared with the version before if it is equal.
+    /// The file in two parts. The second holds the prompts' files, and is shared with the version before if it is
+    /// equal.
     var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
@@ -22,7 +23,7 @@ package struct ProgressHistory {
   private var versions: [Version] = []
   private var stamp: FileStamp?
 
-  /// Beyond this, the oldest versions lose their content.
+  /// The total size beyond which the oldest versions' content is dropped.
   private static let byteLimit: Int = 32 << 20
 
   init(of folder: LabFolder) { path = folder.progressPath }
@@ -65,10 +66,10 @@ package struct ProgressHistory {
     versions.removeSubrange((index(at: position).map { $0 + 1 } ?? 0)...)
   }
 
-  /// Makes the file the last version.
+  /// Overwrites the progress file with the latest remaining version.
   mutating func restoreFile() throws(LabError) {
     let bytes = versions.last?.content.map { $0.head + $0.files } ?? []
-    // The file stays even if it was not there then: it tells that a lab file has been at work (`LaptopFiles`).
+    // The file is emptied, never deleted: its existence shows `LaptopFiles` that a lab file has run.
     let present = Files.exists(path) ? try Files.read(path) : []
     if bytes != present { try Files.write(bytes, to: path) }
     stamp = FileStamp(path)

@@ -4,10 +4,10 @@ import SimBase
 import Simulation
 import World
 
-/// Brings back earlier states of a running lab: from the nearest snapshot, by a replay of the journal behind it.
+/// Restores earlier states of a running lab by replaying the journal from the nearest snapshot.
 ///
-/// It reaches back to the instant at which the lab's server began. A rewind cuts the journal, so the lab's folder holds one
-/// history as ever; what was cut off stays in memory, for `undo`.
+/// It can go back as far as the start of the server. A rewind truncates the journal, so the lab's folder always holds
+/// a single history. The removed part stays in memory for `undo`.
 package final class Rewinder {
   package enum Target {
     case instant(Instant)
@@ -16,22 +16,22 @@ package final class Rewinder {
     case undo
   }
 
-  /// What a rewind came to.
+  /// The result of a rewind.
   package struct Outcome {
     package let reached: Snapshot
     /// The first command that is undone.
     package let undone: String?
-    /// Why the history could not be stored, although the state is.
+    /// The error that prevented storing the journal, if only the state was stored.
     package let historyError: LabError?
   }
 
-  /// The future that a rewind has left.
+  /// A line of history that the lab can switch to, such as the one that the last rewind abandoned.
   private struct Branch {
     var tip: Snapshot
-    /// Where it parts from the present history.
+    /// The instant at which the branch diverges from the current history.
     var instant: Instant
     var journalStart: Int
-    /// Its part of the journal from there on.
+    /// The branch's journal records from `journalStart` on.
     var journal: [UInt8]
     var log: CommandLog
     var progress: ProgressHistory
@@ -41,16 +41,16 @@ package final class Rewinder {
   let folder: LabFolder
   private let served: ServedWorld
   private let openRequests: () -> [RequestID]
-  /// Nil once the journal lacks something.
+  /// The snapshots, or nil once the journal has a gap.
   private var snapshots: Snapshots?
   private var log: CommandLog = CommandLog()
   private var progress: ProgressHistory
   private var left: Branch?
 
-  /// More events than this are not replayed: the lab answers nobody meanwhile.
+  /// The maximum number of events to replay. The server is unresponsive during a replay.
   private static let replayLimit: Double = 5_000_000
 
-  /// Begins with the lab as it is.
+  /// Takes the first snapshot from the lab's current state.
   package init(
     _ store: LabStore, _ served: ServedWorld, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
   ) {
@@ -60,7 +60,7 @@ package final class Rewinder {
     followProgress()
   }
 
-  /// The lab as it is. No input may be waiting.
+  /// A snapshot of the current state. No input may be pending.
   package var present: Snapshot {
     var simulation = served.simulation
     simulation.timeline = nil
@@ -69,31 +69,31 @@ package final class Rewinder {
       size: store.stateSize + served.world.plan.nodes.count * (16 << 10))
   }
 
-  // MARK: Following
+  // MARK: Recording
 
-  /// Takes a snapshot if one is due. No input may be waiting.
+  /// Takes a snapshot if one is due. No input may be pending.
   package func follow() {
     if store.serverState.hasGap { (snapshots, left) = (nil, nil) }
     if snapshots?.isDue(in: served.world) == true { snapshots?.add(present) }
   }
 
-  /// Takes note of the progress file if a session has written it.
+  /// Records a new version of the progress file if a session has changed it.
   package func followProgress() {
     // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
     try? progress.update(at: position)
   }
 
-  /// A client's request is about to come in; nil if it changes nothing.
+  /// Records a client's request before the world accepts it. Returns nil if the request is read-only.
   package func note(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog.PendingChange? {
     let change = log.note(request, isFromBuildKit: isFromBuildKit, at: position)
     if change != nil { followProgress() }
     return change
   }
 
-  /// A fault is about to change something.
+  /// Records an effective fault before it is applied.
   package func note(fault arguments: [String]) { log.add("chaos " + arguments.joined(separator: " "), at: position) }
 
-  /// Another change is about to be made. Those that follow it at once with the same summary belong to it.
+  /// Records another kind of change before it is made. Repeats of a summary within 100 ms count as one command.
   package func note(change summary: String) {
     if let last = log.commands.last, last.summary == summary, served.world.now - last.start.instant < .milliseconds(100)
     {
@@ -102,16 +102,16 @@ package final class Rewinder {
     log.add(summary, at: position)
   }
 
-  /// A request has changed nothing after all.
+  /// Removes a recorded request that turned out to have no effect.
   package func withdraw(_ change: CommandLog.PendingChange) { log.withdraw(change) }
 
   private var position: CommandLog.Position {
     CommandLog.Position(instant: served.world.now, journalEnd: store.journal.length)
   }
 
-  // MARK: Going back
+  // MARK: Rewinding
 
-  /// The lab as it was at an instant, with the inputs of that instant; with `journalEnd`, only those before that place.
+  /// Reconstructs the lab at an instant, including that instant's inputs up to the journal offset `journalEnd`.
   package func snapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> Snapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {
@@ -142,7 +142,7 @@ package final class Rewinder {
     return try progress.content(at: CommandLog.Position(instant: instant, journalEnd: .max))
   }
 
-  /// Makes an earlier state the present, on disk too.
+  /// Replaces the current state with an earlier one, in memory and on disk.
   package func rewind(to target: Target) throws(LabError) -> Outcome {
     _ = try usableSnapshots()
     try progress.update(at: position)

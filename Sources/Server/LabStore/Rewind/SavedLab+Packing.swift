@@ -4,7 +4,7 @@ import Simulation
 import World
 
 extension SavedLab {
-  /// The file for a running lab as it was at an instant, or is now, with the history that leads there if there is one.
+  /// Packs a running lab, as of `instant` or now, into a saved-lab file. The journal is included unless it has a gap.
   ///
   /// The lab's folder is only read, so its disk may be full.
   package static func pack(_ rewinder: Rewinder, at instant: Instant?, plan: LabPlan) throws(LabError) -> (

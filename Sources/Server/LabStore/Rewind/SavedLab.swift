@@ -4,9 +4,9 @@ import SimBase
 
 /// A lab as `save` writes it and `fork` hands it over: files of a lab's folder (`LabFormat`) in a `SavedLabFile`.
 ///
-/// A file may be a stranger's. So only known names are unpacked, and nothing in it names a path or an engine of this machine.
+/// The file is untrusted, so only known entry names are unpacked, and it cannot refer to host paths or a real engine.
 public struct SavedLab {
-  /// What the lab is made of, with keys of its own.
+  /// The lab's plan, with a newly generated TLS secret.
   public var plan: LabPlan
   private let files: [SavedLabFile.Entry]
 
@@ -44,10 +44,10 @@ public struct SavedLab {
       && plan.nodes.allSatisfy { (try? LabName.check($0.name, "node")) != nil && IPv4Address($0.address) != nil }
   }
 
-  /// Completes a copy (`LabFolder.beginCopy`). A lab of the user's own, `original`, passes on which of the laptop's
-  /// files it may read.
+  /// Completes a copy (`LabFolder.beginCopy`) by writing the files. For a fork, `original` is the source lab, whose
+  /// list of readable laptop folders is inherited.
   public func unpack(into folder: LabFolder, original: LabFolder?) throws(LabError) {
-    // With this file there, containers see only those folders of the laptop that the user names from now on.
+    // While this file exists, containers see only the laptop folders that the user mounts from now on.
     if original == nil { try Files.write([], to: folder.progressPath) }
     for path in [folder.blobsPath, folder.bodiesPath] { try Files.makeFolder(path) }
     for (name, bytes) in files where name != "lab.json" {
@@ -60,7 +60,7 @@ public struct SavedLab {
     try folder.finishCopy()
   }
 
-  /// A lesson's record with its file's name in the place of its path.
+  /// Returns the lesson record with its path reduced to the file name.
   static func withoutFolder(lesson: [UInt8]) -> [UInt8] {
     let kept = (try? JSON.parse(lesson)) ?? .null
     let name = kept["path"].string?.split(separator: "/").last ?? "lesson"

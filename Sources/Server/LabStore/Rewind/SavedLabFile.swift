@@ -20,7 +20,7 @@ import SimBase
 package enum SavedLabFile {
   typealias Entry = (name: String, bytes: [UInt8])
 
-  /// How large a file may be.
+  /// The maximum size of a saved lab.
   static let byteLimit: Int = 2 << 30
 
   private static let format: Int = 2
@@ -34,7 +34,7 @@ package enum SavedLabFile {
 
   // MARK: Reading
 
-  /// Whether the file at a path begins as a saved lab does. Only its first bytes are read.
+  /// Returns whether the file starts with a saved lab's signature. Only its first bytes are read.
   package static func isSavedLab(at path: String) throws(LabError) -> Bool {
     if Files.exists(path), !Files.isPlain(path) { return false }
     let file = open(path, O_RDONLY | O_CLOEXEC)
@@ -55,7 +55,7 @@ package enum SavedLabFile {
     return try Files.read(path)
   }
 
-  /// The entries after the manifest, once the file is known to be whole. `source` names it in errors.
+  /// Verifies the file and returns the entries after the manifest. `source` names the file in errors.
   static func entries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
     guard bytes.starts(with: signature) else { throw notSaved(source) }
     guard bytes.count >= manifestRange.upperBound else { throw damaged(source, "it is cut short") }
@@ -64,7 +64,7 @@ package enum SavedLabFile {
     let storedFormat = lines.first.flatMap { Int($0.dropFirst(heading.count)) } ?? 0
     if storedFormat != 1 {
       let expected = manifest(digest: digest(of: bytes))
-      // With this format's digest, a higher number is damage.
+      // If the digest matches the current format, a higher format number is corruption and not a newer build.
       if storedFormat > format, !stored.suffix(digestLength).elementsEqual(expected.suffix(digestLength)) {
         throw .refused("\(source) was saved by a newer swarmlab (format \(storedFormat)): update this one.")
       }
@@ -92,7 +92,7 @@ package enum SavedLabFile {
 
   // MARK: Writing
 
-  /// A file of the present format.
+  /// Encodes entries in the current format.
   static func bytes(of entries: [Entry]) -> [UInt8] {
     var archive = TarArchive()
     for (name, content) in [(manifestName, blankManifest)] + entries {
@@ -103,9 +103,9 @@ package enum SavedLabFile {
     return bytes
   }
 
-  /// Replaces the file at a path, or the one that a link there leads to, in one step.
+  /// Atomically replaces the file at a path, following symbolic links.
   ///
-  /// The draft is hidden and has a fixed name, so the next save of the same file takes over what a killed one left.
+  /// The temporary file is hidden and has a fixed name, so the next save reuses one left by a killed process.
   package static func write(_ bytes: [UInt8], to path: String) throws(LabError) {
     let target = resolvingLinks(path)
     let folder = Files.folder(of: target)

@@ -3,14 +3,14 @@ import SimBase
 import Simulation
 import World
 
-/// A lab at one point of its history. It shares with the present world all that has not changed since.
+/// A lab at one point of its history. Unchanged data is shared with the current world (copy-on-write).
 package struct Snapshot {
   var simulation: Simulation
-  /// How long the journal was.
+  /// The journal's length at that point.
   var journalEnd: Int
-  /// The requests that were under way.
+  /// The requests that were in progress.
   package var openRequests: [RequestID]
-  /// An estimate of the bytes that it holds if it shares nothing.
+  /// An estimate of the snapshot's size in bytes if no data is shared.
   var size: Int = 0
 
   package var now: Instant { simulation.now }
@@ -27,7 +27,7 @@ struct Snapshots {
 
   init(first: Snapshot) { all = [first] }
 
-  /// Whether enough has happened for the next. A snapshot costs by the number of nodes, and so does the interval.
+  /// Returns whether the next snapshot is due. The interval grows with the node count, as a snapshot's cost does.
   func isDue(in world: World) -> Bool {
     world.handledEvents - all[all.count - 1].events >= max(5_000, 150 * world.plan.nodes.count)
   }
@@ -35,7 +35,7 @@ struct Snapshots {
   mutating func add(_ snapshot: Snapshot) {
     all.append(snapshot)
     while all.count > 2, all.count > Self.countLimit || all.reduce(0, { $0 + $1.size }) > Self.byteLimit {
-      // The one goes that leaves the smallest gap for its age.
+      // Remove the snapshot that leaves the smallest gap relative to its age.
       func gap(_ index: Int) -> Double {
         Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
       }
@@ -43,7 +43,7 @@ struct Snapshots {
     }
   }
 
-  /// The place of the last one that is at or before a point.
+  /// Returns the index of the last snapshot at or before a point.
   func index(atOrBefore instant: Instant, journalEnd: Int) -> Int {
     all.lastIndex { $0.now <= instant && $0.journalEnd <= journalEnd } ?? 0
   }

@@ -1,16 +1,15 @@
 import SimKernel
 import World
 
-/// A machine of a running lab as its listeners know it: one of its plan, the laptop's own Docker, or one that somebody has added
-/// there. Its place in the list is its number in the world.
+/// A machine in a running lab: a planned node, the laptop's own Docker, or a node that was added later.
+///
+/// Its index in the list of machines is its node index in the world.
 package struct LabMachine: Sendable, Equatable {
-  /// What it is called.
   package var name: String
-  /// Its address in the lab.
+  /// The machine's IP address on the simulated network.
   package var address: String
-  /// Whether it is the laptop itself.
   package var isLaptop = false
-  /// Whether it is still there.
+  /// False once the machine has been removed.
   package var isThere = true
 }
 
