@@ -3,24 +3,24 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Lets a lab whose machines have just started from their disks come to itself, before clients may come: engines serve again,
-/// nodes are Ready, services have their tasks. Time passes unpaced.
+/// Runs a lab that has just booted from its disks, at full speed, until engines respond, nodes are Ready and services
+/// have their tasks. Clients are served only afterwards.
 ///
-/// What cannot be mended by waiting is left as it is: a locked manager, a swarm without a majority, a service that fails.
+/// It gives up on what waiting cannot fix: a locked manager, a lost quorum or a failing service.
 struct BootWaiter {
   let server: LabServer
   let plan: LabPlan
   let remark: (String) -> Void
-  /// A lab that is slow to simulate opens after this much wall time, and goes on waking while it serves.
+  /// The wall-clock deadline after which a slow lab opens anyway and finishes booting while it serves clients.
   private let wallLimit: Int64 = WallClock.system.monotonic() + 10_000_000_000
 
-  /// How long nodes, and then tasks, may take; engines wait for their swarm for 20 s by themselves.
+  /// The timeout for nodes, and then for tasks. Engines themselves wait up to 20 s for their swarm.
   private static let patience = Duration.seconds(30)
   private static let pause = Duration.milliseconds(250)
 
-  /// Waits, in virtual time.
+  /// Advances virtual time until the swarm has recovered or a timeout expires.
   func run() {
-    // Machines that were added are containers of the laptop's, and have to start as such.
+    // Added machines are containers on the laptop's Docker, and need time to start.
     if server.world.machines().count > plan.nodes.count {
       pass(BootWaiter.pause)
     }
@@ -39,9 +39,9 @@ struct BootWaiter {
       let ready = nodes.filter { $0["Status"]["State"].string == "ready" }
       return names.isSubset(of: ready.compactMap { $0["Description"]["Hostname"].string })
     }
-    // Until its agents have said what became of their tasks, the swarm takes them for running.
+    // Until the agents report their tasks' status, the managers still consider the tasks running.
     pass(.seconds(1))
-    // Real containers take real time, and come when the lab is open.
+    // Real containers start in real time, after the lab has opened.
     if plan.real != nil { return }
     var oversized: [String] = []
     wait(on: manager, "/v1.51/services?status=true") { services in
@@ -63,7 +63,7 @@ struct BootWaiter {
     server.runUnpaced(to: server.world.now() + duration) { isLate }
   }
 
-  /// Asks for a list until it is as it should be, or patience ends.
+  /// Polls a list endpoint until `isDone` returns true or the timeout expires.
   private func wait(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + BootWaiter.patience
     while server.world.now() < limit, !isLate {

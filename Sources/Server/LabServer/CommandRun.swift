@@ -3,27 +3,27 @@ import HTTP
 import LabStore
 import SimBase
 
-/// A network command that somebody runs on a node or beside them, and waits for.
+/// Collects the output of a network command, such as `curl`, that runs on a node or an outside machine.
 final class CommandRun {
   private let done: (CommandRun) -> Void
-  /// What it has written, and its code once it has ended.
+  /// The command's stdout, its stderr and, once it has ended, its exit code.
   private(set) var output: [UInt8] = []
   private(set) var errors: [UInt8] = []
   private(set) var code: Int32?
 
-  /// Who takes what it writes as it comes; nothing is kept then.
-  var follower: ((_ bytes: [UInt8], _ isError: Bool) -> Void)?
+  /// If set, receives output as it is written, and nothing is buffered.
+  var onOutput: ((_ bytes: [UInt8], _ isError: Bool) -> Void)?
 
-  /// Who takes the files that it saves.
+  /// Receives the files that the command saves.
   var save: (_ path: String, _ bytes: [UInt8]) -> Void = { _, _ in }
 
-  /// More than this is not kept.
+  /// The maximum number of bytes to buffer. Further output is dropped.
   private static let limit = 16 << 20
 
   init(then done: @escaping (CommandRun) -> Void) { self.done = done }
 
   func write(_ bytes: [UInt8], isError: Bool) {
-    if let follower { return follower(bytes, isError) }
+    if let onOutput { return onOutput(bytes, isError) }
     if output.count + errors.count + bytes.count > CommandRun.limit { return }
     if isError { errors += bytes } else { output += bytes }
   }
@@ -35,8 +35,8 @@ final class CommandRun {
 }
 
 extension LabServer {
-  /// Runs a command, and answers once it has ended. With `"follow":true` a line of JSON goes out for each piece of
-  /// `output` or `errors` and for each file to `save`, and the last has the `code`. Who hangs up ends it.
+  /// Runs a command and responds when it ends. With `"follow":true`, streams a JSON line for each chunk of `output` or
+  /// `errors` and each file to `save`; the last line has the `code`. Disconnecting ends the command.
   package func run(_ body: JSON, _ connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
@@ -52,13 +52,13 @@ extension LabServer {
         $0.field("errors", String(decoding: run.errors, as: UTF8.self))
         $0.field("code", Int(run.code ?? 0))
       }
-      if run.follower == nil { return answer(connection, last) }
+      if run.onOutput == nil { return answer(connection, last) }
       connection.send(last)
       connection.end()
     }
     if body["follow"].bool == true {
       connection.begin(EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
-      run.follower = { [self] bytes, isError in
+      run.onOutput = { [self] bytes, isError in
         connection.send(json { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
       }
       run.save = { [self] path, bytes in

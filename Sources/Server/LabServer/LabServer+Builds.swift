@@ -6,7 +6,9 @@ import NIOCore
 import SimBase
 
 extension LabServer {
-  /// Hands a connection to a node's BuildKit, or refuses what would never end; whether the request was of either kind.
+  /// Upgrades a connection to the node's BuildKit, or rejects a build request that would hang.
+  ///
+  /// Returns false if the request is not for BuildKit.
   func takeForBuildKit(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
     switch BuildKitServer.verdict(on: request) {
     case nil: return false
@@ -24,7 +26,7 @@ extension LabServer {
   }
 }
 
-/// A node as the engine behind BuildKit. What it is asked is journaled like any request.
+/// Connects BuildKit to a node's engine. Its requests are journaled like any others.
 private struct NodeBuilds: BuildEngine {
   unowned let server: LabServer
   let node: Int
@@ -52,7 +54,7 @@ private struct NodeBuilds: BuildEngine {
       end(
         isGood ? nil : (try? JSON.parse(body))?["message"].string ?? "the engine has gone down: start it and try again")
     }
-    // After the turn in which the world has spoken: what is heard may lead to new inputs.
+    // Defer until the current turn has ended, because the callback may submit new inputs.
     answer.changed = { answer in server.loop.assumeIsolated().execute { passOn(answer) } }
     server.storing(request.body) { trouble in
       if isOver { return }

@@ -21,7 +21,7 @@ extension LabServer: HTTPService {
   private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
     if takeForBuildKit(request, from: connection, on: node) { return }
     storing(request.body) { [self] trouble in
-      guard connection.isWaiting else { return }  // It has hung up meanwhile.
+      guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.drop() }
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
@@ -36,8 +36,8 @@ extension LabServer: HTTPService {
     }
   }
 
-  /// Shows containers on the laptop's Docker the laptop's files, as far as they have changed. Only for whoever comes by the
-  /// socket, which is the user's alone.
+  /// Copies changed laptop files into the bind mounts of containers on the laptop's Docker. Only requests on the
+  /// owner-only socket may trigger this.
   private func showFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
@@ -49,8 +49,8 @@ extension LabServer: HTTPService {
     }
   }
 
-  /// Goes on once a large body is on the disk. Other threads see to that, so that nobody waits for somebody else's: a request
-  /// has come in when its body is there, and those that were complete before it go first.
+  /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,
+  /// and may overtake this one.
   func storing(_ body: [UInt8], then goOn: @escaping (LabError?) -> Void) {
     guard let store, body.count >= StoredBody.leastSize, store.hasRoom(for: body.count) else { return goOn(nil) }
     StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
@@ -87,6 +87,6 @@ extension LabServer: HTTPService {
 }
 
 extension EngineOutput {
-  /// Whether a client may take it as word that what it asked for is done: all but the pieces of a stream.
+  /// Whether a client may treat this output as confirming its request. True for everything except stream chunks.
   package var acknowledges: Bool { if case .bytes = self { false } else { true } }
 }

@@ -8,31 +8,31 @@ import PortProxy
 import SimBase
 import World
 
-/// The control socket's own small API: JSON over HTTP, for the verbs of `swarmlab` and for the dashboard.
+/// The control API: JSON over HTTP on the control socket, used by `swarmlab` commands and the dashboard.
 ///
 /// | Request | Does |
 /// |---|---|
-/// | `GET /status`, `GET /clock`, `GET /ports`, `GET /links`, `GET /trace` | facts about the lab |
-/// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | the pace |
-/// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | a jump, answered when it is done; hanging up ends it |
+/// | `GET /status`, `GET /clock`, `GET /ports`, `GET /links`, `GET /trace` | the lab's status |
+/// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | sets the clock's pace |
+/// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | advances the clock and then responds; disconnecting cancels it |
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
 /// | `POST /save {"at":D}` | the lab as one file (`SavedLab`), by default as it is now |
 /// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
 /// | `GET /specs` | the specs of the swarm's objects (`StoreSpecs`), for `diff` |
-/// | `POST /wait {"for":D}` | answers once so much virtual time has passed |
-/// | `POST /chaos {"words":[…]}`, `GET /chaos` | a fault, with `moot` and a `reason` where it changes nothing; the faults that last now |
+/// | `POST /wait {"for":D}` | responds once this much virtual time has passed |
+/// | `POST /chaos {"words":[…]}`, `GET /chaos` | injects a fault (`moot` and `reason` if it has no effect); lists the active faults |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
 /// | `GET /files`, `POST /files` | a node's files, for prompts |
 /// | `GET /unmodelled` | what is in use and not modelled |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
-/// An error is a status and `{"message":"…"}`, as the Engine API has it. Web pages are kept out (`OriginGuard`).
+/// Errors are a status and `{"message":"…"}`, as in the Engine API. `OriginGuard` rejects requests from web pages.
 extension LabServer: DashboardHost {
   package var speed: Double { pace.speed }
   package var isPaused: Bool { pace.isPaused }
 
   package func control(_ request: EngineRequest, _ connection: HTTPConnection) {
-    pump()  // Facts are of this moment.
+    pump()  // Catch up, so that the response is current.
     rewinder?.followProgress()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
@@ -66,7 +66,7 @@ extension LabServer: DashboardHost {
     }
   }
 
-  /// Writes an answer of the control API.
+  /// Sends a 200 response with a JSON body.
   package func answer(_ connection: HTTPConnection, _ body: [UInt8]) {
     connection.answer(
       EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/json")]), body)
@@ -76,7 +76,7 @@ extension LabServer: DashboardHost {
     connection.refuse(status, message)
   }
 
-  // MARK: Facts
+  // MARK: Status
 
   /// The state of the clock.
   var clockJSON: [UInt8] { json { clockFields(&$0) } }
@@ -128,7 +128,7 @@ extension LabServer: DashboardHost {
     }
   }
 
-  /// The lasting faults, as the rows of a table with its head.
+  /// The active faults as table rows, after a header row.
   private var faultsJSON: [UInt8] {
     json {
       $0.field("rows") {
@@ -193,7 +193,7 @@ extension LabServer: DashboardHost {
     return writer.bytes + [0x0A]
   }
 
-  /// Opens a node's port for TLS, and tells where it is.
+  /// Opens a node's TLS port and responds with its address.
   private func openSecurely(_ name: String, _ connection: HTTPConnection) {
     guard let node = machine(named: name), let endpoints, !machines[node].isLaptop else {
       return refuse(connection, 404, "the lab has no node \(name)")
@@ -205,7 +205,7 @@ extension LabServer: DashboardHost {
 
   // MARK: Time
 
-  /// Answers with the state of the clock once it is kept: whoever has the answer can rely on it.
+  /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
   func answerKept(_ connection: HTTPConnection) {
     if let trouble = keep(synced: true) { return refuse(connection, 500, "the clock is set, but \(trouble)") }
     ports?.look()
@@ -298,9 +298,9 @@ extension LabServer: DashboardHost {
   }
 }
 
-/// A trace's hash in the form in which people compare it.
+/// Formats a trace hash for display.
 public enum TraceText {
-  /// Sixteen hexadecimal digits.
+  /// Returns the hash as 16 hexadecimal digits.
   public static func hex(_ hash: UInt64) -> String {
     let digits = String(hash, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits

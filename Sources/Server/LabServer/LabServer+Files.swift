@@ -7,7 +7,7 @@ import SimBase
 
 /// The nodes' files, for the prompts of a lab file and of the page. Only swarmlab's own processes read these bodies.
 extension LabServer {
-  /// Answers with a node's files, or with 304 if the client has them already; with a body, changes them.
+  /// GET returns a node's files, or 304 if the client's copy is current. POST changes them.
   func files(_ request: EngineRequest, _ connection: HTTPConnection) {
     let name = request.header("Swarmlab-Node") ?? ""
     guard let node = machine(named: name), !machines[node].isLaptop else {

@@ -13,7 +13,7 @@ import World
 
 /// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
 extension LabServer {
-  /// Begins to keep snapshots. Real containers have no past that could be brought back.
+  /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func keepHistory(in folder: LabFolder) {
     guard real == nil, let store else { return }
     acceptAll()
@@ -41,7 +41,7 @@ extension LabServer {
     followReplacedMachines()
     ports?.lookAnew()
     endClients()
-    // Whoever was connected at that instant is gone.
+    // The clients that were connected at that instant no longer exist.
     for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
     page?.restartFeed()
     let warning = outcome.historyError.map(Self.historyWarning)
@@ -83,7 +83,8 @@ extension LabServer {
     } catch { refuse(connection, 404, error.message) }
   }
 
-  /// The rewinder, once no input waits and no jump is under way; nil, with a refusal, where there is none.
+  /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
+  /// clock is advancing.
   private func idleRewinder(_ wish: String, _ connection: HTTPConnection) -> Rewinder? {
     if refuseForRealTime(wish, connection) { return nil }
     guard let rewinder else {
@@ -99,7 +100,7 @@ extension LabServer {
     return rewinder
   }
 
-  /// Leaves out the error's own advice to try again, which would rewind further.
+  /// Builds the warning for an unsaved journal. It omits the error's advice to retry, which would rewind further.
   private static func historyWarning(_ error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.words(of: code) } else { error.description }
     return
@@ -120,7 +121,7 @@ extension LabServer {
     refuse(connection, 409, error.description)
   }
 
-  /// Ends what clients have asked of the world that is gone.
+  /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
   private func endClients() {
     let (open, sleepers, reason) = (replies, waiting, "the lab was rewound")
     (waiting, heldUp) = ([], [:])

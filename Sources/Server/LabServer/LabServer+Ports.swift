@@ -21,7 +21,7 @@ extension LabServer: PortHost {
 
   package func holdUp(_ caller: any PortClient, _ id: RequestID) { heldUp[id] = caller }
 
-  /// Lets those go on whose words have arrived.
+  /// Resumes reading from the paused clients whose data has crossed the simulated network.
   func letCallersGoOn() {
     for (id, caller) in heldUp where !world.hasDataInFlight(from: id) {
       heldUp[id] = nil

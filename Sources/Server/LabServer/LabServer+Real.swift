@@ -6,7 +6,7 @@ import NIOCore
 import OSSupport
 import RealContainers
 
-/// The server's side of real containers: it passes the world's orders to a `RealRuntime`, and takes its reports as inputs.
+/// Passes the world's actions for real containers to a `RealRuntime`, and submits the runtime's reports as inputs.
 extension LabServer {
   /// Begins to run containers on a real engine.
   package func open(_ engine: RealEngine) {
@@ -19,7 +19,7 @@ extension LabServer {
     real?.showImages(dated: epoch) {}
   }
 
-  /// Tells the runtime what nodes want, after a picture of them where they have changed.
+  /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
   func passRealOrders() {
     guard let real else { return }
     let orders = world.drainRealOrders()
@@ -31,14 +31,14 @@ extension LabServer {
     for (node, order) in orders { real.take(order, of: node) }
   }
 
-  /// Lets the real engine have its part in a request; `goOn` hands it to the node.
+  /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
   func askReal(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int, or goOn: @escaping () -> Void
   ) {
     guard let real, world.realVerdict(on: request, to: node) != nil else { return goOn() }
     let decide = NIOLoopBound(
       { [self] in
-        pump()  // Takes in the images that were just reported.
+        pump()  // Accepts the images that were just reported.
         follow(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
       }, eventLoop: loop)
     real.showImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
@@ -63,7 +63,7 @@ extension LabServer {
     }
   }
 
-  /// Refuses to let time pass at another pace than the wall's where containers are real; whether it has.
+  /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
   func refuseForRealTime(_ wish: String, _ connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     refuse(
@@ -75,7 +75,7 @@ extension LabServer {
 }
 
 extension HTTPConnection {
-  /// Writes a piece of the real engine's answer; false where the client is gone.
+  /// Writes part of the real engine's response. Returns false if the client has disconnected.
   fileprivate func say(_ piece: RealRequest.Piece) -> Bool {
     if receiver == nil { return false }
     switch piece {

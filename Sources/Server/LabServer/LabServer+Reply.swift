@@ -3,7 +3,7 @@ import HTTP
 import PortProxy
 
 extension LabServer {
-  /// Where an answer goes: out over a connection, or to this process itself.
+  /// The destination of a request's outputs: a client's connection or a receiver in this process.
   enum Reply {
     case connection(HTTPConnection)
     case local(LocalAnswer)
@@ -21,7 +21,7 @@ extension LabServer {
       }
     }
 
-    /// Answers with an error in words.
+    /// Responds with an error status and message.
     func refuse(_ status: Int, _ message: String) {
       switch self {
       case .connection(let connection): connection.refuse(status, message)
@@ -67,7 +67,7 @@ extension LabServer {
       }
     }
 
-    /// Ends it, however far it has come.
+    /// Ends the request with an error, whether or not the response has begun.
     func abort(_ reason: String) {
       switch self {
       case .connection(let connection) where connection.isWaiting: connection.refuse(503, reason)
@@ -79,7 +79,7 @@ extension LabServer {
       }
     }
 
-    /// The node has died under its client, or was dead already.
+    /// Drops the client's connection because its node is down.
     func drop() {
       switch self {
       case .connection(let connection): connection.drop()
@@ -89,27 +89,27 @@ extension LabServer {
       }
     }
 
-    /// A command has written something.
+    /// Delivers a command's output.
     func write(_ bytes: [UInt8], isError: Bool) {
       if case .command(let run) = self { run.write(bytes, isError: isError) }
     }
 
-    /// A command wants to save a file.
+    /// Delivers a file that a command saves.
     func save(_ path: String, _ bytes: [UInt8]) {
       if case .command(let run) = self { run.save(path, bytes) }
     }
 
-    /// A command has ended.
+    /// Delivers a command's exit code.
     func exit(_ code: Int32) {
       if case .command(let run) = self { run.exit(code) }
     }
   }
 }
 
-/// The answer to a request of this process itself.
+/// Collects the response to a request that the server itself made.
 final class LocalAnswer {
   var response = EngineResponse(status: 0) { didSet { changed(self) } }
   var isWhole = false { didSet { changed(self) } }
-  /// For whoever follows it as it comes.
+  /// Called whenever more of the response arrives.
   var changed: (LocalAnswer) -> Void = { _ in }
 }

@@ -13,62 +13,62 @@ import SimBase
 import SwarmNode
 import World
 
-/// Owns a lab's world, on one event loop: lets time pass in it, hands requests in and answers out.
+/// Runs a lab's world on one event loop: advances its clock, submits requests and delivers responses.
 ///
-/// It is no `Sendable`, so the compiler keeps it, and the world in it, on the loop's thread: others reach it through a
-/// `NIOLoopBound`. There is one arrival order, that of the loop, and no lock.
+/// It is not `Sendable`, so the compiler confines it and its world to the loop's thread; other threads use a
+/// `NIOLoopBound`. The loop orders all inputs, so no lock is needed.
 ///
-/// A *turn* (`pump`) is: handle what is due, take inputs in, write answers out; at most 2 ms or one event of it, then the
-/// listeners are polled. An input gets the instant max(last event, paced now): what is due before it is handled first, and
-/// every event of its own instant that is already in the queue, so that a replay which knows only the instant takes the
-/// same way. A request is journaled before the world sees it, everything before anybody hears what has come of it, and a change is
-/// on disk before it is answered (`LabStore`).
+/// A *turn* (`pump`) handles due events, accepts inputs and writes responses. It lasts at most 2 ms or one event, and
+/// then the sockets are polled. An input gets the instant max(last event, paced now). All queued events up to and
+/// including that instant run first, so a replay that knows only the instant behaves identically.
+///
+/// A request is journaled before the world sees it, and every input before its results are sent. A change is on disk
+/// before it is acknowledged (`LabStore`).
 package final class LabServer {
-  /// What the lab is made of.
   package var plan: LabPlan
-  /// The machines that there are now, by number.
+  /// The current machines, by node index.
   package var machines: [LabMachine]
   var machinesMark = -1
   private(set) lazy var laptopFiles = LaptopFiles { [unowned self] in log($0) }
   /// The nodes' listeners; set once they are bound.
   package var endpoints: NodeListeners?
-  /// The BuildKit of each node that has been asked for it.
+  /// The BuildKit server of each node, created on first use.
   var buildKits: [Int: BuildKitServer] = [:]
-  /// The files that prompts were last sent of each node, with the mark that names this state.
+  /// The file tree last sent to prompts for each node, with its ETag.
   var sentFiles: [Int: (files: FileTree, mark: String)] = [:]
-  /// What runs its real containers, and the mark of the last picture that this was given.
+  /// The runtime for real containers, and the version of the last node snapshot that it received.
   var real: RealRuntime?
   var realMark: UInt64?
   /// The published ports on the laptop; set with the listeners.
   package var ports: PublishedPorts?
   /// The dashboard; set with the listeners.
   var page: DashboardServer?
-  /// Brings back earlier states; nil where there are none to be had.
+  /// Restores earlier states. It is nil if the lab cannot be rewound.
   var rewinder: Rewinder?
-  /// The open requests that the rewinder has taken for changes.
+  /// The open requests that the rewinder has recorded as changes.
   var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
-  /// Writes a line about a fault of swarmlab's into the server's log.
+  /// Logs a bug in swarmlab itself.
   var tellBug: (String) -> Void = { ProcessFacts.log($0) }
   /// Writes a line into the server's log.
   package var log: (String) -> Void = { ProcessFacts.log($0) }
-  /// The clients that are in.
+  /// Counts and limits client connections.
   package private(set) lazy var limiter = ConnectionLimiter { [unowned self] in log($0) }
-  /// How many bytes may wait on the disk for a client that has stopped reading.
+  /// The maximum number of bytes buffered on disk for a client that has stopped reading.
   package var unreadLimit = 1 << 30
-  /// Ends the process: `stop` and `down` call it once their answer is out.
+  /// Ends the process. It is called after the response to `POST /stop` is sent.
   package var end: () -> Void = {}
 
   package let world: ServedWorld
   let clock: WallClock
   var pace: Pace
-  /// A jump of the clock under way.
+  /// The `clock advance` that is in progress.
   var jump: Jump?
-  /// Who waits for an instant, in order of arrival.
+  /// The `wait` requests and their target instants, in order of arrival.
   var waiting: [(until: Instant, connection: HTTPConnection)] = []
   /// When the server began, by the monotonic clock.
   let startedAt: Int64
 
-  /// What swarmlab itself has done wrong in this lab since it was started, as far as it has noticed.
+  /// The invariant violations detected since the server started. Each is a bug in swarmlab.
   private(set) var bugs: [String] = []
 
   package let loop: any EventLoop
@@ -76,38 +76,38 @@ package final class LabServer {
   private var inbox: [JournalInput] = []
   private var lastRequest: UInt64
   private(set) var replies: [RequestID: Reply] = [:]
-  /// Requests that may have changed something, and whose answer has to wait for the disk.
+  /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
-  /// How much word of them waits until the lab is written down.
+  /// For each such request, the number of outputs that are held back until the state is persisted.
   private var unsaid: [RequestID: Int] = [:]
-  /// Listeners of nodes that live again, and are not yet open.
+  /// The pending binds of listeners for nodes that have restarted.
   private var opening: [EventLoopFuture<any Channel>] = []
-  /// How many clients read so slowly that what they are sent waits for them.
+  /// The number of clients whose output is queued because they read too slowly.
   package var behindCount = 0
-  /// Callers who wait until the lab has heard them.
+  /// Port clients that are paused until their data has crossed the simulated network.
   var heldUp: [RequestID: any PortClient] = [:]
-  /// Whether a turn will come for what was gathered.
+  /// Whether a turn is already scheduled for enqueued inputs.
   private var isTurnDue = false
   private var isPumping = false
-  /// Whether time follows the wall: before, the lab is being formed or resumed.
+  /// Whether virtual time follows the wall clock yet. It is false while the lab is being formed or restored.
   private var hasBegun = false
   var isForming: Bool = false
   private var wake: Scheduled<Void>?
   private var keptAt: Int64 = 0
-  /// Why the lab cannot be written down at present, as the log has been told.
+  /// The storage error that was last logged, or nil if storage works.
   private var storeError: LabError?
 
   private static let slice = TimeAmount.milliseconds(2)
   private static let batch = 64
 
-  /// A jump of the clock to an instant.
+  /// A `clock advance` request, which runs the world at full speed up to `target`.
   struct Jump {
     let from: Instant
     let target: Instant
     let connection: HTTPConnection
   }
 
-  /// A server of this world. `lastRequest` is the highest number that the epoch has used.
+  /// Creates a server. `lastRequest` is the highest request number that the epoch has used.
   package init(
     plan: LabPlan, world: ServedWorld, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
     lastRequest: UInt64 = 0
@@ -123,7 +123,7 @@ package final class LabServer {
     pace = Pace(speed: store?.serverState.speed ?? plan.speed, at: world.now(), clock)
   }
 
-  /// Starts to count from this moment: called once the lab is formed or resumed, which is not paced.
+  /// Starts pacing virtual time by the wall clock. Call it after the lab has been formed or restored.
   package func begin() {
     pace.anchor(at: world.now(), clock)
     if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock) }
@@ -134,21 +134,21 @@ package final class LabServer {
     pump()
   }
 
-  /// Closes the listeners of nodes that have died, and opens those of nodes that live again.
+  /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
   func followNodes() {
     for (node, machine) in machines.enumerated() {
       opening += endpoints?.set(node, isOpen: machine.isThere && world.isUp(node)) ?? []
     }
   }
 
-  /// Does something once the listeners that are to be open are.
+  /// Calls `body` once all pending listener binds have completed.
   func onceListening(_ body: @escaping () -> Void) {
     let all = EventLoopFuture.andAllComplete(opening, on: loop)
     opening = []
     all.assumeIsolated().whenComplete { _ in body() }
   }
 
-  /// Whether what somebody is sent is held up, because he does not read it. Time goes on for all.
+  /// Whether any client's output is queued because the client is not reading. Virtual time continues regardless.
   var isHeldUp: Bool { behindCount > 0 }
 
   /// How many clients' requests wait for virtual time to pass. Those that wait for the disk do not count.
@@ -162,19 +162,18 @@ package final class LabServer {
       }
   }
 
-  /// What dates are written with now.
+  /// The current mapping from virtual instants to calendar dates.
   var epoch: Epoch { pace.epoch(at: world.now(), clock) }
 
   // MARK: Inputs
 
-  /// Takes an input in as soon as what is due before it is done.
+  /// Submits an input, which the world accepts after the events that are due before it.
   package func submit(_ input: JournalInput) {
     inbox.append(input)
     pump()
   }
 
-  /// Takes an input in with the others of this round of the loop: what a thousand callers say at once is one turn's, and one
-  /// write into the journal.
+  /// Queues an input for the next turn, so that inputs from many clients share one turn and one journal write.
   func gather(_ input: JournalInput) {
     inbox.append(input)
     if isTurnDue { return }
@@ -185,7 +184,7 @@ package final class LabServer {
     }
   }
 
-  /// A number, for what comes of it to find the way back.
+  /// Allocates a request ID and records where its outputs go.
   func number(_ reply: Reply) -> RequestID {
     lastRequest += 1
     let id = RequestID(lastRequest)
@@ -193,14 +192,14 @@ package final class LabServer {
     return id
   }
 
-  /// A request's number.
+  /// Allocates an ID for an engine request, and records whether the request may change the lab.
   func number(_ reply: Reply, _ request: EngineRequest) -> RequestID {
     let id = number(reply)
     if request.method != "GET" && request.method != "HEAD" { changes.insert(id) }
     return id
   }
 
-  /// Judges a fault and, if it is possible, applies it, with no event between the two.
+  /// Checks a fault and, if it is possible, applies it. No event runs between the two steps.
   func inject(_ fault: [String]) -> FaultVerdict {
     acceptAll()
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
@@ -223,7 +222,7 @@ package final class LabServer {
     let inputs = inbox
     inbox = []
     for input in inputs {
-      // What is left of this very instant comes before the input, as it does in a replay.
+      // Remaining events of this instant run before the input, as they do in a replay.
       while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
       do throws(LabError) {
         try store?.note(input)
@@ -235,7 +234,7 @@ package final class LabServer {
       world.accept(input)
       if case .fault = input { followNodes() }
     }
-    // Before anything is said of what they have led to.
+    // Flush the journal before any result of these inputs is sent.
     do throws(LabError) {
       try store?.noteGathered()
     } catch {
@@ -246,11 +245,11 @@ package final class LabServer {
 
   // MARK: Turns
 
-  /// One turn. A call from within a turn only leaves its input behind: the turn under way takes it.
+  /// Runs one turn. A reentrant call returns at once, and the turn in progress picks up its input.
   package func pump() {
     if isPumping { return }
     isPumping = true
-    // By the loop's own clock: a slice is for the sockets' sake, whatever clock the lab has.
+    // The time slice keeps the sockets responsive, so it uses the event loop's clock and not the lab's.
     let end = NIODeadline.now() + LabServer.slice
     var isCaughtUp = runDue(until: end)
     // At least once, or a long jump would keep every input waiting.
@@ -268,7 +267,7 @@ package final class LabServer {
     max(world.now(), min(jump?.target ?? pace.due(clock), .zero + InputLimits.virtualTime))
   }
 
-  /// Handles due events, and writes out what comes of them, until the slice ends; whether none is left.
+  /// Handles due events and delivers their outputs until the slice ends. Returns whether no due event is left.
   private func runDue(until end: NIODeadline) -> Bool {
     while true {
       let handled = world.run(until: horizon, atMost: LabServer.batch)
@@ -306,7 +305,7 @@ package final class LabServer {
     }
   }
 
-  /// Whoever is told that a container has started may ask it something at once.
+  /// Opens newly published ports first, because a client may connect as soon as it learns that a container started.
   private func lookAtPorts(of outputs: [EngineOutput]) {
     guard let ports else { return }
     for output in outputs {
@@ -316,7 +315,7 @@ package final class LabServer {
     }
   }
 
-  /// Writes an output to whoever asked, if he is still there. `trouble` is why the change that it speaks of is not kept.
+  /// Sends an output to its client, if still connected. An error means that the change could not be persisted.
   private func say(_ output: EngineOutput, _ epoch: Epoch, _ trouble: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
@@ -346,10 +345,10 @@ package final class LabServer {
     }
   }
 
-  /// Standard output is 1, standard error 2, as everywhere.
+  /// Returns a stream's file descriptor number: 1 for stdout, 2 for stderr.
   private static func number<Stream: RawRepresentable>(of stream: Stream) -> Stream.RawValue { stream.rawValue }
 
-  /// Refuses a request that the world has not heard of.
+  /// Rejects a request that the world has not received.
   package func refuse(_ id: RequestID, _ status: Int, _ message: String) {
     replies[id]?.refuse(status, message)
     forget(id)
@@ -361,7 +360,7 @@ package final class LabServer {
     pendingChanges[id] = nil
   }
 
-  /// Looks at what has come to pass with the time.
+  /// Finishes a turn: completes advances and waits that are due, refreshes ports, and persists once a second.
   private func settle() {
     let now = world.now()
     if let jump {
@@ -383,7 +382,7 @@ package final class LabServer {
     }
   }
 
-  /// Says loudly, once, what swarmlab itself did wrong: a simulator that breaks its own rules in silence misleads.
+  /// Logs each new invariant violation once. A simulator that silently breaks its own rules would mislead its user.
   func noteBugs() {
     for text in world.violations() where !bugs.contains(text) {
       bugs.append(text)
@@ -393,7 +392,7 @@ package final class LabServer {
     }
   }
 
-  /// Ends the jump under way where it has got to.
+  /// Ends the current `clock advance` at the instant that it has reached.
   func endJump() {
     guard let jump else { return }
     self.jump = nil
@@ -404,10 +403,10 @@ package final class LabServer {
   private func armWake(isCaughtUp: Bool) {
     wake?.cancel()
     wake = nil
-    // The loop polls its sockets only when no task is due at once: the least wait lets it.
+    // The loop polls its sockets only when no task is immediately due, so always wait a little.
     var delay: Int64 = 50_000
     if isCaughtUp && jump == nil {
-      // Once a second while time passes, for the note of how far it has come.
+      // Wake at least once a second while the clock runs, to persist the current time.
       delay = 1_000_000_000
       let next = earliest(world.nextEventAt(), waiting.map(\.until).min())
       if let due = next.flatMap(pace.wallTime) { delay = min(delay, max(50_000, due - clock.monotonic())) }
@@ -417,7 +416,7 @@ package final class LabServer {
     wake = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay)) { [unowned self] in pump() }
   }
 
-  /// Stops for good: answers nothing more, lets all machines go down in good order, and keeps their disks for the next `up`.
+  /// Stops serving, shuts down all machines gracefully, and persists their disks for the next `up`.
   package func close() throws(LabError) {
     wake?.cancel()
     isPumping = true
@@ -431,10 +430,10 @@ package final class LabServer {
   }
 }
 
-// MARK: What is written down
+// MARK: Persistence
 
 extension LabServer {
-  /// Brings the lab's state on the laptop's disk up to date; what is in the way, where that fails.
+  /// Writes the lab's state to disk. Returns the error if that fails.
   @discardableResult
   package func keep(synced: Bool) -> LabError? {
     guard let store else { return nil }
@@ -449,9 +448,9 @@ extension LabServer {
     }
   }
 
-  /// Does the same without keeping the loop from others while something large is written, and then goes on.
+  /// Persists the lab without blocking the event loop on large blobs, then calls the completion handler.
   private func onceKept(synced: Bool = true, _ goOn: @escaping (LabError?) -> Void) {
-    // A lab whose swarm was never formed is made anew, so nothing of it need be kept before that.
+    // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
     if isForming { return goOn(nil) }
     guard let store, hasBegun else { return goOn(keep(synced: synced)) }
     notePace()
@@ -465,11 +464,11 @@ extension LabServer {
   private func notePace() {
     keptAt = clock.monotonic()
     store?.serverState.speed = pace.speed
-    // Until time has begun to follow the wall, the pace knows nothing of a pause from before.
+    // Before `begin`, the pace does not yet reflect a pause that was persisted earlier.
     if hasBegun { store?.serverState.isPaused = pace.isPaused }
   }
 
-  /// A change that could not be written down is refused before it is made; whether that can be done to this input.
+  /// Rejects a modifying request that could not be journaled. Returns false for inputs that cannot be rejected.
   private func refuse(_ input: JournalInput, because trouble: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.withdraw(change) }
@@ -485,15 +484,15 @@ extension LabServer {
   }
 }
 
-// MARK: Requests of this process itself
+// MARK: The server's own requests
 
 extension LabServer {
-  /// Sends a request and runs the world, unpaced, until the answer is there; nil after so much virtual time without one.
+  /// Sends a request and runs the world at full speed until the response arrives. Returns nil after a virtual timeout.
   package func ask(_ node: Int, _ request: EngineRequest, patience: Duration = .seconds(60)) -> EngineResponse? {
     askAll([(node, request)], patience: patience).first ?? nil
   }
 
-  /// Sends requests all at once and runs the world, unpaced, until the last answer is there.
+  /// Sends all requests at once and runs the world at full speed until the last response arrives.
   func askAll(_ requests: [(node: Int, request: EngineRequest)], patience: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
       let answer = LocalAnswer()
@@ -505,7 +504,7 @@ extension LabServer {
     return answers.map { $0.isWhole ? $0.response : nil }
   }
 
-  /// Runs the world, unpaced, for a span, or until something is so.
+  /// Runs the world at full speed up to `limit`, or until `isDone` returns true.
   func runUnpaced(to limit: Instant, until isDone: () -> Bool = { false }) {
     deliver()
     var reported = world.now()

@@ -13,19 +13,18 @@ import SimBase
 
 /// The laptop's own files, as containers on its Docker see them: `-v ./stack:/stack`.
 ///
-/// A bind names a folder of the laptop. Before a request that may look into it, the folder is read, and what has changed
-/// becomes a request of the server's own: so it is part of the history, and a replay needs no laptop. Nothing is ever
-/// written back. What is no user's, `/proc` or `/usr`, stays that of the simulated machine.
+/// Before a request that may read a bind-mounted laptop folder, the folder is scanned. If it has changed, the server
+/// uploads it in a request of its own, which is journaled, so a replay does not need the laptop's files. Nothing is
+/// written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
 final class LaptopFiles {
-  /// What was last shown of each source, by the moments and sizes of its files.
+  /// For each mount source, the digest of its file metadata at the last upload.
   private var shown: [String: [UInt8]] = [:]
   private let log: (String) -> Void
-  /// The lab's folder, where it has one.
   private var folder: LabFolder?
-  /// Sources of which the log has said that they are too much.
+  /// The mount sources that have already been logged as too large.
   private var told: Set<String> = []
 
-  /// Sources that the user's own requests have named.
+  /// The mount sources that the user's own requests have named.
   private lazy var named = Set(
     (folder.flatMap { try? JSON.parse(Files.read($0.mountsPath)).array } ?? []).compactMap(\.string))
 
@@ -38,7 +37,7 @@ final class LaptopFiles {
 
   init(log: @escaping (String) -> Void) { self.log = log }
 
-  /// What has to be shown before a request, given the sources that the laptop's containers have already.
+  /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
     guard LaptopFiles.mayLook(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
@@ -47,16 +46,16 @@ final class LaptopFiles {
     return sources.sorted().compactMap(update)
   }
 
-  /// Begins in a lab's folder. What was mounted before any desk came is the user's own, whichever build served him.
+  /// Attaches to a lab's folder. If no prompt has used the lab yet, all existing mounts are trusted as the user's own.
   func open(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
     if !hasPrompts { name(Set(binds.filter(LaptopFiles.isUsers))) }
   }
 
-  /// The world was replaced by one that may have seen other files.
+  /// Forgets what was uploaded. Call it after a rewind, since the restored world may have other files.
   func forgetShown() { shown = [:] }
 
-  /// Once a desk has been at the lab, a stranger's lab file may have made containers, too.
+  /// Whether a prompt has used the lab, in which case an untrusted lab file may have created containers.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func name(_ sources: Set<String>) {
@@ -67,7 +66,7 @@ final class LaptopFiles {
     } catch { log("the list of mounted folders is not stored, so they may stop updating after a restart: \(error)") }
   }
 
-  /// Whether a request may make a container look at its files.
+  /// Returns whether a request may cause a container's files to be read.
   private static func mayLook(_ request: EngineRequest) -> Bool {
     let path = request.target.prefix { $0 != "?" }
     if request.method == "GET" { return path.hasSuffix("/archive") }
@@ -75,7 +74,7 @@ final class LaptopFiles {
     return path.hasSuffix("/containers/create") || ["/start", "/restart", "/exec"].contains { path.hasSuffix($0) }
   }
 
-  /// The sources that a new container is to have.
+  /// Returns the bind-mount sources in a container-create request.
   private static func sources(in request: EngineRequest) -> [String] {
     guard request.target.includes("/containers/create"), let body = try? JSON.parse(request.body) else { return [] }
     let host = body["HostConfig"]
@@ -89,7 +88,7 @@ final class LaptopFiles {
       && !systems.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 
-  /// The request that shows a source as it is now; nil where it is as it was, or is not there.
+  /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
   private func update(_ source: String) -> EngineRequest? {
     var reader = FolderReader(mostBytes: LaptopFiles.mostBytes, mostFiles: LaptopFiles.mostFiles)
     guard reader.look(at: source) else {
@@ -107,7 +106,7 @@ final class LaptopFiles {
   }
 }
 
-/// Reads a file, or a folder with all that is in it.
+/// Reads a file, or a folder recursively.
 private struct FolderReader {
   private struct Found {
     var path: String
@@ -119,14 +118,14 @@ private struct FolderReader {
   private let mostFiles: Int
   private var found: [Found] = []
   private var bytes = 0
-  /// Whether there was more than may be read.
+  /// Whether the byte or file limit was exceeded.
   private(set) var isFull = false
-  /// What tells one state of it from another.
+  /// A digest of the files' metadata, used to detect changes.
   private(set) var mark: [UInt8] = []
 
   init(mostBytes: Int, mostFiles: Int) { (self.mostBytes, self.mostFiles) = (mostBytes, mostFiles) }
 
-  /// Finds what is there; false where nothing is, or too much.
+  /// Scans the path. Returns false if it is missing or exceeds the limits.
   mutating func look(at path: String) -> Bool {
     look(path, as: "")
     if isFull || found.isEmpty { return false }
@@ -143,7 +142,7 @@ private struct FolderReader {
     var facts = stat()
     guard !isFull, lstat(path, &facts) == 0 else { return }
     let kind = facts.st_mode & S_IFMT
-    // Sockets, pipes and devices are no files that could be shown.
+    // Skip sockets, pipes and devices.
     guard [S_IFREG, S_IFDIR, S_IFLNK].contains(kind) else { return }
     if kind == S_IFREG { bytes += Int(facts.st_size) }
     found.append(Found(path: path, name: name, facts: facts))
@@ -160,7 +159,7 @@ private struct FolderReader {
       case S_IFDIR: kind = .directory
       case S_IFLNK: kind = .link(FolderReader.target(of: one.path))
       default:
-        // What goes between two looks, or may not be read, is left out.
+        // Skip files that are unreadable or were deleted since the scan.
         guard let bytes = try? Files.read(one.path) else { continue }
         kind = .file(bytes)
       }
@@ -180,7 +179,7 @@ private struct FolderReader {
 }
 
 extension stat {
-  /// When it was last changed, in nanoseconds since 1970.
+  /// The modification time, in nanoseconds since 1970.
   fileprivate var modified: Int64 {
     #if canImport(Darwin)
       Int64(st_mtimespec.tv_sec) * 1_000_000_000 + Int64(st_mtimespec.tv_nsec)

@@ -18,11 +18,11 @@ public struct NodeEndpoints: Sendable, Equatable {
   public var socket: String
   /// The loopback address and port.
   public var tcp: String
-  /// The same for TLS; empty where nobody has asked for that.
+  /// The loopback address and port for TLS, or an empty string if TLS has not been requested.
   public var tls = ""
 }
 
-/// The listening sockets of a lab. All are on the loopback interface, or in a folder of the user's alone.
+/// Binds a lab's listening sockets. All are on the loopback interface or in an owner-only folder.
 package struct Listeners: Sendable {
   package let loop: any EventLoop
   package let server: NIOLoopBound<LabServer>
@@ -34,9 +34,9 @@ package struct Listeners: Sendable {
     self.allowsOtherUsers = allowsOtherUsers
   }
 
-  /// Sockets that are bound.
+  /// The sockets that `bindAll` has bound.
   struct Bound: Sendable {
-    /// What is the same at every listener.
+    /// The access policies that all listeners share.
     var policies: ListenerPolicies
     /// The lab's folder, and that of the unix sockets.
     var folder: LabFolder
@@ -47,8 +47,7 @@ package struct Listeners: Sendable {
     var channels: [[any Channel]] = []
   }
 
-  /// Binds the control socket and each node's two listeners, and waits for that off the loop. An address in use is named in
-  /// the error.
+  /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
   func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> Bound {
     let policies = ListenerPolicies(
       pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
@@ -59,7 +58,7 @@ package struct Listeners: Sendable {
     let machines = plan.machines
     do {
       for (index, machine) in machines.enumerated() {
-        // The laptop's files can be seen by its Docker, and ports are open to all users of a machine.
+        // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
         let hasPort = !machine.isLaptop && !plan.isConfined
         let endpoint = hasPort ? try bindTCP(plan.loopback(of: index), policies.port(of: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
@@ -83,7 +82,7 @@ package struct Listeners: Sendable {
     }
   }
 
-  /// Binds port 2375 of the node's own loopback address; where only 127.0.0.1 exists, a drawn port of that.
+  /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
   private func bindTCP(_ address: String, _ endpoint: ListenerPolicy) throws(LabError) -> (any Channel, String) {
     let (host, port) = (address, Loopback.port(2_375))
     do {
@@ -98,7 +97,7 @@ package struct Listeners: Sendable {
   package func bootstrap(_ endpoint: ListenerPolicy) -> ServerBootstrap {
     let server = server
     return ServerBootstrap(group: loop)
-      // A thousand clients may come at once, and the loop be busy for a while. Many systems allow no longer queue.
+      // A thousand clients may connect while the loop is busy. Many systems allow no larger backlog.
       .serverChannelOption(.backlog, value: 4_096)
       .serverChannelOption(.maxMessagesPerRead, value: 16)
       .serverChannelInitializer { channel in
@@ -109,7 +108,7 @@ package struct Listeners: Sendable {
       }
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
-      // What a slow reader has yet to read is held here up to this much; the rest waits on the disk (`OutputQueue`).
+      // Output for a slow reader is buffered in memory up to this limit, and beyond it on disk (`OutputQueue`).
       .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20))
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -126,7 +125,7 @@ package struct Listeners: Sendable {
 
 /// The listeners of a lab's nodes, opened and closed on the loop's thread.
 ///
-/// A node that is dead does not listen: clients are told what a real one's would be, "Cannot connect to the Docker daemon".
+/// A node that is down does not listen, so clients get "Cannot connect to the Docker daemon", as with a real node.
 package final class NodeListeners {
   /// Where each node listens, or would if it were alive.
   private(set) var places: [NodeEndpoints]
@@ -134,10 +133,10 @@ package final class NodeListeners {
   private let policies: ListenerPolicies
   private let folder: LabFolder
   private let sockets: LabSockets
-  /// The listening sockets of each node; none while it is dead, and while they are being bound again.
+  /// Each node's listening sockets. The list is empty while the node is down or its sockets are being rebound.
   private var channels: [[any Channel]]
   private var isOpen: [Bool]
-  /// What nodes with a port for TLS show there.
+  /// The TLS listener of each node that has one.
   private var secure: [Int: TLSListener] = [:]
   /// Whether the keys follow from the printed seed, so that a certificate alone proves nothing.
   private var hasGuessableKeys: Bool = false
@@ -150,20 +149,20 @@ package final class NodeListeners {
     self.listeners = listeners
   }
 
-  /// Gives a machine that has come to the lab its listeners; they open with the next `set`.
+  /// Registers the listeners of a newly added machine. They open at the next `set`.
   package func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
     let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
     let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
     secure[number] = nil
-    // After a rewind a number is used again.
+    // A rewind can cause a node index to be reused.
     if number < places.count { return places[number] = place }
     places.append(place)
     channels.append([])
     isOpen.append(false)
   }
 
-  /// Opens a node's port 2376, for whoever shows a certificate of the lab's.
+  /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
   func openSecurely(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
     let loopback = plan.loopback(of: node)
     if secure[node] != nil || machine.isLaptop || plan.isConfined { return nil }
@@ -178,7 +177,7 @@ package final class NodeListeners {
   }
 
   private func bindSecurely(_ node: Int) -> EventLoopFuture<any Channel>? {
-    // Whoever comes shows a certificate, which no web page can.
+    // No origin check is needed: clients must present a certificate, which a web page cannot do.
     var endpoint = policies.socket(of: node)
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return secure[node].map {
@@ -201,13 +200,13 @@ package final class NodeListeners {
 
   private func keep(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
     binding.assumeIsolated().whenSuccess { [self] channel in
-      // It may have died again meanwhile.
+      // The node may have gone down again meanwhile.
       if isOpen[node] { channels[node].append(channel) } else { channel.close(promise: nil) }
     }
     return binding
   }
 
-  /// Closes a node's listeners, or opens them again: they are open once what is returned has come about.
+  /// Closes or reopens a node's listeners. The returned futures complete when the listeners are open.
   package func set(_ node: Int, isOpen wanted: Bool) -> [EventLoopFuture<any Channel>] {
     if isOpen[node] == wanted { return [] }
     isOpen[node] = wanted

@@ -2,19 +2,17 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// Decides which virtual instant is due, and which date the world's zero has.
+/// Maps wall-clock time to virtual time, and virtual time to calendar dates.
 ///
-/// Virtual time is wall time × speed since an anchor. A world that cannot keep up *slips*: after a lag of a quarter of a
-/// second the anchor moves, and what was lost is counted; it never tries to catch up all at once, which would only make it
-/// later still. While paused, nothing is due.
+/// Virtual time is wall time × speed since an anchor. A world that lags by more than 250 ms *slips*: the anchor moves
+/// and the lost time is counted. It does not try to catch up, which would only add lag. While paused, nothing is due.
 ///
-/// Dates are the world's instants seen through an `Epoch` whose zero makes the ages that a client reckons, with the laptop's
-/// own clock, the virtual ones. The zero stays put at speed 1, so that two `inspect`s agree; it moves where virtual and wall
-/// time part: pause and resume, a jump, a slip, the laptop's sleep, and all the time at another speed.
+/// Dates come from an `Epoch`, whose zero is chosen so that the ages that a client computes from the laptop's clock
+/// equal the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall
+/// time diverge: at a pause, resume, advance, slip or laptop sleep, and continuously at other speeds.
 struct Pace: Sendable {
   /// Virtual seconds per second.
   private(set) var speed: Double
-  /// Whether virtual time stands still.
   private(set) var isPaused = false
   /// Wall time that the world could not keep up with, in nanoseconds.
   private(set) var slipped: Int64 = 0
@@ -22,13 +20,12 @@ struct Pace: Sendable {
   private var wallAnchor: Int64
   private var virtualAnchor: Instant
   private var zero: Timestamp
-  /// The date minus the clock that stops in sleep, at the anchor: it moves when the laptop sleeps or its date is set.
+  /// The calendar time minus the monotonic time at the anchor. It changes when the laptop sleeps or its date is set.
   private var dateOffset: Int64
 
   private static let lagLimit: Int64 = 250_000_000
   private static let sleepLimit: Int64 = 1_000_000_000
 
-  /// A pace that starts at this instant.
   init(speed: Double, at now: Instant, _ clock: WallClock) {
     self.speed = speed
     wallAnchor = clock.monotonic()
@@ -38,7 +35,7 @@ struct Pace: Sendable {
     anchor(at: now, clock)
   }
 
-  /// Starts to count from here: virtual `now` is this very moment.
+  /// Maps the virtual instant `now` to the current wall-clock time.
   mutating func anchor(at now: Instant, _ clock: WallClock) {
     wallAnchor = clock.monotonic()
     virtualAnchor = now
@@ -54,14 +51,14 @@ struct Pace: Sendable {
     return virtualAnchor + .nanoseconds(elapsed < 9e18 ? Int64(elapsed) : .max)
   }
 
-  /// The clock's reading when this instant will be due; nil while paused.
+  /// Returns the monotonic clock's reading at which this instant is due, or nil while paused.
   func wallTime(of instant: Instant) -> Int64? {
     if isPaused { return nil }
     let wait = Double((instant - virtualAnchor).nanoseconds) / speed
     return wallAnchor + (wait < 9e17 ? Int64(wait.rounded(.up)) : 900_000_000_000_000_000)
   }
 
-  /// Takes note of how far the world has come, and slips if that is too far behind.
+  /// Records the instant that the world has reached, and slips if it lags too far behind.
   mutating func reached(_ now: Instant, _ clock: WallClock) {
     if isPaused { return }
     let lag = Double((due(clock) - now).nanoseconds) / speed
@@ -83,13 +80,13 @@ struct Pace: Sendable {
     anchor(at: now, clock)
   }
 
-  /// Lets virtual time go on from this instant.
+  /// Resumes virtual time from this instant.
   mutating func resume(at now: Instant, _ clock: WallClock) {
     isPaused = false
     anchor(at: now, clock)
   }
 
-  /// What dates are written with at this moment.
+  /// Returns the current mapping from virtual instants to calendar dates.
   mutating func epoch(at now: Instant, _ clock: WallClock) -> Epoch {
     let date = clock.date().unixNanoseconds
     let movesAlways = speed != 1 && !isPaused

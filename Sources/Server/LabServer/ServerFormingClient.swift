@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 import Simulation
 
-/// How a new lab's swarm is formed while nobody is connected yet: time passes unpaced.
+/// Sends the requests that form a new lab's swarm, running the world at full speed before any client connects.
 struct ServerFormingClient: FormingClient {
   let server: LabServer
 
@@ -18,7 +18,7 @@ struct ServerFormingClient: FormingClient {
 }
 
 extension LabServer {
-  /// Forms the swarm that the plan wants, if it wants one.
+  /// Forms the swarm described by the plan, unless the plan has no managers.
   func form(_ plan: LabPlan) throws(LabError) {
     if plan.isBare { return }
     isForming = true

@@ -15,13 +15,13 @@ import SwarmNode
   import Glibc
 #endif
 
-/// The process that serves one lab: from its folder to its sockets, until it is told to stop.
+/// The main routine of a lab's server: opens the folder, binds the sockets and serves until it is stopped.
 public struct ServerProcess: Sendable {
   private let folder: LabFolder
   private let report: @Sendable (String) -> Void
   private let remark: @Sendable (String) -> Void
 
-  /// A process for the lab in this folder. `report` is told how a long start goes on, `remark` what a person should know of it.
+  /// `report` receives progress messages during a long start, and `remark` receives notices for the user.
   public init(
     _ folder: LabFolder, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
   ) {
@@ -30,7 +30,7 @@ public struct ServerProcess: Sendable {
     self.remark = remark
   }
 
-  /// Serves the lab that this process has, until SIGTERM, SIGINT or a `stop`. `ready` is called once clients can come.
+  /// Serves the locked lab until SIGTERM, SIGINT or `stop`. `ready` is called once clients can connect.
   /// Blocks the calling thread, which must be the process's first and only one so far.
   public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     hold.note(.starting)
@@ -41,10 +41,10 @@ public struct ServerProcess: Sendable {
     sigemptyset(&signals)
     sigaddset(&signals, SIGTERM)
     sigaddset(&signals, SIGINT)
-    // The loop's thread inherits what is blocked now, for good: signals are for this thread.
+    // The loop's thread inherits this signal mask, so signals are delivered only to the current thread.
     pthread_sigmask(SIG_BLOCK, &signals, nil)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    // Until the lab runs there is nothing to write down, and it may take minutes: a signal then just ends the process.
+    // Starting may take minutes and leaves nothing to persist, so until the lab runs a signal just ends the process.
     pthread_sigmask(SIG_UNBLOCK, &signals, nil)
 
     let loop = group.next()
@@ -56,7 +56,7 @@ public struct ServerProcess: Sendable {
     let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
     let bound = try bind(listeners, plan)
     try loop.submit {
-      // Whoever was connected when the last server died is gone.
+      // Close the requests that were open when the previous server died.
       for id in orphans { server.value.acceptNow(.hangUp(id)) }
       try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
       server.value.page?.canRenew = !isForeground
@@ -69,7 +69,7 @@ public struct ServerProcess: Sendable {
     hold.note(.running)
     ready()
 
-    // No verb finds a lab whose folder was removed by hand: its server has to see by itself that it is not wanted.
+    // No command can find a lab whose folder was deleted manually, so its server must notice that and exit.
     loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
       if hold.isAbandoned { kill(getpid(), SIGTERM) }
     }
@@ -83,8 +83,8 @@ public struct ServerProcess: Sendable {
     withExtendedLifetime(hold) {}
   }
 
-  /// Binds all sockets. Where somebody has taken the lab's addresses since it ran, or since they were chosen, it takes
-  /// others: its history does not know them.
+  /// Binds all sockets. If the lab's loopback addresses are in use, it moves to a free block, which does not affect the
+  /// history.
   private func bind(_ listeners: Listeners, _ plan: LabPlan) throws(LabError) -> Listeners.Bound {
     var plan = plan
     var taken: Set<Int> = []
@@ -126,7 +126,7 @@ public struct ServerProcess: Sendable {
     server.page = try DashboardServer(server, folder)
     server.keepHistory(in: folder)
     server.begin()
-    // A folder of an earlier format is one of this build's from here on: its state is there.
+    // The state file now exists, so upgrade `lab.json` to this build's format.
     if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }
   }
 }
