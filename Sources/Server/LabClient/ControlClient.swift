@@ -5,15 +5,15 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Speaks to a running lab's control socket.
+/// A client for a running lab's control socket.
 public struct ControlClient {
   private let folder: LabFolder
   private let client: any EngineClient
 
-  /// A client that waits as `client` does.
+  /// Creates a control client that sends its requests through `client`.
   package init(_ folder: LabFolder, by client: any EngineClient) { (self.folder, self.client) = (folder, client) }
 
-  /// A client of this lab; an error says so where nothing serves it.
+  /// Creates a client for this lab. Throws if the lab is not running.
   package init(_ folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
     self.folder = folder
     try folder.checkRuns()
@@ -24,20 +24,20 @@ public struct ControlClient {
     }
   }
 
-  /// Asks for facts.
+  /// Sends a GET request and returns the JSON response.
   public func get(_ path: String) throws(LabError) -> JSON { try send("GET", path, .null) }
 
-  /// Asks for a deed, and waits until it is done.
+  /// Sends a POST request and waits for the JSON response.
   public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try send("POST", path, body) }
 
-  /// The lab as one file, as it was at an instant or is now, and that instant.
+  /// Returns the lab as a saved-lab file, as of `instant` or now, and the instant that was saved.
   package func save(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
     let answer = try send(
       Self.request("POST", "/save", ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
     return (answer.body, answer.header("Swarmlab-At") ?? "?")
   }
 
-  /// Posts a request whose answer is a line of JSON after another.
+  /// Sends a POST request and calls `each` for every line of the streamed JSON response.
   package func follow(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
     let request = Self.request("POST", path, body)
     let stream = try answering { () throws(EngineUnreachable) in try client.open(request) }
@@ -68,7 +68,7 @@ public struct ControlClient {
 
   private func answering<Result>(_ call: () throws(EngineUnreachable) -> Result) throws(LabError) -> Result {
     do { return try call() } catch {
-      // The server may have ended between the question whether it runs and this one.
+      // The server may have exited since the check that it is running.
       throw folder.isRunning
         ? .refused("lab \(folder.name) does not answer: \(error.reason).") : .notRunning(folder.name)
     }
@@ -82,12 +82,12 @@ public struct ControlClient {
 }
 
 extension LabFolders {
-  /// Whether a `DOCKER_HOST` is a node of one of these labs.
+  /// Returns whether a `DOCKER_HOST` value points to a node of one of these labs.
   public func isOfLab(_ host: String) -> Bool {
     host.hasPrefix("unix://" + runtime + "/") || lab(serving: host) != nil
   }
 
-  /// The lab that a `DOCKER_HOST` is a node of.
+  /// Returns the lab whose node a `DOCKER_HOST` value points to.
   package func lab(serving host: String) -> LabFolder? {
     // A stopped lab may have had the same addresses.
     let running = labs.filter(\.isRunning)

@@ -9,21 +9,20 @@ import SimBase
 #endif
 
 extension LabFolder {
-  /// How long a server has to write down what the next start needs. Killed, it leaves its journal, which is as good but
-  /// takes longer to read back.
+  /// How long a server may take to persist the lab before it is killed. A kill loses nothing, but slows the next start.
   private static let patienceToStop = Duration.seconds(30)
-  /// A lab that is to go needs nothing written down.
+  /// The timeout is shorter for a lab that is being removed, since nothing needs to be persisted.
   private static let patienceToClear = Duration.seconds(5)
 
-  /// Ends the lab's process, whatever it is at, and keeps the lab.
+  /// Stops the lab's process, whatever its status, and keeps the lab's files.
   public func stop() throws(LabError) {
     if holder == nil { throw .notRunning(name) }
     try end(patience: LabFolder.patienceToStop)
   }
 
-  /// Ends the lab and removes all that it has; says what stays because it is not the lab's.
+  /// Stops and removes the lab. Returns the unrelated files that were left in place.
   public func clear() throws(LabError) -> [Remainder] {
-    // An `up` that was quicker with the lab than we are is ended, too; but not for ever.
+    // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
       try end(patience: LabFolder.patienceToClear)
       let lock = try folders.lock()
@@ -34,32 +33,32 @@ extension LabFolder {
     throw .refused("lab \(name) is started again and again by somebody else.")
   }
 
-  /// Waits for a lab that has been told to end.
+  /// Waits up to 30 s for a stopping lab to exit.
   public func awaitEnd() {
     for _ in 0..<3_000 where standing == .stopping && !Interrupt.isRaised { usleep(10_000) }
   }
 
-  /// Tells whoever has the lab to end, and waits until nobody has it. One that does not listen is killed.
+  /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.
   private func end(patience: Duration) throws(LabError) {
-    let turns = Int(patience.milliseconds / 10)
-    var told: Int32?
-    var turn = 0
+    let pollLimit = Int(patience.milliseconds / 10)
+    var signalled: Int32?
+    var polls = 0
     while let holder {
-      // A lab that starts is `up`'s for a moment, before it is its server's, which is the one to tell.
-      let isSettled = holder.standing != .starting || turn >= 30
-      if let pid = holder.pid, pid != told, isSettled, isHeld(by: pid) {
+      // `up` briefly holds a starting lab's lock before the server does, and the server is the process to signal.
+      let isSettled = holder.standing != .starting || polls >= 30
+      if let pid = holder.pid, pid != signalled, isSettled, isHeld(by: pid) {
         kill(pid, SIGTERM)
-        (told, turn) = (pid, 0)
+        (signalled, polls) = (pid, 0)
       }
-      // A process that cannot be seen from here, in another container perhaps, may still have a socket that can.
-      if told == nil && turn == 50 { _ = try? ControlClient(self).post("/stop") }
-      if turn == turns, let told { kill(told, SIGKILL) }
-      if turn > turns + 100 {
+      // A process that is not visible from here, perhaps in another container, may still be reachable by its socket.
+      if signalled == nil && polls == 50 { _ = try? ControlClient(self).post("/stop") }
+      if polls == pollLimit, let signalled { kill(signalled, SIGKILL) }
+      if polls > pollLimit + 100 {
         throw .refused(
           "the process that has lab \(name) (\(holder.pid.map(String.init) ?? "of unknown number")) cannot be ended "
             + "from here. End it where it was started.")
       }
-      turn += 1
+      polls += 1
       usleep(10_000)
     }
   }

@@ -1,13 +1,13 @@
 import EngineTypes
 import SimBase
 
-/// What `diff` compares of a lab: its objects by name, each with a summary in a few fields and with its whole spec.
+/// The data that `diff` compares: a lab's objects by name, each with a few summary fields and its full spec.
 package struct LabFacts {
   package struct Difference {
     package let kind: String
     package let name: String
     package let field: String
-    /// In the one lab and in the other; nil where it has none.
+    /// The field's value in each of the two labs, or nil where it is absent.
     package let values: [String?]
   }
 
@@ -15,7 +15,7 @@ package struct LabFacts {
 
   private struct Spec {
     let fields: JSON
-    /// Of the data of a config or a secret.
+    /// The digest of a config's or secret's data.
     let digest: String?
   }
 
@@ -30,17 +30,18 @@ package struct LabFacts {
   private var things: [String: [String: Fields]] = [:]
   private var specs: [String: [String: Spec]] = [:]
 
-  /// From the rows of a scene (docs/FEED.md), and the objects of `StoreSpecs`.
+  /// Builds the inventory from a scene's rows (docs/FEED.md) and the objects of `StoreSpecs`.
   package init(scene: JSON, objects: [JSON]) {
     func rows(_ kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }
       return all.sorted { ($0.row["created"].double ?? 0, $0.id) < ($1.row["created"].double ?? 0, $1.id) }
     }
-    // Where several have one name, the newest counts.
+    // If several members have the same name, the newest wins.
     let members = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.row) }) { $1 }
     for (name, row) in rows("nodes") {
       let member = members[name] ?? .null
-      let power = row["up"].bool != true ? "down" : row["frozen"].bool == true ? "frozen" : "up"
+      let runningState = row["frozen"].bool == true ? "frozen" : "up"
+      let power = row["up"].bool == true ? runningState : "down"
       things["node", default: [:]][name] =
         [("machine", power), ("raft", row["raft"]["role"].string)] + Self.fields(["address"], of: row)
         + [("swarm", power == "down" ? nil : row["swarm"].string)]
@@ -106,7 +107,7 @@ package struct LabFacts {
     }
   }
 
-  /// A row for each field that differs; of a thing that only one lab has, for its first field.
+  /// Returns a row for each field that differs. An object that exists in only one lab gets a row for its first field.
   package func differences(from other: LabFacts) -> [Difference] {
     var found: [Difference] = []
     for kind in Self.kinds {

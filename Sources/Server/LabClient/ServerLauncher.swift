@@ -10,33 +10,33 @@ import SimBase
 
 /// Starts the process that serves a lab in the background.
 ///
-/// The child is this same program with the hidden verb `serve`, in a session of its own, so that closing the terminal does
-/// not end it; its words go to the lab's log, and over a pipe (descriptor 3) it says how its start goes on: lines
-/// `progress TEXT` and `remark TEXT`, then `ready` or `failed TEXT`. It inherits the hold on the lab (descriptor 4).
+/// The child is this program with the hidden command `serve`, in its own session so that it outlives the terminal. Its
+/// output goes to the lab's log. It reports its startup over a pipe (descriptor 3) with the lines `progress TEXT` and
+/// `remark TEXT`, then `ready` or `failed TEXT`. It inherits the lab's lock (descriptor 4).
 public struct ServerLauncher {
   private let folder: LabFolder
   /// The child's arguments.
   private let words: [String]
 
-  /// The descriptor over which a server reports to whoever started it.
+  /// The file descriptor on which a server reports to its parent process.
   public static let reportDescriptor: Int32 = 3
 
-  /// A launcher of this lab's server.
   public init(_ folder: LabFolder, allowingOtherUsers: Bool = false) {
     self.init(folder, words: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
 
-  /// A launcher of another server that has a folder, a log and a lock as a lab has.
+  /// Creates a launcher for another kind of server that, like a lab, has a folder, a log and a lock.
   package init(_ folder: LabFolder, words: [String]) { (self.folder, self.words) = (folder, words) }
 
-  /// Starts the server and waits until clients can come. `progress` gets what a long start has to say, `remark` what a person
-  /// should know of how the lab came back. After ^C the server goes on by itself.
+  /// Starts the server and waits until clients can connect. After ^C the server continues to start in the background.
+  ///
+  /// `progress` receives progress messages, and `remark` receives notices about how the lab was restored.
   public func launch(_ hold: LabLock, progress: (String) -> Void, remark: (String) -> Void) throws(LabError) {
     func start() throws(LabError) {
       try launchOnce(hold, progress: progress, remark: remark)
       _ = try ControlClient(folder).get("/clock")
     }
-    // Each crash makes the next start more careful (`LabOpening.recoverFromCrashes`).
+    // Each crash makes the next start roll back further (`LabOpener.recoverFromCrashes`).
     for _ in 0...LabOpening.rollbackSteps.count {
       let crashesBefore = folder.crashes
       do { return try start() } catch {
@@ -67,11 +67,11 @@ public struct ServerLauncher {
     throw .serverEnded(lab: folder.name, words: lastWords())
   }
 
-  /// More of what the server says; nil once it has ended.
+  /// Reads the next bytes from the server's report pipe. Returns nil at end of file.
   private func readMore(_ file: Int32) throws(LabError) -> [UInt8]? {
     while true {
       if Interrupt.isRaised { throw .interrupted(goingOn) }
-      // In short turns: a ^C between the question above and this wait would not break it.
+      // Poll with a short timeout: a ^C between the check above and this call would not interrupt it.
       var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
       if poll(&wanted, 1, 200) <= 0 { continue }
       return (try? Files.readSome(file)).flatMap { $0.isEmpty ? nil : $0 }
@@ -84,19 +84,18 @@ public struct ServerLauncher {
       + "`swarmlab down\(name)` ends it."
   }
 
-  /// Whether the server, which has ended, was told to by a signal: by `down` or `stop`, or by hand.
+  /// Reaps the exited server and returns whether a signal ended it, from `down`, `stop` or the user.
   private func wasTold(_ child: pid_t) -> Bool {
     var status: Int32 = 0
     while waitpid(child, &status, 0) < 0 && errno == EINTR {}
     return [SIGTERM, SIGKILL, SIGINT].contains(status & 0x7F)
   }
 
-  /// What the child does first: leaves the terminal's session, and closes what our caller had open, which must not stay
-  /// open in a process that outlives it.
+  /// Leaves the terminal's session and closes inherited file descriptors. The child process calls this first.
   public static func detach() {
     setsid()
-    signal(SIGPIPE, SIG_IGN)  // Whoever started it may be gone before it has said all.
-    signal(SIGXFSZ, SIG_IGN)  // A file that may not grow is a full disk, and no reason to die.
+    signal(SIGPIPE, SIG_IGN)  // The parent may exit before the report is complete.
+    signal(SIGXFSZ, SIG_IGN)  // Treat a file size limit like a full disk, not as fatal.
     #if canImport(Darwin)
       let folder = "/dev/fd"
     #else
@@ -106,7 +105,7 @@ public struct ServerLauncher {
     _ = fcntl(reportDescriptor, F_SETFD, FD_CLOEXEC)
   }
 
-  /// Starts the server, and leaves the pipe's end to it alone.
+  /// Spawns the server and closes this process's copy of the pipe's write end.
   private func spawn(report: Int32, _ hold: LabLock) throws(LabError) -> pid_t {
     defer { close(report) }
     let log = open(folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
@@ -117,7 +116,7 @@ public struct ServerLauncher {
       program, [program] + words, files: [nil, log, log, report, hold.file])
   }
 
-  /// The end of the log, for a server that died without a word over the pipe.
+  /// Returns the end of the log, for a server that exited without reporting an error over the pipe.
   private func lastWords() -> String {
     guard let log = try? Files.read(folder.logPath) else { return "" }
     let lines = String(decoding: log.suffix(2_000), as: UTF8.self).split(separator: "\n")

@@ -1,13 +1,13 @@
 import EngineTypes
 
-/// A value that two JSON documents have differently, whatever their fields are.
+/// A value that differs between two JSON documents.
 struct SpecDifference: Equatable {
-  /// `Spec.EndpointSpec.Ports[0].Protocol`.
+  /// The value's path, such as `Spec.EndpointSpec.Ports[0].Protocol`.
   let path: String
-  /// In the one document and in the other; nil where it has none.
+  /// The value in each of the two documents, or nil where it is absent.
   let values: [String?]
 
-  /// All differences, in the order of the documents. A list without objects is one value.
+  /// Returns all differences in document order. An array that contains no objects is compared as one value.
   static func between(_ a: JSON, _ b: JSON, at path: String = "") -> [SpecDifference] {
     if a == b { return [] }
     let present = [a, b].filter { !$0.isNull }
