@@ -3,19 +3,19 @@ import HTTP
 import LabStore
 import NIOCore
 
-/// Somebody on the laptop who talks to a container: his end of a connection, as the lab sees it.
+/// A program on the laptop that is connected to a container's port. The lab's server delivers data to it.
 package protocol PortClient: AnyObject {
-  /// More has come for him.
+  /// Delivers bytes from the container to the client.
   func hear(_ bytes: [UInt8])
-  /// The container will say nothing more.
+  /// Tells the client that the container has finished sending.
   func hearEnd()
-  /// Nobody has answered, or whoever did is gone.
+  /// Tells the client that the connection was refused or reset.
   func hearReset()
-  /// What he has said has arrived: he may say more.
+  /// Tells the client that its data has reached the container, so that it may send more.
   func goOn()
 }
 
-/// What published ports and the proxy need of the lab's server. All calls are made on its event loop.
+/// The lab's server, as published ports and the proxy use it. All calls are made on its event loop.
 package protocol PortHost: AnyObject {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
@@ -24,20 +24,20 @@ package protocol PortHost: AnyObject {
   var ports: PublishedPorts? { get }
   var limiter: ConnectionLimiter { get }
   var log: (String) -> Void { get }
-  /// How many bytes may wait for one client.
+  /// The maximum number of bytes buffered for one client.
   var unreadLimit: Int { get }
-  /// How many clients read more slowly than they are written to.
+  /// The number of clients whose output is queued because they read too slowly.
   var behindCount: Int { get set }
 
-  /// Connects a client to a port in the lab, and returns the connection's number.
+  /// Connects a client to a port in the lab, and returns the connection's ID.
   func connect(_ caller: any PortClient, to port: LabPort) -> RequestID
   func say(_ bytes: [UInt8], for id: RequestID)
-  /// The client has closed its side for writing.
+  /// Reports that the client has closed its side for writing.
   func finish(_ id: RequestID)
   func hangUp(_ id: RequestID)
-  /// Calls `goOn` once all that the client has sent has arrived: not while the clock is paused or a cable is cut.
+  /// Calls the client's `resume` once all its data has arrived, which a paused clock or a partition delays.
   func holdUp(_ caller: any PortClient, _ id: RequestID)
 }
 
-/// How many bytes a client may send before the first of them has arrived.
+/// The maximum number of bytes that a client may have in flight.
 let sendWindow: Int = 256 << 10

@@ -10,11 +10,11 @@ import OSSupport
   import Glibc
 #endif
 
-/// A connection from the laptop to a container: a pipe of bytes, both ways, until both sides have said all.
+/// A TCP connection from the laptop to a container. It relays bytes in both directions until both sides close.
 ///
-/// What the client is slow to read waits as any answer does (`OutputQueue`); what the lab is slow to take in, because its clock
-/// stands or a cable is cut, the client keeps. A port that refuses in the lab has let the client in here already, so he finds
-/// the connection reset.
+/// Output for a slow client is buffered (`OutputQueue`). If the lab is slow to accept data, because it is paused or
+/// partitioned, reading from the client stops. The real connection is accepted before the simulated one, so a refusal
+/// in the lab reaches the client as a reset.
 final class PortConnection: ChannelInboundHandler, PortClient {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -22,13 +22,13 @@ final class PortConnection: ChannelInboundHandler, PortClient {
   private let lab: any PortHost
   private let channel: any Channel
   private let output: OutputQueue
-  /// Finds the port that the client means, at the moment at which he comes; nil where a proxy has yet to read it.
+  /// Resolves the target port when the client connects. It is nil for proxy connections, whose request names the port.
   private let destination: (() -> LabPort?)?
   private var port: LabPort?
-  /// His number in the lab; nil before he is connected, and once the lab has no more to do with him.
-  private var call: RequestID?
-  /// Said instead of a reset if nobody answers.
-  private var excuse: [UInt8]?
+  /// The connection's ID in the lab, or nil before it is connected and after the lab has closed it.
+  private var connectionID: RequestID?
+  /// The response to send instead of a reset if the port refuses the connection.
+  private var refusalResponse: [UInt8]?
   private var unheard = 0
   private var hasFinished = false
   private var isEnding = false
@@ -40,7 +40,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     output = OutputQueue(channel, folder: folder, limit: lab.unreadLimit)
   }
 
-  /// Puts a connection's handler into a new channel.
+  /// Adds a `PortConnection` to a new channel's pipeline.
   static func install(
     on channel: any Channel, _ lab: any PortHost, folder: String, to destination: @escaping () -> LabPort?
   ) throws {
@@ -48,7 +48,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     try channel.pipeline.syncOperations.addHandler(connection)
   }
 
-  /// Puts one into a new channel whose client says first where he wants to go.
+  /// Adds a `PortConnection` behind a `ProxyHandler`, which reads the destination from the client's request.
   static func installProxy(on channel: any Channel, _ lab: any PortHost, folder: String) throws {
     let connection = PortConnection(channel, lab, folder: folder, to: nil)
     try channel.pipeline.syncOperations.addHandlers(ProxyHandler(connection, lab).handlers + [connection])
@@ -61,25 +61,25 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     if let port = destination() { connect(to: port) } else { reset() }
   }
 
-  /// Connects him to a port. Where nobody answers he is told the excuse, or finds the connection reset.
-  func connect(to port: LabPort, excuse: [UInt8]? = nil) {
-    (self.port, self.excuse) = (port, excuse)
-    call = lab.connect(self, to: port)
+  /// Connects the client to a port. If the port refuses, the client gets `refusalResponse` or, if that is nil, a reset.
+  func connect(to port: LabPort, refusalResponse: [UInt8]? = nil) {
+    (self.port, self.refusalResponse) = (port, refusalResponse)
+    connectionID = lab.connect(self, to: port)
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    guard let call else { return }
+    guard let connectionID else { return }
     let bytes = Array(unwrapInboundIn(data).readableBytesView)
-    lab.say(bytes, for: call)
+    lab.say(bytes, for: connectionID)
     unheard += bytes.count
-    if unheard >= sendWindow { lab.holdUp(self, call) }
+    if unheard >= sendWindow { lab.holdUp(self, connectionID) }
     listen()
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard case .inputClosed? = event as? ChannelEvent else { return context.fireUserInboundEventTriggered(event) }
     hasFinished = true
-    if let call { lab.finish(call) } else { channel.close(promise: nil) }
+    if let connectionID { lab.finish(connectionID) } else { channel.close(promise: nil) }
   }
 
   func channelInactive(context: ChannelHandlerContext) {
@@ -96,7 +96,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     }
   }
 
-  /// Reads from the client, unless the lab has yet to hear what he has said, or he has much to read himself.
+  /// Pauses reading from the client while its send window or its output queue is full, and resumes it otherwise.
   private func listen() {
     let listens = unheard < sendWindow && !output.isFull
     if listens == isListening { return }
@@ -105,28 +105,28 @@ final class PortConnection: ChannelInboundHandler, PortClient {
   }
 
   private func leave() {
-    guard let call else { return }
-    self.call = nil
-    lab.hangUp(call)
+    guard let connectionID else { return }
+    self.connectionID = nil
+    lab.hangUp(connectionID)
   }
 
   // MARK: From the lab
 
   func hear(_ bytes: [UInt8]) {
-    excuse = nil
+    refusalResponse = nil
     carry { () throws(LabError) in try output.write(bytes) }
   }
 
   func hearEnd() {
-    call = nil
+    connectionID = nil
     isEnding = true
     closeAfterFlush()
   }
 
   func hearReset() {
-    call = nil
-    guard let excuse else { return reset() }
-    answer(excuse)
+    connectionID = nil
+    guard let refusalResponse else { return reset() }
+    answer(refusalResponse)
   }
 
   func goOn() {
@@ -134,7 +134,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     listen()
   }
 
-  /// Says something of the server's own, and hangs up.
+  /// Sends a response generated by the server itself, and closes the connection.
   func answer(_ bytes: [UInt8]) {
     carry { () throws(LabError) in try output.write(bytes) }
     hearEnd()
@@ -142,7 +142,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   private func closeAfterFlush() { if !output.isBehind { channel.closeAfterFlush(isHalfClosed: hasFinished) } }
 
-  /// Closes so that the client finds the connection reset.
+  /// Closes the connection with a TCP reset.
   private func reset() {
     isEnding = true
     if let options = channel as? any SocketOptionProvider {
@@ -154,7 +154,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     }
   }
 
-  /// Sends something. Where that cannot be done this client is hung up on, and the log says why.
+  /// Performs a write. If it fails, logs the error and closes the connection.
   private func carry(_ sending: () throws(LabError) -> Void) {
     do throws(LabError) {
       try sending()

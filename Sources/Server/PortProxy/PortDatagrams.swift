@@ -2,7 +2,7 @@ import EngineTypes
 import LabStore
 import NIOCore
 
-/// A UDP port on the laptop: whoever sends from one address has one flow into the lab, until he is silent for a minute.
+/// Relays a published UDP port. Each sender address gets one flow into the lab, which expires after a minute idle.
 final class PortDatagrams: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
@@ -11,7 +11,7 @@ final class PortDatagrams: ChannelInboundHandler {
   private final class Flow: PortClient {
     let client: SocketAddress
     let channel: any Channel
-    var call: RequestID?
+    var connectionID: RequestID?
     var lastHeard = NIODeadline.now()
     var unheard = 0
 
@@ -19,13 +19,13 @@ final class PortDatagrams: ChannelInboundHandler {
 
     func hear(_ bytes: [UInt8]) {
       lastHeard = .now()
-      // As on any network: what finds no room is lost.
+      // Drop the datagram if the send buffer is full, as a real network would.
       if !channel.isWritable { return }
       let data = channel.allocator.buffer(bytes: bytes)
       channel.writeAndFlush(AddressedEnvelope(remoteAddress: client, data: data), promise: nil)
     }
-    func hearEnd() { call = nil }
-    func hearReset() { call = nil }
+    func hearEnd() { connectionID = nil }
+    func hearReset() { connectionID = nil }
     func goOn() { unheard = 0 }
   }
 
@@ -43,21 +43,21 @@ final class PortDatagrams: ChannelInboundHandler {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    guard let flow = flow(of: envelope.remoteAddress, context), let call = flow.call else { return }
+    guard let flow = flow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else { return }
     flow.lastHeard = .now()
-    if flow.unheard >= sendWindow { return lab.holdUp(flow, call) }
+    if flow.unheard >= sendWindow { return lab.holdUp(flow, connectionID) }
     let bytes = Array(envelope.data.readableBytesView)
     flow.unheard += bytes.count
-    lab.say(bytes, for: call)
+    lab.say(bytes, for: connectionID)
   }
 
-  /// The flow of a client. One that the lab has ended begins anew.
+  /// Returns a client's flow, creating a new one if there is none or the lab has closed it.
   private func flow(of client: SocketAddress, _ context: ChannelHandlerContext) -> Flow? {
-    if let flow = flows[client], flow.call != nil { return flow }
+    if let flow = flows[client], flow.connectionID != nil { return flow }
     if flows.count >= PortDatagrams.mostFlows { forgetSilent() }
     guard flows.count < PortDatagrams.mostFlows, let port = destination() else { return nil }
     let flow = Flow(client, context.channel)
-    flow.call = lab.connect(flow, to: port)
+    flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
     if sweep == nil { sweepLater(context.eventLoop) }
     return flow
@@ -74,18 +74,18 @@ final class PortDatagrams: ChannelInboundHandler {
 
   private func forgetSilent() {
     let limit = NIODeadline.now() - PortDatagrams.patience
-    for (client, flow) in flows where flow.lastHeard <= limit || flow.call == nil {
+    for (client, flow) in flows where flow.lastHeard <= limit || flow.connectionID == nil {
       flows[client] = nil
-      if let call = flow.call { lab.hangUp(call) }
+      if let connectionID = flow.connectionID { lab.hangUp(connectionID) }
     }
   }
 
   func channelInactive(context: ChannelHandlerContext) {
     sweep?.cancel()
-    for flow in flows.values { if let call = flow.call { lab.hangUp(call) } }
+    for flow in flows.values { if let connectionID = flow.connectionID { lab.hangUp(connectionID) } }
     flows = [:]
   }
 
-  /// A client who is gone makes the socket complain; the others stay.
+  /// Ignores socket errors: one caused by a departed client must not close the port for the others.
   func errorCaught(context: ChannelHandlerContext, error: any Error) {}
 }

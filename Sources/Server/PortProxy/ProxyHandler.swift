@@ -4,9 +4,9 @@ import LabStore
 import NIOCore
 import NIOHTTP1
 
-/// Stands before a connection that has come to the lab's proxy, until its client has said where he wants to go.
+/// Reads the first request on a connection to the lab's HTTP proxy, and connects the client to the node that it names.
 ///
-/// The proxy leads into the lab and nowhere else: not to the internet, and not to programs of the laptop.
+/// The proxy reaches only the lab's nodes, never the internet or programs on the laptop.
 final class ProxyHandler: ChannelInboundHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias InboundOut = ByteBuffer
@@ -18,7 +18,7 @@ final class ProxyHandler: ChannelInboundHandler {
 
   init(_ connection: PortConnection, _ lab: any PortHost) { (self.connection, self.lab) = (connection, lab) }
 
-  /// It and the handlers that go before it.
+  /// The pipeline handlers to install, ending with this one.
   var handlers: [any ChannelHandler] { [gate, ByteToMessageHandler(HTTPRequestDecoder()), self] }
 
   func handlerAdded(context: ChannelHandlerContext) { self.context = context }
@@ -32,7 +32,7 @@ final class ProxyHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     guard let error = error as? HTTPParserError else { return context.fireErrorCaught(error) }
-    // After the head the decoder sees no more, and misses the body.
+    // The decoder receives nothing after the request head, so it complains about a missing body.
     if gate.bypass != nil { return }
     gate.bypass = { _ in }
     let (status, words) =
@@ -53,19 +53,19 @@ final class ProxyHandler: ChannelInboundHandler {
     let refusal = ProxyRequest.Refusal(
       status: 502, words: "nobody answers on port \(request.port) of \(lab.machines[node].name)")
     if request.isConnect {
-      // Nobody says when a connection stands. So what is known to be closed is refused, and the rest is taken to be open.
+      // The lab does not report established connections, so refuse ports known to be closed and assume the rest work.
       if !(lab.ports?.isOpen(port) ?? true) { throw refusal }
       connection.connect(to: port)
       connection.hear(Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8))
     } else {
-      connection.connect(to: port, excuse: ProxyHandler.answer(refusal))
+      connection.connect(to: port, refusalResponse: ProxyHandler.answer(refusal))
     }
     if !request.onward.isEmpty {
       context.fireChannelRead(wrapInboundOut(context.channel.allocator.buffer(bytes: request.onward)))
     }
   }
 
-  /// The node that a name or an address means: its own, or the loopback address that leads to it.
+  /// Returns the index of the node with this name, simulated address or loopback address.
   private func node(at host: String) -> Int? {
     let known = lab.machines.firstIndex { machine in
       machine.isThere && (machine.address == host || machine.name.lowercased() == host)

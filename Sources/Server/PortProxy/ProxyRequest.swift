@@ -1,19 +1,18 @@
 import NIOHTTP1
 
-/// What the lab's proxy reads of a connection: the head of its first request, and where that is to go.
+/// The parsed head of the first request on a proxy connection, with its destination.
 ///
 /// Source: RFC 9112, 3.2 (forms of a request's target); RFC 9110, 9.3.6 (CONNECT).
 struct ProxyRequest: Equatable {
-  /// The host that is asked for, small, without its port.
+  /// The target host, in lowercase and without the port.
   var host: String
-  /// The port.
   var port: UInt16
-  /// Whether the client wants a pipe and speaks for itself.
+  /// Whether this is a CONNECT request, which asks for a raw tunnel.
   var isConnect: Bool
-  /// What the host is to hear first: the head as a server knows it.
+  /// The request head to send to the target, rewritten in origin form.
   var onward: [UInt8] = []
 
-  /// Why a request goes nowhere.
+  /// The HTTP status and message with which the proxy rejects a request.
   struct Refusal: Error, Equatable {
     var status: Int
     var words: String
@@ -32,8 +31,8 @@ struct ProxyRequest: Equatable {
     guard let place = Self.place(authority, usual: isConnect ? 443 : 80) else { throw Self.unclear(authority) }
     (host, port) = place
     if isConnect { return }
-    // The server is to know nothing of the proxy, and that the connection ends with its answer, as the client's next
-    // request may be for another host. A connection that is to change its protocol goes on.
+    // Strip the proxy headers and close the connection after one response, since the client's next request may be for
+    // another host. An upgraded connection stays open.
     var headers = head.headers
     let isUpgrade = headers.contains(name: "Upgrade")
     for name in ["Proxy-Connection", "Proxy-Authorization"] + (isUpgrade ? [] : ["Keep-Alive"]) {

@@ -10,15 +10,15 @@ import OSSupport
   import Glibc
 #endif
 
-/// The lab's published ports, open on the laptop: on every node's loopback address, and on 127.0.0.1 for the first node that is
-/// up and has the port.
+/// Opens the lab's published ports on the laptop: on each node's loopback address, and on 127.0.0.1 for the first
+/// running node that has the port.
 ///
-/// A listener opens when a port opens in the lab, and closes when it closes; connections go on. The lab is looked at when its
-/// mark has changed, fifty times a second at most and for a millisecond at a time, so that a thousand nodes hold up nobody.
-/// Whoever asks for something is told once the ports of his node are as they should be (`look`). A number that cannot be had
-/// here is replaced by another one, and the log says so once.
+/// A listener opens and closes with its port in the lab; existing connections continue. The nodes are rescanned when
+/// `portsMark` changes, at most 50 times a second and for 1 ms at a time, so that a thousand nodes do not delay
+/// clients. A node is also scanned before a change on it is acknowledged (`refresh`). If a port number is unavailable
+/// on the laptop, another is used, and this is logged once.
 package final class PublishedPorts {
-  /// A port of a node, or, without a node, of all: one that is open on 127.0.0.1.
+  /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
   private struct Spot: Hashable {
     var node: Int?
     var number: UInt16
@@ -33,23 +33,23 @@ package final class PublishedPorts {
     init(_ place: String) { self.place = place }
   }
 
-  /// Where the lab's proxy listens; nil where it could not.
+  /// The address of the lab's proxy, or nil if it could not be opened.
   package private(set) var proxy: String?
 
-  /// The loopback address that leads to each node; the same one for all where only 127.0.0.1 exists.
+  /// Each node's loopback address. On systems that have only 127.0.0.1, all are the same.
   package private(set) var addresses: [String]
 
   private unowned let lab: any PortHost
-  /// Where what clients have yet to read may wait.
+  /// The folder in which output for slow clients is buffered.
   private let folder: String
-  /// The ports of each node, as they were last seen.
+  /// The ports of each node at the last scan.
   private var ports: [[LabPort]]
-  /// The same by their spots.
+  /// The entries of `ports`, indexed by listener key.
   private var portsBySpot: [Spot: LabPort] = [:]
   private var listeners: [Spot: Listener] = [:]
-  /// On how many nodes a port is open.
+  /// For each shared port, the number of nodes on which it is open.
   private var holders: [Spot: Int] = [:]
-  /// Ports of which the log has said that they are elsewhere, or nowhere.
+  /// The ports that have already been logged as moved or unavailable.
   private var told: Set<Spot> = []
 
   private var mark: UInt64?
@@ -57,14 +57,14 @@ package final class PublishedPorts {
   private var nextNode = 0
   private var nodesLeft = 0
   private var lookedAt = NIODeadline.uptimeNanoseconds(0)
-  /// Whether the lab has yet to be looked at, since the last look was too short a while ago or did not get to the end.
+  /// Whether a scan is still pending, because it was rate-limited or ran out of time.
   package private(set) var isLate = false
 
-  /// How long after a look the next one may come, and how long it may take.
+  /// The minimum interval between scans, and the maximum duration of one.
   package static let pause = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
 
-  /// The ports of a lab whose nodes listen on these TCP addresses; none is open yet.
+  /// Creates the port table for nodes whose Engine API listens on these TCP addresses. No port is opened yet.
   package init(_ lab: any PortHost, beside endpoints: [String], folder: String) {
     (self.lab, self.folder) = (lab, folder)
     // The laptop itself has no address but 127.0.0.1.
@@ -72,16 +72,16 @@ package final class PublishedPorts {
     ports = Array(repeating: [], count: endpoints.count)
   }
 
-  /// A machine has come to the lab, and this address leads to it.
+  /// Registers a newly added machine and its loopback address.
   package func add(_ address: String, number: Int) {
-    if number < addresses.count { return }  // After a rewind a number is used again.
+    if number < addresses.count { return }  // A rewind can cause a node index to be reused.
     addresses.append(address)
     ports.append([])
   }
 
-  // MARK: Looking
+  // MARK: Scanning
 
-  /// Looks at the lab if it is time to.
+  /// Scans for port changes for one time slice, unless the last scan was too recent.
   package func lookAgain() {
     let now = NIODeadline.now()
     isLate = now - lookedAt < PublishedPorts.pause
@@ -91,16 +91,16 @@ package final class PublishedPorts {
     isLate = nodesLeft > 0
   }
 
-  /// Looks at all nodes that may have changed.
+  /// Scans all nodes whose ports may have changed.
   package func look() { look(until: .distantFuture) }
 
-  /// Looks at all nodes of a world that was replaced.
+  /// Scans all nodes unconditionally, as is needed after a rewind.
   package func lookAnew() {
     mark = nil
     look()
   }
 
-  /// Looks at one node.
+  /// Scans one node's ports.
   package func look(at node: Int) { set(node, lab.world.surveyPorts()(node)) }
 
   private func look(until end: NIODeadline) {
@@ -131,16 +131,16 @@ package final class PublishedPorts {
       let shared = Spot(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
       open(shared, on: Loopback.localhost)
-      // Only the node itself can reach it there, and so only 127.0.0.1 leads to it here.
+      // A port bound to the node's own loopback is exposed only on the laptop's 127.0.0.1.
       if !port.isWithin && node != lab.plan.nodes.count {
         open(Spot(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
       }
     }
   }
 
-  /// The port that somebody means who comes to a spot; nil if it has just closed.
+  /// Returns the lab port to which a listener forwards, or nil if that port has just closed.
   private func destination(of spot: Spot) -> LabPort? {
-    // What the laptop's own Docker has published is meant first: there it would be on 127.0.0.1 itself.
+    // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
     for node in spot.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
     {
@@ -153,7 +153,7 @@ package final class PublishedPorts {
 
   private func open(_ spot: Spot, on address: String) {
     if listeners[spot] != nil || lab.plan.isConfined { return }
-    // The lab needs files for its clients, too.
+    // Leave half of the file descriptors for client connections.
     if listeners.count >= lab.limiter.fileLimit / 2 {
       return tell(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
@@ -170,11 +170,11 @@ package final class PublishedPorts {
     }
   }
 
-  /// Binds the port's own number or, where that is taken or needs a right, one that is easy to remember, or any.
+  /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
   private func bind(_ spot: Spot, on address: String) throws(IOError) -> (ListeningSocket, trouble: String?) {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
-    // There the port's own number is for whoever means no node.
+    // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.
     if spot.node != nil && address == Loopback.localhost { numbers = [0] }
     var trouble: IOError?
     for number in numbers {
@@ -210,7 +210,7 @@ package final class PublishedPorts {
     serving.assumeIsolated().whenSuccess { channel in
       if !listener.isWanted { return channel.close(promise: nil) }
       listener.channel = channel
-      // NIO has made the line shorter.
+      // NIO has reduced the listen backlog, so restore it.
       if !spot.isUDP { listen(socket.file, ListeningSocket.backlog) }
     }
   }
@@ -236,13 +236,13 @@ package final class PublishedPorts {
     listener.channel?.close(promise: nil)
   }
 
-  /// Says something about a port, once for all nodes: they mostly share it.
+  /// Logs a notice about a port once, rather than once per node.
   private func tell(_ spot: Spot, _ words: String) {
     if !told.insert(Spot(number: spot.number, isUDP: spot.isUDP)).inserted { return }
     lab.log("port \(spot.number)/\(spot.isUDP ? "udp" : "tcp") of the lab \(words). `swarmlab ports` shows all.")
   }
 
-  /// Opens the lab's proxy: on an address beside the nodes' own, or where only 127.0.0.1 exists on any port of that.
+  /// Opens the lab's proxy on an address in the lab's loopback block, or on a free port if only 127.0.0.1 exists.
   package func openProxy() {
     let address = Loopback.proxy(in: lab.plan.block)
     let numbers: [UInt16] = Loopback.isSingleAddress ? [0] : [3_128, 0]
@@ -264,22 +264,22 @@ package final class PublishedPorts {
       .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }
 
-  // MARK: Telling
+  // MARK: Queries
 
-  /// The lowest 20 TCP ports, each with the first node that has it. `place` is where it answers on this machine.
+  /// The lowest 20 TCP ports, each with the first node that has it. `place` is its address on the laptop.
   package var firstHolders: [(port: LabPort, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.place) }
     }
   }
 
-  /// Whether a port is open for whoever is not on its node.
+  /// Returns whether a port can be reached from outside its node.
   func isOpen(_ port: LabPort) -> Bool {
     look(at: port.node)
     return ports[port.node].contains(port)
   }
 
-  /// Where a node's ports answer here, in order: on its own address, and on 127.0.0.1 if it is the first that has the port.
+  /// Returns a node's ports with their laptop addresses: the node's own, then 127.0.0.1 if that forwards to this node.
   package func answers(of node: Int) -> [(port: LabPort, places: [String])] {
     ports[node].map { port in
       let own = Spot(node: node, number: port.number, isUDP: port.isUDP)
