@@ -5,14 +5,14 @@ import NIOCore
 import OSSupport
 import SimBase
 
-/// Where a lab's dashboard is: a port of 127.0.0.1, and a key that only the lab's owner is told.
+/// The address of a lab's dashboard: a port on 127.0.0.1, and a secret key that only the lab's owner knows.
 ///
-/// Both are kept in the lab's folder, so that a page which is open finds the lab again after `stop` and `up`.
+/// Both are stored in the lab's folder, so that an open page can reconnect after `stop` and `up`.
 package struct DashboardAddress {
   package let socket: ListeningSocket
   private let key: String
 
-  /// Binds the port that the lab had, or another where that is taken.
+  /// Binds the lab's previous port, or a new port with a new key if that one is taken.
   init(of folder: LabFolder) throws(LabError) {
     let kept = String(decoding: (try? Files.read(folder.pagePath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
     let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
@@ -24,16 +24,16 @@ package struct DashboardAddress {
       throw .cannotListen("127.0.0.1", reason: systemText(error.errnoCode))
     }
     key = hexText((0..<12).map { _ in UInt8.random(in: 0...255) })
-    // On a full disk the address holds until the lab stops.
+    // If the disk is full, the address is valid only until the lab stops.
     try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.pagePath, synced: false)
   }
 
   package var url: String { "http://127.0.0.1:\(socket.number)/\(key)/" }
 
-  /// What a path asks for behind the key; nil where it has another.
+  /// Returns the part of a URL path after the key, or nil if the key is wrong.
   func rest(of path: Substring) -> String? {
     let given = path.dropFirst().prefix { $0 != "/" }
-    // By their digests, so that the time which this takes tells nothing of the key.
+    // Compare digests, so that the timing reveals nothing about the key.
     return SHA256.digest(given.utf8) == SHA256.digest(key.utf8) ? String(path.dropFirst(1 + given.count)) : nil
   }
 }

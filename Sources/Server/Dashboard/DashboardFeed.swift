@@ -5,9 +5,9 @@ import NIOCore
 import SimBase
 import Timeline
 
-/// Sends what happens in a lab to those who watch, as server-sent events (docs/FEED.md).
+/// Streams a lab's changes to dashboard viewers as server-sent events (docs/FEED.md).
 ///
-/// The first of them begins the timeline and the last one ends it: without them there is no timer and no look at the world.
+/// The first viewer starts timeline recording and the last one stops it, so an unwatched lab has no overhead.
 final class DashboardFeed {
   private unowned let server: any DashboardHost
   private var viewers: [HTTPConnection] = []
@@ -18,12 +18,12 @@ final class DashboardFeed {
   /// Reverse proxies close connections that are silent for a minute.
   static let keepAliveInterval: TimeAmount = .seconds(25)
   private static let beat = TimeAmount.milliseconds(100)
-  /// A jump of the clock makes frames faster than a browser takes them.
+  /// A limit is needed because `clock advance` produces frames faster than a browser can process them.
   private static let framesPerBeat = 100
 
   init(_ server: any DashboardHost) { self.server = server }
 
-  /// Shows somebody the present, and from then on what changes.
+  /// Adds a viewer, sends it the current scene, and streams changes from then on.
   func admit(_ viewer: HTTPConnection) {
     server.pump()
     sendNews()
@@ -39,14 +39,14 @@ final class DashboardFeed {
     if timer == nil { beat() }
   }
 
-  /// Shows everybody the present in the place of all that they have seen.
+  /// Sends all viewers the current scene, replacing the history that they have received.
   func restart() {
     if viewers.isEmpty { return }
     let news = event("scene", server.world.scene().json) + event("clock", clock)
     for viewer in viewers { viewer.send(news) }
   }
 
-  /// Somebody has gone.
+  /// Removes a disconnected viewer.
   func dismiss(_ viewer: HTTPConnection) {
     viewers.removeAll { $0 === viewer }
     guard viewers.isEmpty else { return }
@@ -58,7 +58,7 @@ final class DashboardFeed {
     let began = NIODeadline.now()
     sendNews()
     if viewers.isEmpty { return }
-    // In a large lab the page gets fewer frames, and never more than a tenth of the time.
+    // The feed uses at most a tenth of the server's time, so a large lab sends fewer frames.
     let pause = max(DashboardFeed.beat, (NIODeadline.now() - began) * 9)
     timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in beat() }
   }

@@ -3,7 +3,7 @@ import HTTP
 import LabStore
 import NIOCore
 
-/// What the dashboard needs of the lab's server. All calls are made on its event loop.
+/// The lab's server, as the dashboard uses it. All calls are made on its event loop.
 package protocol DashboardHost: HTTPService {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
@@ -13,7 +13,7 @@ package protocol DashboardHost: HTTPService {
   var speed: Double { get }
   var isPaused: Bool { get }
 
-  /// Brings the world up to the present moment.
+  /// Runs the world up to the current time.
   func pump()
   /// Answers a request of the control API.
   func control(_ request: EngineRequest, _ connection: HTTPConnection)

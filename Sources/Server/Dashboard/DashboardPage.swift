@@ -2,11 +2,11 @@ import Crypto
 import EmbeddedFiles
 import SimBase
 
-/// The dashboard and the report: the files in `Files/`, joined into one document that needs nothing else.
+/// Builds the dashboard and the report as self-contained HTML documents from the files in `Files/`.
 ///
-/// Scripts are modules that import each other. Here they follow one another in one module, so their imports are dropped, and
-/// a name at the top level of one may stand in no other. The document's policy lets this script and this style run, by their
-/// hashes, and nothing more: should a user's text ever be taken for markup, it could still do nothing.
+/// The scripts are concatenated into one module and their imports are dropped, so top-level names must be unique across
+/// files. The Content Security Policy allows only this script and style, by hash, so user text that is mistaken for
+/// markup cannot run.
 public enum DashboardPage {
   /// The live page.
   public static let dashboard = document(
@@ -16,12 +16,12 @@ public enum DashboardPage {
     ],
     connecting: "'self'", data: [])
 
-  /// Where a student joins a class.
+  /// The page on which a student joins a class.
   package static let join: [UInt8] = classPage(scripts: ["join.js"])
   /// The teacher's view of a class.
   package static let teacher: [UInt8] = classPage(scripts: ["address.js", "lesson-names.js", "teacher.js"])
 
-  /// A page with this history in it: JSON in which `<` is escaped.
+  /// Returns a report page with this history embedded. `history` is JSON in which `<` is escaped.
   public static func report(_ history: [UInt8]) -> [UInt8] {
     precondition(!history.contains(UInt8(ascii: "<")), "the history could end its element")
     return document(styles: styles, scripts: views + ["report.js"], connecting: "'none'", data: history)
@@ -56,7 +56,7 @@ public enum DashboardPage {
     }
   }
 
-  /// Browsers hash a text with line feeds alone, however the files were checked out.
+  /// Concatenates files without their imports. Line ends become LF, because browsers hash the text in that form.
   private static func join(_ files: [String]) -> [UInt8] {
     let lines = files.flatMap { file($0).split { $0 == 0x0A || $0 == 0x0D } }
     return Array(lines.filter { !$0.starts(with: "import ".utf8) }.joined(separator: [0x0A]))

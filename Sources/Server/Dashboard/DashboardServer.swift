@@ -9,13 +9,13 @@ import SimBase
 
 /// Serves a lab's dashboard; docs/FEED.md has the routes.
 ///
-/// It belongs to no node, so it goes on whichever of them dies. Beyond what `OriginGuard` asks at every listener, a request needs the
-/// key, and may come from no other page than this one: what a container serves on `localhost:8080` is another site, too.
-/// A confined lab listens on a unix socket instead, for the class server, which has made these checks.
+/// It belongs to no node, so it survives node failures. In addition to the `OriginGuard` checks, a request needs the
+/// key and must not come from another origin, which includes pages that containers serve on `localhost:8080`. A
+/// confined lab listens on a Unix socket instead, and the class server makes these checks.
 package final class DashboardServer: HTTPService {
-  /// Nil in a confined lab.
+  /// The dashboard's port and key, or nil in a confined lab.
   package let address: DashboardAddress?
-  /// Whether the page may have the lab replaced, which ends this process.
+  /// Whether the page may replace the lab with a new one, which ends this process.
   package var canRenew: Bool = false
   private unowned let server: any DashboardHost
   private let feed: DashboardFeed
@@ -24,7 +24,7 @@ package final class DashboardServer: HTTPService {
   private var relays: [TerminalRelay] = []
   private let renewal: LessonRenewal
 
-  /// What the page may ask of the control socket's API.
+  /// The control API routes to which the page may POST.
   private static let commands: Set<String> = [
     "/chaos", "/run", "/clock/pause", "/clock/resume", "/clock/speed", "/clock/advance", "/clock/step", "/clock/rewind",
     "/explain",
@@ -40,7 +40,7 @@ package final class DashboardServer: HTTPService {
     lessonPath = folder.lessonPath
     let endpoint = ListenerPolicy(node: nil, pages: OriginGuard(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
-    // No half-closure: a browser that closes its side has gone, and what it asked for ends.
+    // No half-closure: a browser that closes its side has disconnected, and its request is cancelled.
     let bootstrap = ServerBootstrap(group: server.loop)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -60,7 +60,7 @@ package final class DashboardServer: HTTPService {
   package func received(_ request: EngineRequest, from connection: HTTPConnection) {
     let target = request.target.prefix { $0 != "?" }
     guard let address else { return serve(request, String(target), connection) }
-    // Where the page moves once it has stored the key. The document itself tells nothing about the lab.
+    // The page moves to this URL once it has stored the key. The document itself reveals nothing about the lab.
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
       return connection.answer(html: DashboardPage.dashboard)
     }
@@ -104,10 +104,10 @@ package final class DashboardServer: HTTPService {
     }
   }
 
-  /// The world was replaced: those who watch begin again with its scene.
+  /// Sends viewers a fresh scene after the world has been replaced.
   package func restartFeed() { feed.restart() }
 
-  /// The lab stops, and leaves no process behind.
+  /// Ends all child processes. Call it when the lab stops.
   package func stop() {
     renewal.confirm()
     past.stop()
@@ -124,14 +124,14 @@ package final class DashboardServer: HTTPService {
 
   package func closedWriting(_ connection: HTTPConnection) {}
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
-  /// Who reads slowly is hung up on; a browser then comes back by itself, and begins with a fresh scene.
+  /// A viewer that falls this far behind is disconnected. The browser then reconnects and gets a fresh scene.
   package var unreadLimit: Int { address == nil ? StudentLimits.unreadBytes : 64 << 20 }
   package var log: (String) -> Void { server.log }
   package var date: Timestamp { server.date }
 }
 
 extension EngineRequest {
-  /// Whether it comes from the dashboard itself, from the address bar, or from a program that is no browser.
+  /// Whether the request comes from the dashboard itself, from the address bar, or from a non-browser client.
   fileprivate var isFromOwnPage: Bool {
     let own = "http://" + (headers.value(of: "Host") ?? "")
     return headers.value(of: "Origin") ?? own == own
@@ -140,7 +140,7 @@ extension EngineRequest {
 }
 
 extension EngineResponse {
-  /// The head of an answer that no browser keeps, guesses at, or puts into another page.
+  /// Returns a response head that forbids caching, content sniffing and embedding in other pages.
   package static func page(_ type: String) -> EngineResponse {
     EngineResponse(
       status: 200,

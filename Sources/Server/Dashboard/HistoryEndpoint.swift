@@ -11,10 +11,10 @@ import SimBase
   import Glibc
 #endif
 
-/// Tells a page what happened before it was opened.
+/// Serves the timeline from before the dashboard was opened.
 ///
-/// Nobody has written that down, but the journal makes it happen again. `swarmlab report --json` does so in a process of its
-/// own, one at a time, so that the lab neither waits for it nor keeps its memory.
+/// The timeline is not stored, so `swarmlab report --json` reconstructs it from the journal. That runs in a child
+/// process, one at a time, so that the server neither blocks nor holds the memory.
 final class HistoryEndpoint {
   private let folder: String
   private let loop: any EventLoop
@@ -23,19 +23,19 @@ final class HistoryEndpoint {
 
   init(folder: String, loop: any EventLoop) { (self.folder, self.loop) = (folder, loop) }
 
-  /// Answers with the history up to an instant.
+  /// Queues a request for the history up to an instant.
   func tell(_ asker: HTTPConnection, until: Instant) {
     line.append((asker, until))
     startNext()
   }
 
-  /// Somebody does not want it any more.
+  /// Cancels a client's queued or running request.
   func forget(_ asker: HTTPConnection) {
     line.removeAll { $0.asker === asker }
     if let running, running.asker === asker { kill(running.child, SIGKILL) }
   }
 
-  /// The lab stops.
+  /// Cancels all requests. Call it when the lab stops.
   func stop() {
     line = []
     if let running { forget(running.asker) }
@@ -79,7 +79,7 @@ final class HistoryEndpoint {
   }
 }
 
-/// Hands what a child prints on to who has asked for it.
+/// Forwards the child process's output to the HTTP client.
 private final class Relay: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   private let asker: HTTPConnection

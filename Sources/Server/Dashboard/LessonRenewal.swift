@@ -11,7 +11,7 @@ import SimBase
   import Glibc
 #endif
 
-/// Has the lab replaced by a new one for a lesson. `swarmlab renew` does that in a process that outlives this server.
+/// Replaces the lab with a new one for a lesson, by running `swarmlab renew` in a process that outlives this server.
 final class LessonRenewal {
   private let loop: any EventLoop
   private var asker: HTTPConnection?
@@ -27,7 +27,7 @@ final class LessonRenewal {
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
     loop.offload { try Self.errors(of: words) }.assumeIsolated().whenComplete { [self] result in
-      // The child has ended and this server has not, so it has failed.
+      // The child exited without stopping this server, so it has failed.
       switch result {
       case .success(let text): asker.take()?.refuse(409, text)
       case .failure(let error): asker.take()?.refuse(500, "\(error)")
@@ -35,7 +35,7 @@ final class LessonRenewal {
     }
   }
 
-  /// The server stops, as the child has told it to.
+  /// Answers the pending request with success. Call it when the server stops at the child's request.
   func confirm() { asker.take()?.answer(json: [:]) }
 
   private static func errors(of words: [String]) throws -> String {

@@ -9,10 +9,10 @@ import OSSupport
   import Glibc
 #endif
 
-/// Joins a page's web socket with the process that runs its terminals, `swarmlab desk`.
+/// Connects a dashboard page's WebSocket to the process that runs its terminals, `swarmlab desk`.
 ///
-/// The process starts when the page first says something or the lab has a book to show, and ends with the
-/// connection. If the server dies, its input ends, and so does it.
+/// The process starts at the page's first message, or as soon as the lab has a lesson, and ends with the connection.
+/// If the server dies, the process sees end of input and exits.
 final class TerminalRelay: ChannelInboundHandler {
   typealias InboundIn = WebSocketFrame
 
@@ -34,7 +34,7 @@ final class TerminalRelay: ChannelInboundHandler {
   private func keepAlive() {
     loop.assumeIsolated().scheduleTask(in: DashboardFeed.keepAliveInterval) { [weak self] in
       guard let self, !isClosed else { return }
-      // A page that has lost its network says nothing, and would keep its process.
+      // A page that has lost its network never closes the connection, and its process would leak.
       if unansweredPings == 2 { return close() }
       unansweredPings += 1
       send(.ping, ByteBuffer())

@@ -5,19 +5,19 @@ import SimBase
 import Timeline
 import World
 
-/// A lab's history as a film, made by running its journal again while a recorder watches.
+/// A lab's timeline, reconstructed by replaying its journal with a recorder attached.
 public struct TimelineReplay {
-  /// The document that docs/FEED.md describes. No character in it means anything to HTML.
+  /// The document that docs/FEED.md describes, escaped for embedding in HTML.
   public let json: [UInt8]
-  /// In what it falls short of the whole history.
+  /// Notices about the parts of the history that are missing or inexact.
   public let remarks: [String]
 
-  /// Retells the lab in a folder up to an instant; without one, as far as the folder says that it has come.
+  /// Replays the lab in a folder up to an instant, by default the instant in its stored state.
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
     let folder = try PastEpoch.folder(of: path)
     let plan = try LabPlan.read(folder + "/lab.json")
     StudentLimits.limitProcess(for: plan)
-    // Before the journal is read: in a lab that runs, the journal then has all inputs up to that instant.
+    // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
     let reached = instant ?? TimelineReplay.reached(in: folder, plan)
     let past = try PastEpoch(folder, plan)
     var film = Film(opening: past.world.scene())
@@ -47,7 +47,7 @@ public struct TimelineReplay {
     (json, self.remarks) = (writer.bytes, remarks)
   }
 
-  /// Without a state that can be read, the history ends with the last input.
+  /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
   private static func reached(in folder: String, _ plan: LabPlan) -> Instant {
     let path = folder + "/disks"
     return (try? StateFile.read(path, bodies: Bodies(folder + "/blobs")).world(plan, path).now) ?? .zero
