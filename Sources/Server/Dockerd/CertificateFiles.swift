@@ -8,7 +8,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// A node's credentials as the files that Docker keeps, for people and tests to read. The node itself goes by its disk.
+/// Writes a node's credentials as the files that Docker stores, for users and tests. The node never reads them.
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`PrepareCSR`), `ca/keyreadwriter.go`.
 struct CertificateFiles {
@@ -18,8 +18,8 @@ struct CertificateFiles {
   private static let unit = DER.oid(0x55, 4, 11)
   private static let serverAuthentication = DER.oid(0x2B, 6, 1, 5, 5, 7, 3, 1)
 
-  /// Writes them. In the world a certificate is only a value, so it is signed here, with the key that the managers have.
-  /// Where none of them runs, it is no new certificate, and its file stays.
+  /// Writes the files. A simulated certificate is only a value, so it is signed here with the managers' CA key.
+  /// If no manager is running, the certificate cannot be new, and its file is left unchanged.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }
     let open = DockerAuthority.pem(key)
@@ -35,7 +35,7 @@ struct CertificateFiles {
     try Files.write(Array(text.utf8), to: folder + "/" + name, synced: false)
   }
 
-  /// Who has issued a certificate and, during a rotation, what leads from there to the root that nodes still trust.
+  /// Returns a certificate's issuing CA and, during a rotation, the cross-signed chain to the root that nodes trust.
   private func issuer(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
     for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
       if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }

@@ -22,7 +22,7 @@ enum DaemonAddress: Equatable {
   /// Always on the loopback interface: any other address is replaced by 127.0.0.1.
   case tcp(String, port: Int)
 
-  /// Reads what `--host` was given.
+  /// Parses a `--host` value.
   init(_ host: String, isSecure: Bool) throws(LabError) {
     if host.hasPrefix("unix://") {
       self = .unix(String(host.dropFirst(7)))
@@ -34,12 +34,12 @@ enum DaemonAddress: Equatable {
       throw .refused("invalid bind address (\(host)): write unix://PATH or tcp://ADDRESS:PORT")
     }
     let isLoopback = IPv4Address(address.ip)?.octets.first == 127
-    self = .tcp(
-      address.ip == "[::1]" ? "::1" : isLoopback ? address.ip : NetAddress.loopbackIP, port: Int(address.port))
+    let ipv4 = isLoopback ? address.ip : NetAddress.loopbackIP
+    self = .tcp(address.ip == "[::1]" ? "::1" : ipv4, port: Int(address.port))
   }
 }
 
-/// The sockets of one daemon and the clients that came by them: they all close together, as when a process ends.
+/// One daemon's listening sockets and client connections. They all close together, as when a process exits.
 final class DaemonListeners: ChannelInboundHandler {
   typealias InboundIn = any Channel
 
@@ -51,7 +51,7 @@ final class DaemonListeners: ChannelInboundHandler {
   private var channels: [ObjectIdentifier: any Channel] = [:]
   private var isClosed = false
 
-  /// The listeners that these settings ask for, to a node of this server.
+  /// Validates the listener settings for one node of this server. Nothing is bound until `open`.
   init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(LabError) {
     (addresses, self.node) = (try settings.addresses(), node)
     listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
@@ -72,7 +72,7 @@ final class DaemonListeners: ChannelInboundHandler {
     secure = TLSListener(on: server.loop) { credentials }
   }
 
-  /// Binds them all, and then tells where they are.
+  /// Binds all addresses, and passes the bound addresses to the completion handler.
   func open(then goOn: @escaping (Result<[String], any Error>) -> Void) {
     EventLoopFuture.whenAllSucceed(addresses.map(bind), on: listeners.loop).assumeIsolated().whenComplete(goOn)
   }
@@ -116,7 +116,7 @@ final class DaemonListeners: ChannelInboundHandler {
     channel.closeFuture.assumeIsolated().whenComplete { [self] _ in channels[key] = nil }
   }
 
-  /// Closes them all.
+  /// Closes all listeners and client connections.
   func close() {
     isClosed = true
     for channel in channels.values { channel.close(promise: nil) }

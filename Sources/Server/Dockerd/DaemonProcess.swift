@@ -11,13 +11,13 @@ import Synchronization
   import Glibc
 #endif
 
-/// The process `dockerd`. Its node lives in the `DaemonWorld`, for as long as this process stays connected there: so SIGKILL
-/// kills the node, too. Other signals are passed on, and what comes back over the connection is the daemon's log.
+/// The `dockerd` process. Its node runs in the `DaemonWorld` as long as this process stays connected to it, so SIGKILL
+/// kills the node too. Other signals are forwarded, and the connection streams the daemon's log.
 public enum DaemonProcess {
   private static let wantsStop = Atomic(false)
   private static let wantsReload = Atomic(false)
 
-  /// Runs a daemon with these arguments until it is told to stop, and gives its exit status.
+  /// Runs a daemon with these arguments until it is stopped, and returns its exit status.
   public static func run(_ words: [String]) -> Int32 {
     do throws(LabError) {
       let given = try DaemonSettings(commandLine: words)
@@ -75,7 +75,7 @@ public enum DaemonProcess {
   private static func watchSignals() {
     for number in [SIGINT, SIGTERM] { signal(number) { _ in DaemonProcess.wantsStop.store(true, ordering: .relaxed) } }
     signal(SIGHUP) { _ in DaemonProcess.wantsReload.store(true, ordering: .relaxed) }
-    // Docker outlives whoever read its log, and SIGUSR1, on which it writes down its stacks.
+    // Docker survives a closed log pipe, and SIGUSR1, on which it dumps its stacks.
     for number in [SIGPIPE, SIGUSR1] { signal(number, SIG_IGN) }
     var none = sigset_t()
     sigemptyset(&none)
@@ -108,7 +108,7 @@ enum DaemonLog {
   case warning
   case error
 
-  /// A line in Docker's form.
+  /// Formats a log line as dockerd does.
   func line(_ message: String) -> String {
     "time=\"\(WallClock.system.date().rfc3339)\" level=\(self) msg=\(message.goQuoted)"
   }

@@ -3,17 +3,17 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// The settings of a `dockerd` that is a process of the user's machine.
+/// The settings of a `dockerd` that runs as a real process on the user's machine.
 extension DaemonSettings {
   init(commandLine words: [String]) throws(LabError) {
     do { try self.init(words) } catch { throw .malformed(error.text) }
   }
 
-  /// The folder of the daemon's disk, once the settings are complete.
+  /// The daemon's data folder. It is valid after `completed`.
   var dataRoot: String { self["data-root"] ?? "" }
 
-  /// The settings with all that another process could not know: the configuration file, the environment, the defaults, and
-  /// paths that begin at the root and not in `folder`. Whoever is not root gets the defaults of rootless Docker.
+  /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
+  /// against `folder`. A non-root user gets the defaults of rootless Docker.
   func completed(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError) -> DaemonSettings {
     func located(_ path: String) -> String { Files.absolute(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
@@ -38,7 +38,7 @@ extension DaemonSettings {
     all["hostname"] = environment("SWARMLAB_HOSTNAME")
     all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(located)
     all["offline-images"] = "\(environment("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE") == "1")"
-    // As Docker does: `--tls` alone verifies, too.
+    // As in Docker, `--tls` alone implies `--tlsverify`.
     if all.has("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
     if all.has("tls") && !all.has("tlsverify") {
       throw .refused("this daemon has no TLS without client certificates: leave out --tlsverify=false, or --tls.")
@@ -47,12 +47,12 @@ extension DaemonSettings {
     return all
   }
 
-  /// Where the Engine API is to be served.
+  /// Returns the addresses on which to serve the Engine API.
   func addresses() throws(LabError) -> [DaemonAddress] {
     try list("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: has("tlsverify")) }
   }
 
-  /// What the engine knows of all this.
+  /// Converts the settings to the simulated engine's flags.
   func flags(engineID: String) throws(LabError) -> DaemonFlags {
     var hosted = HostedDaemon()
     (hosted.id, hosted.dataRoot, hosted.interfaces) = (engineID, dataRoot, ThisMachine.interfaces)
@@ -64,14 +64,14 @@ extension DaemonSettings {
     return flags
   }
 
-  // MARK: On their way to the world
+  // MARK: Encoding for the world process
 
-  /// All of them as JSON.
+  /// The settings encoded as JSON.
   var json: [UInt8] {
     Array(JSON.object(values.map { JSON.Field($0.key, .array($0.value.map(JSON.string))) }).text.utf8)
   }
 
-  /// Reads what `json` wrote.
+  /// Decodes settings that `json` encoded.
   init(json: [UInt8]) {
     self.init()
     for field in (try? JSON.parse(json))?.fields ?? [] { values[field.key] = field.value.array?.compactMap(\.string) }

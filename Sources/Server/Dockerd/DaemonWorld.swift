@@ -1,4 +1,5 @@
 import Engine
+import EngineAPI
 import EngineTypes
 import GuestCLI
 import HTTP
@@ -20,25 +21,25 @@ import World
   import Glibc
 #endif
 
-/// The process that holds one world for all daemons that meet in its folder. It ends with the last of them, and keeps
-/// nothing: each node's disk is in its `DataRoot`.
+/// The process that simulates one world for all daemons that share its folder. It exits with the last daemon and
+/// stores nothing itself: each node's disk is in its `DataRoot`.
 ///
-/// A `LabServer` gives the world time and serves the nodes. Daemons send their settings to a socket of its own:
+/// A `LabServer` runs the world and serves the nodes. Daemons send their settings to a separate socket:
 ///
 /// | Request | Does |
 /// |---|---|
 /// | `POST /start` | starts the node and streams its log; hanging up kills it |
-/// | `POST /stop` | lets it go down in good order, and then ends the log |
-/// | `POST /reload` | gives it these settings |
+/// | `POST /stop` | shuts the node down gracefully, and then ends the log |
+/// | `POST /reload` | applies new settings to the node |
 public final class DaemonWorld {
-  /// What this program is called when it is such a process.
+  /// The program name (`argv[0]`) with which this process is started.
   public static let programName = "swarmlab-world"
-  /// Where daemons ask, seen from its folder.
+  /// The socket to which daemons connect, relative to the world's folder.
   static let socket = "world.sock"
 
-  /// How often it looks at what no event tells of: signals, and disks that nobody waits for.
+  /// The interval for checking signals and persisting changes that no client waits for.
   private static let pause = TimeAmount.milliseconds(50)
-  /// How long it waits for the daemon that has started it.
+  /// How long the process waits for the first daemon to connect.
   private static let patience = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
@@ -46,15 +47,15 @@ public final class DaemonWorld {
   private let standIns: StandIns
   private lazy var server = makeServer()
   private var nodes: [HostID: HostedNode] = [:]
-  /// The place of each data root that has been here: to the other nodes, one that comes back is the same machine.
+  /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
   private var places: [String: HostID] = [:]
-  /// Until when it stays though it has no node.
+  /// The deadline until which the process keeps running without any node.
   private var staysUntil = NIODeadline.now() + DaemonWorld.patience
 
-  /// Serves in the working directory, and ends the process when no daemon is left.
+  /// Serves in the working directory, and exits when no daemon is left.
   public static func run() throws -> Never {
     signal(SIGPIPE, SIG_IGN)
-    // `pkill dockerd` may find this process, too. It is needed until the daemons have stopped.
+    // `pkill dockerd` may match this process too, but it must outlive the daemons.
     for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_IGN) }
     ProcessFacts.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
@@ -74,7 +75,7 @@ public final class DaemonWorld {
   private init(on loop: any EventLoop) throws(LabError) {
     var engine = EngineConfig()
     engine.commands = .docker
-    // Its clock goes by the calendar, so that the instants on a disk mean the same in every world that it comes to.
+    // The clock follows the calendar, so that instants stored on a disk mean the same in every later world.
     let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
     let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
     self.loop = loop
@@ -104,7 +105,7 @@ public final class DaemonWorld {
     }
   }
 
-  // MARK: Coming and going
+  // MARK: Starting and stopping nodes
 
   private func node(of settings: DaemonSettings) -> HostedNode? { places[settings.dataRoot].flatMap { nodes[$0] } }
 

@@ -12,15 +12,15 @@ import SimBase
   import Glibc
 #endif
 
-/// A daemon's way to its world, which it starts if it is the first.
+/// A daemon's connection to the `DaemonWorld` process, which the first daemon starts.
 ///
-/// Daemons meet in a folder of `TMPDIR` that is named for their user, their build and their namespaces: the world binds
-/// ports, opens paths and starts processes for them, and all that must mean the same to both.
+/// Daemons share a folder in `TMPDIR` that is named after their user, build and namespaces. The world binds ports,
+/// opens paths and starts processes for them, so these must mean the same in both processes.
 struct DaemonWorldLink {
   private let folder: String
   private let client: BlockingClient
 
-  /// Makes that folder this process's own place: the socket in it then has a short path, however long `TMPDIR` is.
+  /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
   init() throws(LabError) {
     let name = "swarmlab-world-" + SHA256.hex("\(getuid()) \(Build.identity) \(ThisMachine.namespaces)").prefix(12)
     folder = Files.absolute(ThisMachine.environment("TMPDIR") ?? "/tmp") + "/" + name
@@ -31,7 +31,7 @@ struct DaemonWorldLink {
     do { client = try BlockingClient(host: "unix://" + DaemonWorld.socket) } catch { throw .refused(error.reason) }
   }
 
-  /// What to say when the world has gone without a word.
+  /// The error for a world process that has exited unexpectedly.
   var loss: LabError {
     .refused("the process that simulates this daemon has ended; \(folder)/log may say why. Start the daemon again.")
   }
@@ -40,7 +40,7 @@ struct DaemonWorldLink {
   func start(_ settings: DaemonSettings) throws(LabError) -> any EngineStream {
     let turn = try FileLock(waitingFor: folder)
     defer { withExtendedLifetime(turn) {} }
-    // A world whose last daemon leaves just now ends without an answer.
+    // A world whose last daemon is just leaving exits without responding, so retry.
     for _ in 0..<3 {
       if !SocketProbe.isListening(DaemonWorld.socket) { try startWorld() }
       guard let log = try? client.open(EngineRequest("POST", "/start", body: settings.json)) else { continue }
@@ -52,7 +52,7 @@ struct DaemonWorldLink {
     throw loss
   }
 
-  /// Asks something for the node of these settings. What comes of it shows in its log.
+  /// Sends a request for the node with these settings. The result appears in the node's log.
   func ask(_ path: String, _ settings: DaemonSettings) {
     _ = try? client.send(EngineRequest("POST", path, body: settings.json))
   }

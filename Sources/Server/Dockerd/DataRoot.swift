@@ -4,13 +4,13 @@ import SimBase
 import SwarmNode
 import World
 
-/// A daemon's `--data-root`: all that outlives it. One daemon has it at a time.
+/// A daemon's `--data-root`, which holds its persistent state. Only one daemon can use it at a time.
 ///
 /// | Path | Holds |
 /// |---|---|
 /// | `engine-id` | the engine's UUID |
 /// | `swarmlab/` | images, containers, volumes and networks, as a `StateFile`; the lock |
-/// | `swarm/raft/` | the node's place in a swarm, in the same form |
+/// | `swarm/raft/` | the node's swarm state, in the same form |
 /// | `swarm/certificates/` | its `CertificateFiles` |
 final class DataRoot {
   /// The engine's UUID.
@@ -20,16 +20,16 @@ final class DataRoot {
 
   private let path: String
   private var lock: FileLock?
-  /// The files that changes can be added to; a half without one is written whole.
+  /// The open state files, to which changes are appended. A half that has no open file is written in full.
   private var files: [KeptNode.Half: StateFile] = [:]
   private var credentials: NodeCredentials?
 
-  /// The refusal of a second daemon.
+  /// Returns the error for a second daemon that uses the same data root.
   static func inUse(_ path: String) -> LabError {
     .refused("failed to start daemon: another daemon has the data root \(path). Give each its own with --data-root.")
   }
 
-  /// Takes the folder, which is made if need be, and reads it.
+  /// Creates the folder if needed, locks it and reads the node's disk.
   init(_ path: String) throws(LabError) {
     self.path = path
     if ["image", "network/files", "swarm/docker-state.json"].contains(where: { Files.exists(path + "/" + $0) }) {
@@ -43,10 +43,10 @@ final class DataRoot {
     for half in KeptNode.Half.allCases { try read(half) }
   }
 
-  /// Whether somebody has removed it.
+  /// Whether the data root has been deleted.
   var isRemoved: Bool { lock?.isRemoved ?? true }
 
-  /// Writes down what has changed in a node. A folder that somebody has removed stays away.
+  /// Writes a node's changes to disk. A deleted data root is not recreated.
   func keep(_ node: SwarmNode, in world: World) throws(LabError) {
     if isRemoved { return }
     let fresh = node.kept
@@ -66,7 +66,7 @@ final class DataRoot {
     }
   }
 
-  /// Puts all on the disk, and lets go of the folder.
+  /// Syncs all files and releases the lock.
   func close(onError report: (LabError) -> Void) {
     for file in files.values {
       do throws(LabError) { try file.sync() } catch { report(error) }

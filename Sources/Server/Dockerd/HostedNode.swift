@@ -17,12 +17,11 @@ import World
   import Glibc
 #endif
 
-/// One daemon's node in a `DaemonWorld`, with all that is real about it: its sockets, its data root, its manager's port and
-/// the processes that stand for its containers.
+/// One daemon's node in a `DaemonWorld`, with its real resources: sockets, data root, manager port and the stand-in
+/// processes for its containers.
 final class HostedNode {
-  /// Its place in the world.
   let host: HostID
-  /// The connection of its `dockerd`; nil once that has ended, which containers outlive under `--live-restore`.
+  /// The connection to the node's `dockerd`, or nil after that exits. With `--live-restore`, containers outlive it.
   private(set) var daemon: HTTPConnection?
   /// The plugins on the machine.
   let plugins: LegacyPlugins
@@ -33,13 +32,13 @@ final class HostedNode {
   private var settings: DaemonSettings
   private var endpoints: DaemonListeners?
   private var managerPort: ListeningSocket?
-  /// Its stand-ins, the spare one among them.
+  /// The IDs of the node's stand-in processes, including the spare one.
   private var processes: Set<Int> = []
-  /// When a node that goes down waits no longer for its containers.
+  /// The instant at which a stopping node gives up waiting for its containers.
   private var stopDeadline: Instant?
-  /// How many events its engine had had when it was last tidied.
+  /// The engine's event count at the last `syncWithHost`.
   private var tidiedAt = 0
-  /// Why its disk cannot be written at present, as the log has been told.
+  /// The write error that was last logged, or nil if the data root is up to date.
   private var trouble: LabError?
 
   private var node: SwarmNode { served.world.node(host) }
@@ -64,12 +63,12 @@ final class HostedNode {
 
   private func apply(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
 
-  /// Writes a line into its daemon's log.
+  /// Writes a line to the daemon's log.
   func log(_ level: DaemonLog, _ message: String) { daemon?.send(Array((level.line(message) + "\n").utf8)) }
 
-  // MARK: Its daemon
+  // MARK: The daemon
 
-  /// Opens its sockets, and tells the daemon how that went.
+  /// Opens the node's sockets and reports the result to the daemon.
   func open(for daemon: HTTPConnection, on server: LabServer) throws(LabError) {
     let endpoints = try DaemonListeners(settings, node: host.index, of: server)
     (self.daemon, self.endpoints) = (daemon, endpoints)
@@ -87,14 +86,14 @@ final class HostedNode {
     }
   }
 
-  /// Goes on with other settings.
+  /// Applies reloaded settings.
   func reload(_ settings: DaemonSettings) throws(LabError) {
     apply(.told(.reloaded(try settings.flags(engineID: root.engineID))))
     self.settings = settings
     log(.info, "Reloaded configuration")
   }
 
-  /// Begins to go down in good order.
+  /// Starts a graceful shutdown.
   func stop() {
     if outlivesDaemon { return releaseDaemon() }
     endpoints?.close()
@@ -103,7 +102,7 @@ final class HostedNode {
     apply(.stopping)
   }
 
-  /// Closes its sockets and lets its daemon end.
+  /// Closes the node's sockets and ends the log stream, which lets the daemon exit.
   func releaseDaemon() {
     endpoints.take()?.close()
     daemon.take()?.end()
@@ -113,13 +112,13 @@ final class HostedNode {
     settings.has("live-restore") && node.engine.hasRunningContainers && !root.isRemoved
   }
 
-  /// Whether it is time for `end`.
+  /// Whether the node has finished stopping, so that `end` should be called.
   var isOver: Bool {
     if daemon == nil { return !outlivesDaemon }
     return stopDeadline.map { $0 <= served.world.now || !node.engine.hasRunningContainers } ?? false
   }
 
-  /// Takes the node out of the world, and gives back what it had of the machine.
+  /// Removes the node from the world and releases its real resources.
   func end() {
     keep()
     root.close { log(.error, "the data root is not up to date: \($0)") }
@@ -129,15 +128,15 @@ final class HostedNode {
     for pid in processes { standIns.end(pid) }
   }
 
-  // MARK: The machine
+  // MARK: Real resources
 
-  /// Gives the node what it must have before its next event.
+  /// Acquires the manager port and the spare process that the node may need for its next event.
   func provide() {
     holdManagerPort()
     if node.engine.sparePID == nil { addSpareProcess() }
   }
 
-  /// Nothing is said on the port, but nobody else can have it, and a taken one is refused.
+  /// Binds the real manager port. It carries no traffic, but is reserved, and a port conflict is reported as in Docker.
   private func holdManagerPort() {
     guard let address = node.managerAddress else {
       if let port = managerPort.take() { close(port.file) }
@@ -158,7 +157,7 @@ final class HostedNode {
     apply(.told(.spareProcess(pid)))
   }
 
-  /// A stand-in, its own or not, has got a signal.
+  /// Forwards a signal that a stand-in process received, if that process belongs to this node.
   func signal(_ name: String, process pid: Int) {
     if !processes.contains(pid) { return }
     if node.engine.sparePID == pid { addSpareProcess() } else { apply(.told(.signal(name, process: pid))) }
@@ -175,7 +174,7 @@ final class HostedNode {
     }
   }
 
-  /// Lets the machine follow what has happened in the node.
+  /// Persists the node, kills the stand-in processes that are no longer needed, and notifies plugins of changes.
   func tidy() {
     keep()
     let engine = node.engine

@@ -7,25 +7,25 @@ import OSSupport
 import SimBase
 import SwarmNode
 
-/// One daemon's dealings with plugins that run on this machine, and are known by a socket or a spec file.
+/// One daemon's client for real legacy plugins on this machine, which are discovered by a socket or a spec file.
 ///
-/// A plugin is activated when a new volume or network names it. One for volumes may refuse to create them, and is told when
-/// they are mounted, unmounted and removed. Calls go one after another on a thread of their own, so that the world goes on.
+/// A plugin is activated when a new volume or network names it. A volume plugin may refuse to create a volume, and is
+/// notified of mounts, unmounts and removals. Calls run in order on a separate thread, so they do not block the world.
 ///
 /// **Differs from Docker:** a volume's files stay in the simulation, and only `volume create` waits for the plugin.
 ///
 /// Source: moby/moby `pkg/plugins`, `volume/drivers/proxy.go`.
 final class LegacyPlugins {
-  /// A volume that a plugin knows of or, with a container, a use of it.
+  /// A volume that a plugin has created or, if `container` is set, a mount of that volume.
   private struct Claim: Hashable {
     var driver: String
     var volume: String
     var container: String?
   }
 
-  /// Told of a plugin that has answered.
+  /// Called when a plugin has been activated.
   var found: (LegacyPlugin) -> Void = { _ in }
-  /// Told of a refusal that nobody waits for.
+  /// Called with a plugin's error that no request waits for.
   var complain: (String) -> Void = { _ in }
 
   private let folders: [String]
@@ -33,7 +33,7 @@ final class LegacyPlugins {
   private let thread = NIOThreadPool(numberOfThreads: 1)
   private var claims: Set<Claim> = []
 
-  /// The plugins of this folder, or of Docker's.
+  /// Looks for plugins in this folder, or in Docker's standard folders if it is nil.
   init(in folder: String?, on loop: any EventLoop) {
     folders = folder.map { [$0] } ?? ["/run/docker/plugins", "/etc/docker/plugins", "/usr/lib/docker/plugins"]
     self.loop = loop
@@ -48,7 +48,7 @@ final class LegacyPlugins {
     for driver in Set(claims.map(\.driver)) { activate(driver) { _ in } }
   }
 
-  /// Asks the plugin that a request names, if it names one, and goes on with the plugin's refusal or without.
+  /// Calls the plugin that a create request names, if any. The completion handler gets the plugin's error or nil.
   func consult(before request: EngineRequest, then goOn: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
@@ -65,7 +65,7 @@ final class LegacyPlugins {
     }
   }
 
-  /// Tells plugins what has become of their volumes.
+  /// Notifies plugins of the volumes that were created, mounted, unmounted or removed since the last call.
   func follow(_ engine: Engine) {
     var fresh: Set<Claim> = []
     for volume in engine.volumes where volume.driver != "local" {
@@ -122,7 +122,7 @@ final class LegacyPlugins {
     }
   }
 
-  /// Where a plugin listens, as `DOCKER_HOST` would name it.
+  /// Returns a plugin's address in `DOCKER_HOST` form, or nil if the plugin is not found.
   private func address(of name: String) -> String? {
     if name.contains("/") { return nil }
     for stem in folders.flatMap({ ["\($0)/\(name)", "\($0)/\(name)/\(name)"] }) {

@@ -1,9 +1,10 @@
 import Crypto
 import SimBase
 
-/// A private key under a password, in the form that swarmkit and openssl read: PBKDF2 with HMAC-SHA1, then AES-256 in CBC.
+/// Encrypts a private key in the format that swarmkit and openssl read: PBKDF2 with HMAC-SHA1, then AES-256-CBC.
 ///
-/// **Differs from Docker:** one round of PBKDF2 instead of 2048. An unlock key is 32 random bytes, and needs no stretching.
+/// **Differs from Docker:** one round of PBKDF2 instead of 2048. An unlock key is 32 random bytes, and needs no
+/// stretching.
 ///
 /// Source: RFC 5958, 3; RFC 8018, 5.2 and 6.2; RFC 2104; moby/swarmkit `ca/pkcs8/pkcs8.go`.
 enum LockedKey {
@@ -11,7 +12,7 @@ enum LockedKey {
   private static let pbkdf2 = DER.oid(0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D, 1, 5, 12)
   private static let aes256CBC = DER.oid(0x60, 0x86, 0x48, 1, 0x65, 3, 4, 1, 42)
 
-  /// Locks the PEM of a key with a password of at most 64 bytes.
+  /// Encrypts a PEM key with a password of at most 64 bytes.
   static func pem(_ open: String, password: [UInt8]) -> String {
     let plain = PEM.blocks(in: open).flatMap(\.bytes)
     let noise = SHA256.digest(password + plain)
@@ -31,7 +32,7 @@ enum LockedKey {
   }
 }
 
-/// The cipher, one way only. Source: FIPS 197.
+/// AES-256, for encryption only. Source: FIPS 197.
 struct AES256 {
   private var roundKeys: [UInt8]
 
@@ -40,29 +41,29 @@ struct AES256 {
     let powers = Array(sequence(first: UInt8(1)) { $0 ^ doubled($0) }.prefix(256))
     var box = [UInt8](repeating: 0x63, count: 256)
     for (byte, inverse) in zip(powers.dropLast(), powers.reversed()) {
-      for turn in 0...4 { box[Int(byte)] ^= inverse << turn | inverse >> (8 - turn) }
+      for shift in 0...4 { box[Int(byte)] ^= inverse << shift | inverse >> (8 - shift) }
     }
     return box
   }()
 
-  /// The cipher with a key of 32 bytes.
+  /// Expands a 32-byte key.
   init(key: [UInt8]) {
     roundKeys = key
-    for place in stride(from: 32, to: 240, by: 4) {
+    for offset in stride(from: 32, to: 240, by: 4) {
       var word = Array(roundKeys.suffix(4))
-      if place % 16 == 0 { word = word.map { AES256.box[Int($0)] } }
-      if place % 32 == 0 { word = [word[1] ^ UInt8(1) << (place / 32 - 1), word[2], word[3], word[0]] }
-      roundKeys += zip(word, roundKeys[(place - 32)...]).map(^)
+      if offset % 16 == 0 { word = word.map { AES256.box[Int($0)] } }
+      if offset % 32 == 0 { word = [word[1] ^ UInt8(1) << (offset / 32 - 1), word[2], word[3], word[0]] }
+      roundKeys += zip(word, roundKeys[(offset - 32)...]).map(^)
     }
   }
 
-  /// Bytes, padded and encrypted, each block mixed with the one before it.
+  /// Encrypts bytes in CBC mode with PKCS#7 padding. `vector` is the initialisation vector.
   func chained(_ bytes: [UInt8], after vector: [UInt8]) -> [UInt8] {
     let missing = 16 - bytes.count % 16
     let padded = bytes + [UInt8](repeating: UInt8(missing), count: missing)
     var chain = vector
-    for place in stride(from: 0, to: padded.count, by: 16) {
-      chain += encrypted(zip(chain.suffix(16), padded[place...]).map(^))
+    for offset in stride(from: 0, to: padded.count, by: 16) {
+      chain += encrypted(zip(chain.suffix(16), padded[offset...]).map(^))
     }
     return Array(chain.dropFirst(16))
   }
@@ -71,7 +72,7 @@ struct AES256 {
     var state = zip(block, roundKeys).map(^)
     for round in 1...14 {
       // Row r moves r columns to the left.
-      state = (0..<16).map { (place: Int) in AES256.box[Int(state[place * 5 % 16])] }
+      state = (0..<16).map { (index: Int) in AES256.box[Int(state[index * 5 % 16])] }
       if round < 14 { state = stride(from: 0, to: 16, by: 4).flatMap { AES256.mixed(Array(state[$0...].prefix(4))) } }
       state = zip(state, roundKeys[(16 * round)...]).map(^)
     }

@@ -6,13 +6,13 @@ import OSSupport
   import Glibc
 #endif
 
-/// Real processes that stand for those of containers, so that `kill` on a container's `State.Pid` reaches the container and
-/// nobody else.
+/// Real processes that stand in for containers' processes, so that `kill` on a container's `State.Pid` reaches that
+/// container and no unrelated process.
 ///
-/// Each is a shell that reports the signals it gets and waits for the end of a pipe, which comes with the end of this
-/// process, however that comes.
+/// Each is a shell that reports the signals that it receives. It exits when a pipe from this process closes, so it
+/// never outlives this process.
 final class StandIns {
-  /// Containers beyond so many get numbers that no process has.
+  /// The maximum number of stand-ins. Further containers get process IDs that no real process has.
   private static let limit = 500
   private static let script = """
     for s in HUP INT QUIT USR1 USR2 TERM; do trap "echo $$ $s; again=1" $s; done
@@ -21,7 +21,7 @@ final class StandIns {
 
   private let leash: (reading: Int32, writing: Int32)
   private let reports: (reading: Int32, writing: Int32)
-  /// Those that have not been waited for: until then their numbers are nobody else's.
+  /// The stand-ins that have not been reaped, whose process IDs therefore cannot have been reused.
   private var children: Set<pid_t> = []
 
   init() throws(LabError) {
@@ -29,7 +29,7 @@ final class StandIns {
     _ = fcntl(reports.reading, F_SETFL, O_NONBLOCK)
   }
 
-  /// Starts one; nil where there are enough, or the system refuses.
+  /// Starts a stand-in and returns its process ID, or nil if the limit is reached or spawning fails.
   func start() -> Int? {
     let words = ["swarmlab-container", "-c", StandIns.script]
     guard children.count < StandIns.limit,
@@ -39,10 +39,10 @@ final class StandIns {
     return Int(pid)
   }
 
-  /// Ends one.
+  /// Kills a stand-in.
   func end(_ pid: Int) { if children.contains(pid_t(pid)) { kill(pid_t(pid), SIGKILL) } }
 
-  /// The signals that they have got since this was last asked. One that has ended counts as killed.
+  /// Returns the signals that stand-ins have received since the last call. One that has exited is reported as `KILL`.
   func takeSignals() -> [(pid: Int, name: String)] {
     let text = String(unsafeUninitializedCapacity: 1 << 16) { max(0, read(reports.reading, $0.baseAddress, $0.count)) }
     var signals: [(pid: Int, name: String)] = []

@@ -8,9 +8,8 @@ import SimKernel
   import Glibc
 #endif
 
-/// What daemons ask of the machine that they run on.
+/// Facts about the real machine on which the daemons run.
 enum ThisMachine {
-  /// Its name.
   static var hostname: String {
     var name = [CChar](repeating: 0, count: 256)
     gethostname(&name, name.count - 1)
@@ -32,12 +31,12 @@ enum ThisMachine {
     return found
   }
 
-  /// The same text for all processes to which ports, paths and process numbers mean the same.
+  /// An identifier that is equal for all processes that share network, mount and PID namespaces.
   static var namespaces: String {
     ["net", "mnt", "pid"].compactMap { FileIdentity(at: "/proc/self/ns/" + $0)?.description }.joined(separator: " ")
   }
 
-  /// A variable of this process's environment; an empty one is none.
+  /// Returns an environment variable, or nil if it is unset or empty.
   static func environment(_ name: String) -> String? {
     getenv(name).flatMap { $0.pointee == 0 ? nil : String(cString: $0) }
   }
