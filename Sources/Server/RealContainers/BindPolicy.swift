@@ -10,34 +10,34 @@ import SimBase
 
 /// Decides which paths a real container may bind: those in a shared folder that do not expose the real engine.
 ///
-/// Whoever reaches the engine's socket is root on its machine, and a lab's sockets lead to that engine too. Links and
-/// mounts are followed on this machine; for an engine on another one, only the usual paths are known.
+/// Access to the engine's socket means root on its host, and a lab's sockets lead to that engine too. Symbolic links
+/// and mounts are resolved on this machine; for a remote engine, only the standard paths are known.
 public struct BindPolicy: Sendable {
   /// Why a path cannot be bound.
   struct Refusal {
     let message: String
-    /// Whether no `--share` would allow it.
+    /// Whether the path is refused even if it is shared with `--share`.
     let isFinal: Bool
   }
 
   private let shared: [String]
-  /// Sockets, and folders all of whose content counts as one.
+  /// The engine's socket and the labs' socket folders, which must not be exposed.
   private let ownPaths: [String]
 
-  /// `/proc` has the root folder of every process.
+  /// Paths that are always protected. `/proc` is included because it exposes every process's root folder.
   private static let systemPaths: [String] =
     ["/proc"]
     + ["/run/", "/var/run/"].flatMap { run in ["docker.sock", "docker", "containerd", "podman"].map { run + $0 } }
   private static let socketNames: [Substring] = ["docker.sock", "containerd.sock", "podman.sock"]
 
-  /// The policy of a lab. `labSockets` are the folders with the sockets of labs.
+  /// Creates the policy for a lab. `labSockets` are the socket folders of all labs.
   public init(_ settings: RealSettings, labSockets: [String]) {
     shared = settings.shared
     let isUnix = settings.host.hasPrefix("unix://")
     ownPaths = labSockets + (isUnix ? [String(settings.host.dropFirst("unix://".count))] : [])
   }
 
-  /// Nil if the path may be bound.
+  /// Returns why a path may not be bind-mounted, or nil if it may.
   func refusal(toBind source: String) -> Refusal? {
     if source.split(separator: "/").contains("..") {
       return Refusal(message: "a real container cannot bind \(source): write the path without `..`", isFinal: true)
@@ -95,7 +95,7 @@ public struct BindPolicy: Sendable {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK && facts.st_nlink > 1
   }
 
-  /// Searches without following symbolic links, which lead elsewhere in a container.
+  /// Searches a folder for the sockets. Symbolic links are not followed, since they resolve differently in a container.
   private static func folder(_ path: String, holdsAnyOf sockets: [FileIdentity]) -> Bool {
     var facts = stat()
     if lstat(path, &facts) != 0 { return false }
@@ -110,10 +110,10 @@ extension String {
 
   fileprivate func isWithin(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
 
-  /// The root, each folder on the way, and the path itself.
+  /// The path's ancestors from the root down, followed by the path itself.
   fileprivate var lineage: [String] { (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") } }
 
-  /// The path with its links followed, as far as it exists.
+  /// The path with symbolic links resolved in the part that exists.
   fileprivate var resolvingLinks: String {
     for (count, start) in lineage.enumerated().reversed() {
       guard let found = realpath(start, nil) else { continue }

@@ -2,12 +2,12 @@ import Engine
 import EngineTypes
 import SimBase
 
-/// A container of the lab on the real engine, and beside it the plug whose network it has.
+/// A lab's container on the real engine, with the sidecar (`plug`) whose network namespace it shares.
 ///
-/// Both are made when they are first needed, and stay until the lab's container is removed.
+/// Both are created on first use, and remain until the container is removed in the lab.
 @RealActor final class RealContainer {
   let id: ContainerID
-  /// What is asked of the engine about it, in order.
+  /// Serialises the engine requests for this container.
   let line = WorkLine()
   unowned let runtime: RealRuntime
   private let nodeNumber: Int
@@ -30,9 +30,9 @@ import SimBase
 
   func report(_ report: RealReport) { runtime.report(nodeNumber, report) }
 
-  // MARK: What lasts
+  // MARK: Desired state
 
-  /// Takes what it is to be like now.
+  /// Applies a new plan: networks, pause state and resource limits.
   func follow(_ plan: RealPlan) {
     self.plan = plan
     plug?.follow(plan)
@@ -55,9 +55,9 @@ import SimBase
     }
   }
 
-  // MARK: A run
+  // MARK: Running
 
-  /// Plugs it in and starts it; what comes back carries its input and output.
+  /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.
   func start(as run: RealProcessID) async throws -> DuplexStream {
     let realID = try await made()
     if let plugID {
@@ -68,44 +68,44 @@ import SimBase
     if !plan.files.isEmpty {
       try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.handedFiles))
     }
-    let duct = try await attachAndStart(realID)
+    let connection = try await attachAndStart(realID)
     isRunning = true
     report(.started(run))
     plug?.carry()
     await adjust()
-    return duct
+    return connection
   }
 
   private func attachAndStart(_ id: String) async throws -> DuplexStream {
     let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
-    let duct = try await engine.upgrade(attach, on: runtime.loop)
+    let connection = try await engine.upgrade(attach, on: runtime.loop)
     do { try await engine.ask("POST", "/containers/\(id)/start") } catch {
-      duct.close()
+      connection.close()
       throw error
     }
-    return duct
+    return connection
   }
 
-  /// Ends whatever runs of it. The next start looks for it anew: the engine may have lost it meanwhile.
+  /// Kills the container and its sidecar. The next start looks them up again, since the engine may have lost them.
   func halt() async {
     plug?.close()
     for id in [realID, plugID].compactMap(\.self) { await kill(id) }
     (plug, realID, plugID, isRunning, isPaused) = (nil, nil, nil, false, false)
   }
 
-  /// Ends a part of it that runs on from before.
+  /// Kills a container or sidecar that is still running on the engine although it is stopped in the lab.
   func killUnlessWanted(_ id: String) { line.add { if !self.isRunning { await self.kill(id) } } }
 
   private func kill(_ id: String) async {
     do { try await engine.ask("POST", "/containers/\(id)/kill") } catch {
-      // Where the engine has answered, it had ended already.
+      // An error response means that it had already exited. Without a response, sweep again later.
       if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
     }
   }
 
-  // MARK: Making it
+  // MARK: Creation
 
-  /// Its ID on the real engine, where it is made if it is not there.
+  /// Returns the container's ID on the real engine, creating the container if needed.
   func made() async throws -> String {
     if let realID { return realID }
     if let objection = plan.objection(runtime.binds, on: node) { throw RealEngineError(objection) }
@@ -130,7 +130,7 @@ import SimBase
   }
 
   private func findOrMake(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
-    // If somebody else's has the name, the engine refuses the new one.
+    // If another owner's container has this name, the engine rejects the create request below.
     if let found = try await engine.askIfThere("GET", "/containers/\(name)/json"), let id = found["Id"].string,
       found["Config"]["Labels"][RealEngine.ownerLabel].string == engine.owner
     {

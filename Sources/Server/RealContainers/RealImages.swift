@@ -5,41 +5,42 @@ import LabStore
 import SimBase
 import Workloads
 
-/// The real engine's images, as nodes come to know them. Their layers never leave that engine.
+/// Reports the real engine's images to the simulated nodes. Only metadata is copied; the layers stay on the engine.
 @RealActor final class RealImages {
   private let engine: RealEngine
   private var known: [String: Image] = [:]
-  /// The ID that each node was last told for a name. An image without a name stands under its ID.
+  /// For each node, the image ID last reported for each name. An untagged image is keyed by its ID.
   private var told: [Int: [String: String]] = [:]
   private var held: Set<String> = []
   private var aliasUsers: Int = 0
   private lazy var aliasLine: WorkLine = WorkLine()
-  /// What the lab's clock counts from.
+  /// The mapping between the lab's virtual instants and calendar dates.
   var epoch = Epoch.fixed
 
   init(_ engine: RealEngine) { self.engine = engine }
 
-  /// An image, which is pulled if the engine lacks it. Where no digest is asked for, its ID serves as one.
+  /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID is used as
+  /// one.
   func fetch(_ reference: ImageReference, login: String) async throws -> Image {
     let image = try await findOrPull(reference, login: login)
     try await hold("sha256:\(image.id)")
     return image
   }
 
-  /// Keeps an image on the real engine until `down`, whatever becomes of its names.
+  /// Pins an image on the real engine until `down`, even if its tags are removed.
   func hold(_ id: String) async throws {
     if held.contains(id) { return }
     try await engine.hold(id)
     held.insert(id)
   }
 
-  /// These names are being built or loaded for a node: it hears of them again, even if it has removed them.
+  /// Makes the next report include these newly built or loaded names, even if the node had removed them.
   func expect(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     told[node] = told[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
   }
 
-  /// Runs a build or a save while the real engine has a node's own names. `body` gets the names that it cannot have.
+  /// Runs a build or save with a node's tags added to the real engine. `body` gets the tags that conflict there.
   func withAliases(
     _ idsByName: [String: String], _ body: @RealActor (_ conflicts: [String]) async throws -> Void
   ) async throws {
@@ -66,7 +67,7 @@ import Workloads
     return image
   }
 
-  /// Tells nodes of the names that are new, or have another image by now.
+  /// Reports to the nodes each image name that is new or now refers to another image.
   func tell(_ nodes: [Int], _ report: @Sendable (Int, RealReport) -> Void) async throws {
     let choice = engine.settings.choice
     for row in try await engine.allImages() where row["Labels"][RealEngine.ownerLabel].isNull {

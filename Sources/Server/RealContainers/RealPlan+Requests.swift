@@ -3,10 +3,10 @@ import Engine
 import EngineTypes
 import SimBase
 
-/// What the real engine is asked to make. Only what is named here gets there: a stack file that was written for a
-/// throwaway node must not be given the laptop.
+/// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
+/// written for a disposable node cannot gain access to the laptop.
 extension RealPlan {
-  /// Capabilities whose reach ends at the container: Docker's usual ones and three more.
+  /// The capabilities that affect only the container: Docker's defaults and three more.
   private static let harmless = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",
@@ -16,11 +16,11 @@ extension RealPlan {
     "a real container of a lab cannot have \(option): leave that out, or keep its image simulated"
   }
 
-  /// Why it cannot be real; nil if it can.
+  /// Returns why the container may not run on the real engine, or nil if it may.
   func objection(_ binds: BindPolicy, on node: RealNode) -> String? {
     let host = container.host.value
     let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusal(toBind: $0.source) }
-    // Advice to share a folder helps only if that is all that stands in the way.
+    // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
@@ -38,7 +38,7 @@ extension RealPlan {
     return options.first(where: \.isAsked).map { RealPlan.refusal(of: $0.words) }
   }
 
-  /// The container itself. Logs, health checks and restarts are its node's business.
+  /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.
   func request(to engine: RealEngine, on node: RealNode, network: String) -> JSON {
     let (config, host) = (container.config.value, container.host.value)
     let ulimits: [JSON] = (host.limits ?? []).map {
@@ -54,7 +54,7 @@ extension RealPlan {
       "Sysctls": .object(host.sysctls.map { JSON.Field($0.key, .string($0.value)) }),
       "ConsoleSize": .array(host.consoleSize.map { .int(Int64($0)) }),
     ]
-    // The node has filled in what a real image says; no entry point then means none.
+    // The node has already merged in a real image's settings, so a missing entrypoint must override the image's.
     let entrypoint = config.entrypoint ?? (image.hasPrefix("sha256:") ? [""] : nil)
     return [
       "Image": .string(image), "Entrypoint": JSON(texts: entrypoint), "Cmd": JSON(texts: config.command),
@@ -65,7 +65,7 @@ extension RealPlan {
     ]
   }
 
-  /// What `docker update` may change.
+  /// The resource limits, which `docker update` can change.
   var limits: JSON {
     let host = container.host.value
     return [
@@ -76,7 +76,7 @@ extension RealPlan {
     ]
   }
 
-  /// Its plug, which is on no network of the real engine and ends when the lab hangs up.
+  /// Returns the sidecar's create request. The sidecar joins no real network, and exits when the lab disconnects.
   func plugRequest(image: String) -> JSON {
     let path = JSON.string(PlugProgram.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
@@ -91,7 +91,7 @@ extension RealPlan {
     ]
   }
 
-  /// Its secrets and configs, at their targets.
+  /// An archive of the container's secrets and configs at their target paths.
   var handedFiles: TarArchive {
     var archive = TarArchive()
     for file in files {
@@ -122,7 +122,7 @@ extension Mount {
 }
 
 extension RealEngine {
-  /// What a node's volume is called there. One that is removed and made again is another.
+  /// Returns the real engine's name for a node's volume. A volume that is removed and recreated gets a new name.
   func name(of volume: Volume, on node: String) -> String {
     name("\(volume.name)-\(String(volume.created.nanoseconds, radix: 36))", on: node)
   }

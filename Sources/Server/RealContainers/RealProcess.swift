@@ -3,17 +3,17 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// One run of a real container, or a command in it: begins it, hands it its input, reports its output and its end.
+/// One run of a real container, or an exec in it. It starts the process, forwards input, and reports output and exit.
 @RealActor final class RealProcess {
   let container: RealContainer
   private let id: RealProcessID
   private let exec: ExecSpec?
-  private var duct: DuplexStream?
-  /// Where the real engine has it: `/containers/…` or `/exec/…`; nil until it runs.
+  private var connection: DuplexStream?
+  /// The process's API path on the real engine, `/containers/…` or `/exec/…`, or nil until it runs.
   private(set) var path: String?
   private var isOver = false
 
-  /// All output is written into the lab's journal, so a container that prints without end is held to this pace.
+  /// The rate limit for a container's output. All output is journaled, so endless output must be throttled.
   private static let loggedBytesPerMillisecond = 1_000
 
   private var engine: RealEngine { container.runtime.engine }
@@ -30,7 +30,7 @@ import Workloads
 
   private func begin() async throws {
     guard let exec else {
-      duct = try await container.runtime.admit { try await container.start(as: id) }
+      connection = try await container.runtime.admit { try await container.start(as: id) }
       path = container.realID.map { "/containers/" + $0 }
       return
     }
@@ -43,37 +43,37 @@ import Workloads
     let made = try await engine.ask("POST", "/containers/\(container.made())/exec", request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
-    duct = try await engine.upgrade(start, on: container.runtime.loop)
+    connection = try await engine.upgrade(start, on: container.runtime.loop)
     self.path = path
   }
 
   func take(_ input: ProcessInput) {
     container.line.add { [self] in
       switch input {
-      case .bytes(let bytes): duct?.write(bytes)
+      case .bytes(let bytes): connection?.write(bytes)
       case .endOfInput:
-        // Elsewhere the engine would take it for a client that leaves, and send no more output.
-        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { duct?.finish() }
+        // In other cases the engine would treat a half-close as a disconnect, and send no more output.
+        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { connection?.finish() }
       case .signal(let signal):
-        // It may have ended by itself just now.
+        // Ignore errors: the process may have just exited.
         if let path { _ = try? await engine.ask("POST", "\(path)/kill?signal=\(signal.number)") }
       case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     }
   }
 
-  /// The lab is done with it.
+  /// Closes the process's stream and, unless it is an exec, kills the container.
   func end() {
     isOver = true
     container.line.add { [self] in
-      duct?.close()
+      connection?.close()
       if exec == nil { await container.halt() }
     }
   }
 
   private func follow() async {
     var frames = StreamFrames()
-    while let bytes = await duct?.read(), !isOver {
+    while let bytes = await connection?.read(), !isOver {
       for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.take(bytes) {
         container.report(.wrote(id, kind == 1 ? .output : .error, piece))
       }
@@ -82,7 +82,7 @@ import Workloads
     do { try await reportEnd() } catch { container.report(.failed(id, "\(error)")) }
   }
 
-  /// A process may close its output long before it ends.
+  /// Polls until the process has exited, and reports its exit code. It may close its output long before it exits.
   private func reportEnd() async throws {
     var pauseMilliseconds = 5
     while let path, !isOver {

@@ -6,10 +6,10 @@ import LabStore
 import NIOCore
 import SimBase
 
-/// A client's request to a node that only the real engine can answer: it is about files, figures or a build. It changes
-/// nothing in the world, and so is no part of the history.
+/// A client's request that only the real engine can answer, such as one for files, statistics or a build. It does not
+/// change the world, so it is not journaled.
 public struct RealRequest: Sendable {
-  /// What is to become of a request.
+  /// How a request is handled in a lab with real containers.
   public enum Verdict {
     /// The real engine answers.
     case pass(RealRequest)
@@ -17,19 +17,16 @@ public struct RealRequest: Sendable {
     case simulate
     /// The node answers, once this image is held on the real engine.
     case hold(String)
-    /// Neither can.
+    /// The request is rejected with this message.
     case refuse(String)
   }
 
-  /// A piece of the answer.
+  /// A part of the real engine's response.
   public enum Piece: Sendable {
-    /// Its head.
     case head(EngineResponse)
-    /// Some of its body.
     case bytes([UInt8])
-    /// Its end.
     case end
-    /// Why there is none, or no more of it.
+    /// The error that prevented or interrupted the response.
     case failure(String)
   }
 
@@ -40,16 +37,17 @@ public struct RealRequest: Sendable {
   }
 
   fileprivate let subject: Subject
-  /// Its target begins behind the subject.
+  /// The request to forward. Its target is relative to the subject's path.
   fileprivate let request: EngineRequest
   fileprivate let upgrade: String?
   /// The names of the node's real images that the request may use, with their IDs.
   fileprivate var idsByName: [String: String] = [:]
-  /// The names of the images that it makes; nil if it makes none, or does not say so in its query.
+  /// The names of the images that the request creates, or nil if its query names none.
   fileprivate var madeNames: [String]?
 
-  /// What is to become of a request to a node; nil where it is the node's business alone. The verdict on a request
-  /// about images holds only once the node knows the real engine's.
+  /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
+  ///
+  /// For a request about images, the verdict is valid only after `syncImages` has updated the node.
   public static func verdict(on request: EngineRequest, at engine: Engine) -> Verdict? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
@@ -107,8 +105,8 @@ public struct RealRequest: Sendable {
 
   /// Passes a `docker login` on, unless its registry is in the lab; nil for any other request.
   ///
-  /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines` gives
-  /// the names and addresses of the lab's machines.
+  /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines`
+  /// gives the names and addresses of the lab's machines.
   public static func verdict(onLogin request: EngineRequest, machines: () -> [String]) -> Verdict? {
     guard request.method == "POST", request.pathParts == ["auth"] else { return nil }
     let fields = (try? JSON.parse(request.body))?.fields ?? []
@@ -123,17 +121,17 @@ public struct RealRequest: Sendable {
 }
 
 extension EngineRequest {
-  /// The segments of its path, without the API version.
+  /// The segments of the request's path, without the API version.
   fileprivate var pathParts: [String] {
     target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.map(String.init)
   }
 }
 
 extension RealRuntime {
-  /// Gives a client a piece of an answer; false once he is gone.
+  /// Sends part of a response to a client. The result is false once the client has disconnected.
   public typealias Client = @Sendable (RealRequest.Piece) -> EventLoopFuture<Bool>
 
-  /// Reports the images that nodes have yet to hear of, and goes on. Without the real engine they keep what they know.
+  /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
   public nonisolated func showImages(dated epoch: Epoch, then goOn: @escaping @Sendable () -> Void) {
     post { [self] in
       images.epoch = epoch
@@ -144,7 +142,7 @@ extension RealRuntime {
     }
   }
 
-  /// Holds an image on the real engine, and goes on.
+  /// Pins an image on the real engine, then calls the completion handler.
   public nonisolated func hold(_ image: String, then goOn: @escaping @Sendable () -> Void) {
     post { [self] in
       Task {
@@ -156,7 +154,7 @@ extension RealRuntime {
     }
   }
 
-  /// Has the real engine answer a client. `input` is what he sends after an upgrade.
+  /// Forwards a client's request to the real engine. `input` carries the client's bytes after an upgrade.
   public nonisolated func pass(
     _ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   ) {
@@ -178,12 +176,12 @@ extension RealRuntime {
     }
   }
 
-  /// A name that means another image on the real engine would be used for the wrong one.
+  /// Reports tags that refer to a different image on the real engine, where the wrong image would be used.
   private func checkNames(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
       let words =
         "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
-      // Which names a build uses shows only once it runs.
+      // A save fails. A build only logs, since the names that it uses are not known in advance.
       if request.method == "GET" { throw RealEngineError(words) } else { log(words) }
     }
   }
@@ -231,7 +229,7 @@ extension RealRuntime {
   )
     async throws
   {
-    let duct = try await engine.upgrade(request, to: kind, on: loop)
+    let connection = try await engine.upgrade(request, to: kind, on: loop)
     _ = client(.head(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", kind)])))
     Task {
       let filter =
@@ -247,20 +245,20 @@ extension RealRuntime {
         switch verdict ?? .refuse([]) {
         case .pass(let names):
           if !names.isEmpty { images.expect(names, on: node) }
-          duct.write(bytes)
+          connection.write(bytes)
         case .refuse(let answer):
           _ = client(.bytes(answer))
           break reading
         }
       }
-      duct.close()
+      connection.close()
     }
-    while let bytes = await duct.read(), try await client(.bytes(bytes)).get() {}
+    while let bytes = await connection.read(), try await client(.bytes(bytes)).get() {}
   }
 }
 
 extension [HTTPHeader] {
-  /// Without those that each hop writes for itself.
+  /// The headers without the hop-by-hop ones, which each connection sets for itself.
   fileprivate var endToEnd: [HTTPHeader] {
     let own = ["host", "connection", "upgrade", "content-length", "transfer-encoding", "expect", "date"]
     return filter { !own.contains($0.name.lowercased()) }

@@ -4,29 +4,28 @@ import NIOCore
 import SimBase
 import Workloads
 
-/// A node, as far as the real engine has to do with it.
+/// A snapshot of the parts of a node that the real engine needs.
 public struct RealNode: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
   let plans: [RealPlan]
   let volumes: [Volume]
-  /// Whether its processes stand still.
+  /// Whether the node's processes are frozen, by a fault or because the clock is paused.
   let isHalted: Bool
-  /// Whether its cable is out.
+  /// Whether the node is disconnected from the network.
   let isCut: Bool
 
-  /// A node as it is now.
   public init(_ name: String, _ engine: Engine, isUp: Bool, isHalted: Bool, isCut: Bool) {
     (self.name, self.isUp, self.isHalted, self.isCut) = (name, isUp && engine.config.real != nil, isHalted, isCut)
     (address, plans, volumes) = (engine.config.address, engine.realPlans, engine.volumes)
   }
 }
 
-/// Does on the real engine what a lab's nodes want, and reports what happens there.
+/// Performs the nodes' container actions on the real engine, and reports the results.
 ///
-/// It is given orders for what happens once, and a picture of the nodes whenever they change. What the picture lacks is
-/// swept away, so a removal, a node's crash, a killed lab and an engine that was gone for a while are all the same case.
+/// It receives one-off actions, and a snapshot of the nodes whenever they change. Anything missing from the snapshot is
+/// removed, which covers removals, node crashes, a killed lab and engine outages alike.
 @RealActor public final class RealRuntime {
   let engine: RealEngine
   let binds: BindPolicy
@@ -38,19 +37,19 @@ public struct RealNode: Sendable {
   private(set) var nodes: [RealNode] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
   private(set) var processes: [RealProcessID: RealProcess] = [:]
-  /// Whether the real engine may have something that the picture lacks.
+  /// Whether the real engine may have containers or volumes that the node snapshot lacks.
   var needsSweep = true
-  /// What each node waits for, by the number of its call.
+  /// The pending image pulls, by node and call number.
   private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
   private var isClosed = false
   private let inbox = AsyncStream<@RealActor () -> Void>.makeStream()
 
-  /// How many containers start at a time: more only make an engine slower.
+  /// The maximum number of concurrent container starts. More would only slow the engine down.
   private static let mostStarting = 6
 
-  /// A runtime that has yet to see its first picture. `build` tells this build of swarmlab from others, and
-  /// `labSockets` are the folders with the sockets of labs.
+  /// Creates a runtime without any nodes. `build` identifies this build of swarmlab, and `labSockets` are the socket
+  /// folders of all labs.
   public nonisolated init(
     _ engine: RealEngine, build: String, labSockets: [String], on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
@@ -62,16 +61,16 @@ public struct RealNode: Sendable {
     Task { @RealActor in for await work in inbox.stream { work() } }
   }
 
-  /// Does something after all that it was told before.
+  /// Enqueues work on the actor, after all work that was posted earlier.
   nonisolated func post(_ work: @escaping @RealActor () -> Void) { inbox.continuation.yield(work) }
 
-  /// Takes a new picture of the nodes, by number.
+  /// Replaces the snapshot of the nodes, which are ordered by index.
   public nonisolated func see(_ nodes: [RealNode]) { post { self.follow(nodes) } }
 
-  /// Takes a node's order.
+  /// Enqueues a node's action.
   public nonisolated func take(_ order: RealOrder, of node: Int) { post { self.obey(order, of: node) } }
 
-  /// Stops all containers in good order, and waits for that.
+  /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func close() throws(RealEngineError) {
     try waitFor { [self] in
       isClosed = true
@@ -91,7 +90,7 @@ public struct RealNode: Sendable {
         container.follow(plan)
       }
     }
-    // A node that crashes orders nothing.
+    // A node that crashes sends no actions, so end its processes here.
     for (id, process) in processes where containers[process.container.id]?.plan.run == nil { end(id) }
     for (id, gone) in before where containers[id] == nil { gone.line.add { self.needsSweep = true } }
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
@@ -103,8 +102,8 @@ public struct RealNode: Sendable {
     case .start(let id, let container): begin(id, in: container, nil)
     case .exec(let id, let container, let spec): begin(id, in: container, spec)
     case .tell(let id, let input): processes[id]?.take(input)
-    case .carry(let id, let event): processes[id]?.container.plug?.hear(event)
-    case .offer(let id, let offer): processes[id]?.container.plug?.board.accept(offer)
+    case .carry(let id, let event): processes[id]?.container.plug?.deliver(event)
+    case .offer(let id, let offer): processes[id]?.container.plug?.router.accept(offer)
     case .end(let id): end(id)
     }
   }
@@ -116,7 +115,7 @@ public struct RealNode: Sendable {
       do { outcome = .fetched(call: call, try await images.fetch(reference, login: login)) } catch {
         outcome = .notFetched(call: call, "\(error)")
       }
-      // A node that has started again numbers its calls anew.
+      // A restarted node reuses call numbers, so check that this pull is still the pending one.
       guard fetching[node]?[call] == reference else { return }
       fetching[node]?[call] = nil
       report(node, outcome)
@@ -125,14 +124,14 @@ public struct RealNode: Sendable {
 
   private func begin(_ id: RealProcessID, in container: ContainerID, _ spec: ExecSpec?) {
     guard let container = containers[container], container.plan.run != nil else { return }
-    // A node that is switched off and on at once shows no picture without a run.
+    // After an immediate restart of a node, no snapshot showed the container stopped, so end its old processes here.
     if spec == nil { for (id, old) in processes where old.container === container { end(id) } }
     processes[id] = RealProcess(id, in: container, exec: spec)
   }
 
   private func end(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
 
-  /// Starts a container when there is room for that.
+  /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
   func admit<Value>(_ start: @RealActor () async throws -> Value) async throws -> Value {
     while starting >= RealRuntime.mostStarting { await rest(milliseconds: 20) }
     if isClosed { throw RealEngineError("the lab is stopping") }
@@ -148,7 +147,7 @@ public struct RealNode: Sendable {
   }
 
   private func keepSweeping() async {
-    // So that the first container need not wait for it.
+    // Create the sidecar image now, so that the first container does not wait for it.
     Task { try? await admit { try await plugImage.id() } }
     var lastTrouble = ""
     while !isClosed {

@@ -3,7 +3,7 @@ import HTTP
 import NIOCore
 import NIOPosix
 
-/// A connection that carries bytes both ways. Nothing is read from it until somebody asks, so a fast writer has to wait.
+/// A bidirectional byte stream. It reads only on demand, which applies back pressure to the peer.
 @RealActor final class DuplexStream {
   private let channel: any Channel
   private let reader: NIOLoopBound<DuplexReader>
@@ -16,13 +16,13 @@ import NIOPosix
       }
     let channel = try await connect(bootstrap).get()
     self.channel = channel
-    // The channel lets go of its reader when it closes, and what that holds is still to be read.
+    // Keep the reader: the channel releases it on close, when it may still hold unread bytes.
     reader = try await loop.submit {
       NIOLoopBound(try channel.pipeline.syncOperations.handler(type: DuplexReader.self), eventLoop: loop)
     }.get()
   }
 
-  /// Sends an HTTP request and returns the response's head. Its body, or the hijacked connection, is what `read` gives.
+  /// Sends an HTTP request and returns the response head. `read` then returns the body or the hijacked stream.
   func send(_ request: EngineRequest) async throws -> EngineResponse {
     try await channel.eventLoop.flatSubmit { [reader, channel] in
       let head = channel.eventLoop.makePromise(of: EngineResponse.self)
@@ -36,14 +36,14 @@ import NIOPosix
     }.get()
   }
 
-  /// The next bytes; nil at the end.
+  /// Returns the next bytes, or nil at the end of the stream.
   func read() async -> [UInt8]? {
     try? await channel.eventLoop.flatSubmit { [reader, channel] in reader.value.next(on: channel) }.get()
   }
 
   func write(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
 
-  /// Says that no more comes, after all that was written.
+  /// Closes the write side after all pending data has been sent.
   func finish() {
     channel.writeAndFlush(ByteBuffer()).whenComplete { [channel] _ in channel.close(mode: .output, promise: nil) }
   }

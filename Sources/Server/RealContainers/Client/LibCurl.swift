@@ -9,7 +9,7 @@ import SimBase
 
 /// The system's libcurl, opened at first use. Every call blocks.
 ///
-/// Its variadic functions are called as plain ones with a word each, which is the same on the Linux of x86-64 and ARM64.
+/// Variadic functions are called as fixed-arity ones with a word-sized argument, which works on x86-64 and ARM64 Linux.
 /// Source of the numbers: curl/curl `include/curl/curl.h`.
 struct LibCurl: Sendable {
   private typealias Handle = OpaquePointer?
@@ -34,7 +34,7 @@ struct LibCurl: Sendable {
   static let shared = Result { try LibCurl() }
 
   private init() throws {
-    // Before libcurl brings thirty more.
+    // List the loaded libraries before libcurl adds its thirty dependencies.
     _ = PlugImage.libraries
     let missing = RealEngineError("real containers need Linux and its libcurl: `apt-get install libcurl4`, or the like")
     guard let library = dlopen("libcurl.so.4", RTLD_NOW) ?? dlopen("libcurl-gnutls.so.4", RTLD_NOW) else {
@@ -52,7 +52,7 @@ struct LibCurl: Sendable {
     words = try find("easy_strerror")
     append = try find("slist_append")
     freeList = try find("slist_free_all")
-    // The first handle sets the library up, which two threads must not do at once.
+    // Creating the first handle initialises the library, which is not thread-safe.
     free(make())
   }
 
@@ -61,7 +61,7 @@ struct LibCurl: Sendable {
     init(_ hear: @escaping ([UInt8]) -> Bool) { self.hear = hear }
   }
 
-  /// Sends a request, and hands on the answer as it comes, for as long as that is wanted. A patience of 0 never ends.
+  /// Sends a request and streams the response to the callbacks until one returns false. A timeout of 0 means none.
   func transfer(
     _ request: EngineRequest, to host: String, patienceSeconds: Int, head: @escaping (EngineResponse) -> Bool,
     body: @escaping ([UInt8]) -> Bool
@@ -99,7 +99,7 @@ struct LibCurl: Sendable {
     }
   }
 
-  /// A connected socket, which is the caller's to close.
+  /// Returns a connected socket. The caller must close it.
   func connect(to host: String) throws -> Int32 {
     let handle = open(host, "/")
     defer { free(handle) }
@@ -139,7 +139,7 @@ struct LibCurl: Sendable {
 }
 
 extension EngineResponse {
-  /// An answer's status and headers, from their bytes.
+  /// Parses a response's status line and headers.
   init(head: [UInt8]) {
     let lines = String(decoding: head, as: UTF8.self).split(whereSeparator: \.isNewline)
     self.init(status: lines.first?.split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 502)

@@ -1,7 +1,7 @@
 import EngineTypes
 import LabStore
 
-/// What a lab has on the real engine. All of it carries the lab's labels, and nothing else is listed, stopped or removed.
+/// The lab's resources on the real engine. They carry the lab's labels, and nothing else is listed, stopped or removed.
 extension RealEngine {
   static let ownerLabel = "swarmlab.owner"
   /// The label with a container's ID in the lab.
@@ -9,7 +9,7 @@ extension RealEngine {
 
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngine.ownerLabel: .string(owner)] }
 
-  /// What something of a node is called there.
+  /// Returns the real engine's name for a node's container or volume.
   func name(_ own: String, on node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(own)" }
 
   private var filter: String {
@@ -31,7 +31,7 @@ extension RealEngine {
     }
   }
 
-  /// Asks the same about each of these containers, side by side.
+  /// Sends the same request for each container, up to 64 at a time.
   func askEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
@@ -42,7 +42,7 @@ extension RealEngine {
     }
   }
 
-  /// Makes sure that the engine answers, and can run this program as the plug of its containers.
+  /// Checks that the engine responds and that its platform can run this program as the network sidecar.
   public func check() throws(RealEngineError) {
     try waitFor {
       let version = try await ask("GET", "/version", patienceSeconds: 20)
@@ -52,10 +52,10 @@ extension RealEngine {
     }
   }
 
-  /// Removes all that the lab has there.
+  /// Removes all of the lab's containers, volumes and images from the real engine.
   public func clear() throws(RealEngineError) {
     try waitFor {
-      // What a killed server had asked for may still be under way.
+      // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
         do { return try await removeAll() } catch let trouble as RealEngineError where trouble.status == 409 {
           await rest(milliseconds: 500)

@@ -4,9 +4,9 @@ import SimBase
 
 /// The lab's own tags on the real engine. `down` removes them all.
 ///
-/// A *hold* keeps an image that the lab uses: the containerd store drops an image with its last name. An *alias* is a
-/// name from `docker tag` in the lab, which the real engine has while it builds or saves. A marker tag records each alias,
-/// so that it is found again after a kill.
+/// A *hold* is a tag that pins an image in use, because the containerd store deletes an image with its last tag. An
+/// *alias* is a name from `docker tag` in the lab, added to the real engine during a build or save. A marker tag
+/// records each alias, so that it can be cleaned up after a kill.
 extension RealEngine {
   private static let tagPrefix: String = "swarmlab-held-"
   private var ownRepository: String { Self.tagPrefix + SHA256.hex(owner).prefix(12) }
@@ -17,13 +17,14 @@ extension RealEngine {
     return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + marker(of: name)) } }
   }
 
-  /// Does nothing where the engine has no such image.
+  /// Pins an image with a hold tag. Does nothing if the engine has no such image.
   func hold(_ image: String) async throws {
     guard let id = try await askIfThere("GET", "/images/\(image)/json")?["Id"].string else { return }
     try await tag(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
-  /// Adds the names that the engine lacks. Returns those that mean another image there, which are left alone.
+  /// Adds the tags that the engine lacks. Returns the names that refer to another image there, which are left
+  /// unchanged.
   func addAliases(_ idsByName: [String: String]) async throws -> [String] {
     let images = try await allImages()
     var conflicts: [String] = []
@@ -51,7 +52,7 @@ extension RealEngine {
 
   private static func marker(of alias: String) -> String { "alias-" + SHA256.hex(alias).prefix(16) }
 
-  /// Podman writes names in full.
+  /// Returns an image's tags in short form. Podman reports them fully qualified.
   private static func tags(of image: JSON) -> [String] {
     (image["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0).familiar } }
   }

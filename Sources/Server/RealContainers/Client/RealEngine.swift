@@ -5,33 +5,31 @@ import NIOCore
 import NIOPosix
 import SimBase
 
-/// What the real engine has refused, or why it was not asked.
+/// An error from the real Docker engine, or a failure to reach it.
 public struct RealEngineError: Error, CustomStringConvertible {
-  /// The sentence.
   public let description: String
-  /// The status of its answer; nil where there was none.
+  /// The HTTP status, or nil if there was no response.
   var status: Int?
 
   init(_ description: String, status: Int? = nil) { (self.description, self.status) = (description, status) }
 }
 
-/// The real engine, as one lab uses it. Requests name no version of the API, so each engine takes its own.
+/// One lab's client for the real Docker engine. Requests have no API version, so each engine uses its own.
 public struct RealEngine: Sendable {
   let settings: RealSettings
   let lab: String
   var owner: String { settings.owner }
 
-  /// The engine of a lab.
   public init(_ settings: RealSettings, lab: String) { (self.settings, self.lab) = (settings, lab) }
 
-  /// Sends a request, and reads the JSON of a good answer.
+  /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
   func ask(_ method: String, _ target: String, _ body: JSON = .null, patienceSeconds: Int = 120) async throws -> JSON {
     let answer = try await send(EngineRequest(method, target, json: body), patienceSeconds: patienceSeconds)
     return (try? JSON.parse(answer)) ?? .null
   }
 
-  /// Asks about something that need not be there.
+  /// Sends a request, and returns nil if the response is 404.
   @discardableResult
   func askIfThere(_ method: String, _ target: String) async throws -> JSON? {
     do { return try await ask(method, target) } catch let trouble as RealEngineError where trouble.status == 404 {
@@ -39,7 +37,7 @@ public struct RealEngine: Sendable {
     }
   }
 
-  /// Sends a request that is answered with lines of progress, and gives the last.
+  /// Sends a request whose response is a stream of JSON progress lines, and returns the last line.
   @discardableResult
   func follow(_ request: EngineRequest) async throws -> JSON {
     let answer = try await send(request, patienceSeconds: 0)
@@ -64,20 +62,20 @@ public struct RealEngine: Sendable {
     }
   }
 
-  /// Sends a request whose connection then carries bytes both ways.
+  /// Sends an upgrade request and returns the hijacked connection.
   @RealActor func upgrade(_ request: EngineRequest, to kind: String = "tcp", on loop: any EventLoop) async throws
     -> DuplexStream
   {
     let socket = try await onThread { try LibCurl.shared.get().connect(to: settings.host) }
-    let duct = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
+    let connection = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
     var request = request
     request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", kind)]
-    var answer = try await duct.send(request)
+    var answer = try await connection.send(request)
     guard answer.status < 300 else {
-      while let more = await duct.read() { answer.body += more }
+      while let more = await connection.read() { answer.body += more }
       throw answer.trouble
     }
-    return duct
+    return connection
   }
 }
 
@@ -102,7 +100,7 @@ extension EngineResponse {
 extension JSON {
   init(texts: [String]?) { self = texts.map { .array($0.map(JSON.string)) } ?? .null }
 
-  /// An object with these fields besides.
+  /// Returns this object with the fields of `more` appended.
   func adding(_ more: JSON) -> JSON { .object((fields ?? []) + (more.fields ?? [])) }
 }
 

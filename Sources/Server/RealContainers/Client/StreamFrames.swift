@@ -1,4 +1,4 @@
-/// Several streams on one connection, as Docker sends them: a kind, three zeros, a length, and so many bytes.
+/// Docker's framing for several streams on one connection: a stream byte, three zeros, a 4-byte length and the data.
 ///
 /// Source: moby/moby `pkg/stdcopy`.
 struct StreamFrames {
@@ -6,7 +6,7 @@ struct StreamFrames {
 
   static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] { [kind, 0, 0, 0] + UInt32(bytes.count).wire + bytes }
 
-  /// The frames that are whole with these bytes.
+  /// Adds received bytes and returns the frames that are now complete.
   mutating func take(_ bytes: [UInt8]) -> [(kind: UInt8, bytes: [UInt8])] {
     held += bytes
     var frames: [(kind: UInt8, bytes: [UInt8])] = []
@@ -21,7 +21,7 @@ struct StreamFrames {
 }
 
 extension FixedWidthInteger {
-  /// Its bytes, the highest first.
+  /// The integer's bytes in network (big-endian) order.
   var wire: [UInt8] { withUnsafeBytes(of: bigEndian) { Array($0) } }
 }
 

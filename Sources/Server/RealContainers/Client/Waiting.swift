@@ -4,13 +4,12 @@
   import Glibc
 #endif
 
-/// Where all that concerns real containers takes its turns, apart from the thread that has the world.
+/// The actor on which all work for real containers runs, separate from the world's thread.
 @globalActor public actor RealActor {
-  /// The only one.
   public static let shared = RealActor()
 }
 
-/// Work that is done one piece after the other, in the order in which it came.
+/// A serial queue of asynchronous work.
 @RealActor final class WorkLine {
   private var last: Task<Void, Never>?
 
@@ -21,7 +20,7 @@
     }
   }
 
-  /// Waits for its turn, and for what comes of it.
+  /// Enqueues work and waits for its result.
   func inTurn<Value: Sendable>(_ work: @escaping @RealActor () async throws -> Value) async throws -> Value {
     try await withCheckedThrowingContinuation { caller in
       add {
@@ -36,7 +35,7 @@ private final class ThreadWork {
   init(_ run: @escaping () -> Void) { self.run = run }
 }
 
-/// Does something that blocks on a thread of its own.
+/// Runs blocking work on a new thread and returns its result.
 func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
   try await withCheckedThrowingContinuation { caller in
     let box = Unmanaged.passRetained(ThreadWork { caller.resume(with: Result { try work() }) })
@@ -60,7 +59,7 @@ func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) a
 
 func rest(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
 
-/// Waits for asynchronous work, on a thread that has nothing else to do.
+/// Blocks the calling thread until the asynchronous work has finished.
 func waitFor(_ work: @escaping @RealActor () async throws -> Void) throws(RealEngineError) {
   var ends: [Int32] = [0, 0]
   guard pipe(&ends) == 0 else { throw RealEngineError("no more files may be opened") }

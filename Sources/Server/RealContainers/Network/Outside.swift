@@ -11,12 +11,12 @@ import World
   import Glibc
 #endif
 
-/// The internet, for one real container. The world only makes it up, so names out there are looked up, and TCP connections
-/// made, by the lab's process. Private addresses are never outside: they are the lab's own, or nobody's.
+/// Gives one real container access to the real internet: the lab's process resolves external names and makes TCP
+/// connections for it. Private addresses are never treated as external.
 @RealActor final class Outside {
-  weak var board: PacketRouter?
+  weak var router: PacketRouter?
   private let container: RealContainer
-  /// Nil for one that is being made.
+  /// The external connections by socket. The value is nil while a connection is being established.
   private var connections: [SocketNumber: DuplexStream?] = [:]
 
   init(of container: RealContainer) { self.container = container }
@@ -26,7 +26,7 @@ import World
       && !container.runtime.nodes.contains { $0.address == address }
   }
 
-  /// Does what the container wants; false where that is for the world to do.
+  /// Performs a container's network action if it is external. Returns false if the world should handle it.
   func takes(_ order: NetOrder) -> Bool {
     switch order {
     case .dial(let socket, let target, .tcp) where has(target.ip):
@@ -35,20 +35,20 @@ import World
     case .send(let socket, let bytes) where connections[socket] != nil: connections[socket]??.write(bytes)
     case .finish(let socket) where connections[socket] != nil: connections[socket]??.finish()
     case .close(let socket), .reset(let socket):
-      guard let duct = connections.removeValue(forKey: socket) else { return false }
-      duct?.close()
+      guard let connection = connections.removeValue(forKey: socket) else { return false }
+      connection?.close()
     case .echo(_, let address, _, _): return has(address)
     default: return false
     }
     return true
   }
 
-  /// Puts the true answer in the place of one that the world has made up; false for all else.
+  /// Replaces a simulated DNS answer for an external name with a real lookup. Returns false for all other events.
   func takes(_ event: NetEvent) -> Bool {
     guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: has) else { return false }
     Task {
       let answer = try? await onThread { Outside.lookUp(question.name) }
-      board?.hear(.resolved(question, answer ?? .failure))
+      router?.hear(.resolved(question, answer ?? .failure))
     }
     return true
   }
@@ -58,22 +58,22 @@ import World
   private func carry(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
     guard container.plan.leadsOut, !container.node.isCut,
       let address = try? NIOCore.SocketAddress(ipAddress: target.ip.description, port: Int(target.port)),
-      let duct = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
+      let connection = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
     else {
       connections[socket] = nil
-      board?.hear(.failed(socket, container.node.isCut ? .noRoute : .refused))
+      router?.hear(.failed(socket, container.node.isCut ? .noRoute : .refused))
       return
     }
-    if connections[socket] == nil { return duct.close() }
-    connections[socket] = duct
-    board?.hear(.connected(socket))
-    while let bytes = await duct.read() {
-      while connections[socket] != nil, container.node.isCut || board?.backlog(of: socket) ?? 0 > 1 << 20 {
+    if connections[socket] == nil { return connection.close() }
+    connections[socket] = connection
+    router?.hear(.connected(socket))
+    while let bytes = await connection.read() {
+      while connections[socket] != nil, container.node.isCut || router?.backlog(of: socket) ?? 0 > 1 << 20 {
         await rest(milliseconds: 10)
       }
-      board?.hear(.received(socket, bytes))
+      router?.hear(.received(socket, bytes))
     }
-    board?.hear(.finished(socket))
+    router?.hear(.finished(socket))
   }
 
   private nonisolated static func lookUp(_ name: String) -> NameAnswer {

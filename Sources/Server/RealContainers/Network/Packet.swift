@@ -10,22 +10,27 @@ struct Packet {
   var kind: Kind
   var source: IPv4Address
   var target: IPv4Address
-  /// All behind the header of IP.
+  /// The payload after the IP header.
   var body: [UInt8]
 
-  /// The devices' MTU: so large that nothing comes in fragments.
+  /// The MTU of the TUN devices, large enough that packets are never fragmented.
   static let largest = 65_535
 
-  /// Its bytes, with both checksums.
+  /// The encoded packet, with the IP and transport checksums filled in.
   var bytes: [UInt8] {
     let ends = source.octets + target.octets
     var head: [UInt8] = [0x45, 0] + UInt16(20 + body.count).wire
     head += [0, 0, 0x40, 0, 64, kind.rawValue, 0, 0] + ends
     head.replaceSubrange(10..<12, with: Packet.checksum(head))
     let pseudo = kind == .icmp ? [] : ends + UInt16(kind.rawValue).wire + UInt16(body.count).wire
-    let place = kind == .tcp ? 16 : kind == .udp ? 6 : 2
+    let checksumOffset =
+      switch kind {
+      case .tcp: 16
+      case .udp: 6
+      case .icmp: 2
+      }
     var body = body
-    body.replaceSubrange(place..<place + 2, with: Packet.checksum(pseudo + body))
+    body.replaceSubrange(checksumOffset..<checksumOffset + 2, with: Packet.checksum(pseudo + body))
     return head + body
   }
 
@@ -46,7 +51,7 @@ struct Packet {
 }
 
 extension Packet {
-  /// Nil for another protocol, a fragment, or one that is too short for its kind.
+  /// Parses a packet. Returns nil for an unsupported protocol, a fragment or a truncated packet.
   init?(_ bytes: [UInt8]) {
     guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.short(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
       case let start = Int(bytes[0] & 15) * 4, bytes.count >= start + (kind == .tcp ? 20 : 8)
@@ -57,7 +62,7 @@ extension Packet {
   }
 }
 
-/// What a packet of TCP says behind its ports.
+/// A TCP segment without its port numbers.
 struct Segment: Equatable {
   struct Flags: OptionSet {
     let rawValue: UInt8
@@ -74,7 +79,7 @@ struct Segment: Equatable {
   var window = UInt16.max
   var data: [UInt8] = []
 
-  /// How much data one may have.
+  /// The maximum segment size, in bytes.
   static let mostData = 16_000
 
   var bytes: [UInt8] {

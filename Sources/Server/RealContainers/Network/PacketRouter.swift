@@ -2,10 +2,10 @@ import Engine
 import SimBase
 import SimSockets
 
-/// Lets a real container speak as simulated programs do: its packets become `NetOrder`s, and `NetEvent`s its packets.
-/// So names, virtual addresses, the routing mesh and every fault are the world's, the same for both kinds.
+/// Translates a real container's IP packets into `NetAction`s, and `NetEvent`s into packets. DNS, virtual IPs, the
+/// routing mesh and faults are thus simulated in the same way for real and simulated containers.
 final class PacketRouter {
-  /// What tells a connection from the others.
+  /// The protocol and addresses that identify a connection. `near` is the container's side.
   private struct Ends: Hashable {
     var kind: Packet.Kind
     var near: SocketAddress
@@ -14,19 +14,19 @@ final class PacketRouter {
 
   private struct Connection {
     let ends: Ends
-    /// Nil for datagrams.
+    /// The TCP state, or nil for UDP.
     var tcp: TCPEnd?
-    /// The beginning of the packet that opened it, which an error of ICMP quotes.
+    /// The start of the packet that opened the connection, for quoting in an ICMP error.
     var opening: [UInt8] = []
     var quietTicks = 0
   }
 
   static let tickMilliseconds = 250
-  /// After a minute without datagrams their sender is forgotten.
+  /// A UDP flow expires after one minute without datagrams.
   private static let mostQuietTicks = 60_000 / tickMilliseconds
   private static let mostPings = 256
 
-  /// The container's addresses; the last one is its way out.
+  /// The container's addresses. The last one has the default route.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
   private let toPlug: (PlugFrame, [UInt8]) -> Void
   private let order: (NetOrder) -> Void
@@ -40,7 +40,7 @@ final class PacketRouter {
     (self.toPlug, self.order) = (toPlug, order)
   }
 
-  /// How much the container has yet to take on a connection.
+  /// Returns the number of bytes on a connection that the container has not yet acknowledged.
   func backlog(of socket: SocketNumber) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
 
   // MARK: From the container
@@ -112,13 +112,13 @@ final class PacketRouter {
     }
   }
 
-  /// Somebody calls the container.
+  /// Opens an incoming connection to the container.
   func accept(_ offer: RealOffer) {
     let (socket, caller, port, transport) = (offer.socket, offer.caller, offer.port.number, offer.port.transport)
     guard let near = interfaces.first(where: { $0.subnet.contains(caller.ip) }) ?? interfaces.last else {
       return order(.reset(socket))
     }
-    // The kernel takes no packet from a device that claims to be from the machine itself.
+    // The kernel drops packets that arrive on a device with a local source address, so substitute the gateway's.
     let far = caller.ip.isLoopback || caller.ip == near.address ? near.subnet.address(at: 1) : caller.ip
     let ends = Ends(
       kind: transport == .udp ? .udp : .tcp, near: SocketAddress(near.address, port),
@@ -129,7 +129,7 @@ final class PacketRouter {
     step(socket) { _ in }
   }
 
-  /// A refused connection is reset; ICMP tells of a closed port of UDP, and of an address that nobody has.
+  /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
   private func fail(_ socket: SocketNumber, _ failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
     if failure == .refused, ends.kind == .tcp { return step(socket) { $0.hear(.failed(socket, failure)) } }
@@ -154,7 +154,7 @@ final class PacketRouter {
   }
 
   private func step(_ socket: SocketNumber, _ change: (inout TCPEnd) -> Void) {
-    // It is taken out, so that what waits in it is not copied.
+    // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
     for segment in tcp.segments { send(segment.bytes, on: ends) }

@@ -3,10 +3,10 @@ import EngineTypes
 import SimBase
 import SimSockets
 
-/// The lab's end of the line to a running `PlugProgram`.
+/// The lab's connection to a real container's network sidecar (its *plug*), which runs `SidecarProgram`.
 @RealActor final class Plug {
-  let board: PacketRouter
-  private let duct: DuplexStream
+  let router: PacketRouter
+  private let connection: DuplexStream
   private let outside: Outside
   private let lost: (String) -> Void
   private var (streams, frames) = (StreamFrames(), StreamFrames())
@@ -14,19 +14,19 @@ import SimSockets
   private var wish = JSON.null
   private var isClosed = false
 
-  init(_ duct: DuplexStream, of container: RealContainer, run: RealProcessID) {
+  init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
     let outside = Outside(of: container)
-    (self.duct, self.outside) = (duct, outside)
+    (self.connection, self.outside) = (connection, outside)
     lost = { container.report(.failed(run, $0)) }
-    board = PacketRouter {
-      duct.write(StreamFrames.frame($0.rawValue, $1))
+    router = PacketRouter {
+      connection.write(StreamFrames.frame($0.rawValue, $1))
     } order: { order in
       if !outside.takes(order) { container.report(.talked(run, order)) }
     }
-    outside.board = board
+    outside.router = router
   }
 
-  /// Gives the container its addresses, and waits until it has them.
+  /// Sends the container's network configuration, and waits until it has been applied.
   func setUp(_ plan: RealPlan) async throws {
     follow(plan)
     while let frames = await read() {
@@ -38,7 +38,7 @@ import SimSockets
     throw RealEngineError("failed to set up container networking on the real engine: \(complaint.trimmed())")
   }
 
-  /// Lets the container join and leave networks as it does in the lab.
+  /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
   func follow(_ plan: RealPlan) {
     let host = plan.container.host.value
     var resolver = "nameserver 127.0.0.11\n"
@@ -51,42 +51,42 @@ import SimSockets
     ]
     if new == wish { return }
     wish = new
-    board.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    duct.write(StreamFrames.frame(PlugFrame.setUp.rawValue, Array(wish.text.utf8)))
+    router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
+    connection.write(StreamFrames.frame(PlugFrame.setUp.rawValue, Array(wish.text.utf8)))
   }
 
-  /// Carries what the container says, from now on.
+  /// Starts forwarding the container's packets and DNS queries.
   func carry() {
     Task {
       while let frames = await read() {
         for (kind, bytes) in frames {
-          if kind == PlugFrame.packet.rawValue { board.take(packet: bytes) }
-          if kind == PlugFrame.name.rawValue { board.take(question: bytes) }
+          if kind == PlugFrame.packet.rawValue { router.take(packet: bytes) }
+          if kind == PlugFrame.name.rawValue { router.take(question: bytes) }
         }
       }
-      // Where the whole engine has gone, the container's own end says it better.
+      // Wait first: if the whole engine has gone, the container's own exit gives the better error.
       await rest(milliseconds: 1_000)
       if !isClosed { lost("its plug was ended on the real engine, and its network with it") }
     }
     Task {
       while !isClosed {
         await rest(milliseconds: PacketRouter.tickMilliseconds)
-        board.tick()
+        router.tick()
       }
     }
   }
 
-  /// Tells the container what the lab's network has for it.
-  func hear(_ event: NetEvent) { if !outside.takes(event) { board.hear(event) } }
+  /// Delivers an event from the simulated network to the container.
+  func deliver(_ event: NetEvent) { if !outside.takes(event) { router.hear(event) } }
 
   func close() {
     isClosed = true
-    duct.close()
+    connection.close()
     outside.close()
   }
 
   private func read() async -> [(kind: UInt8, bytes: [UInt8])]? {
-    guard let bytes = await duct.read() else { return nil }
+    guard let bytes = await connection.read() else { return nil }
     var output: [UInt8] = []
     for (stream, piece) in streams.take(bytes) {
       if stream == 1 { output += piece } else { complaint = String(decoding: piece, as: UTF8.self) }

@@ -8,7 +8,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The image of a lab's plugs: this very program and the libraries that it runs on, so nothing has to be pulled.
+/// The image for a lab's network sidecars. It is built from this executable and its libraries, so nothing is pulled.
 @RealActor final class PlugImage {
   private let engine: RealEngine
   private let build: String
@@ -21,7 +21,7 @@ import SimBase
     nonisolated static let platform = "linux/amd64"
   #endif
 
-  /// The paths of the libraries that are loaded, the loader among them.
+  /// The paths of the loaded shared libraries, including the dynamic loader.
   ///
   /// Source: glibc `elf/link.h`. A handle is a `link_map`: an address, a name, a section, the next one.
   nonisolated static let libraries: [String] = {
@@ -36,13 +36,13 @@ import SimBase
     return paths.filter { $0.hasPrefix("/") }
   }()
 
-  /// The variable by which the loader finds them.
+  /// The `LD_LIBRARY_PATH` setting with which the loader finds those libraries.
   nonisolated static let libraryPath =
     "LD_LIBRARY_PATH=" + libraries.map { $0[..<($0.lastIndex(of: "/") ?? $0.endIndex)] }.joined(separator: ":")
 
   nonisolated init(_ engine: RealEngine, build: String) { (self.engine, self.build) = (engine, build) }
 
-  /// Its ID. It is made where the engine lacks it, also after a `docker image prune` there.
+  /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
   func id() async throws -> String {
     try await line.inTurn { [self] in
       if let known, try await engine.askIfThere("GET", "/images/\(known)/json") != nil { return known }

@@ -7,25 +7,24 @@ import SimBase
   import Glibc
 #endif
 
-/// What the lab and a plug say to each other, in `StreamFrames`.
+/// The kinds of `StreamFrames` that the lab and a network sidecar exchange.
 enum PlugFrame: UInt8 {
   /// An IP packet.
   case packet
-  /// Who has asked, as a `sockaddr_in`, and a message of the DNS.
+  /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
   case name
-  /// The addresses and files that the container is to have; back, why it cannot, or nothing.
+  /// To the sidecar: the container's addresses and files. From it: an error message, or no bytes on success.
   case setUp
 
   static let askerSize = 16
 }
 
-/// swarmlab as the first program in a real container's network. It gives that a TUN device for each address that the
-/// container has in the lab, and Docker's name server at 127.0.0.11, and copies what passes there to its standard output
-/// and from its standard input. It decides nothing.
+/// The program that runs in a real container's network sidecar. It creates a TUN device for each of the container's
+/// lab addresses and a DNS socket at 127.0.0.11, and relays their traffic over stdin and stdout. It makes no decisions.
 ///
 /// Source of the numbers and layouts: Linux `include/uapi/linux/{if,if_tun,route,sockios}.h`.
 public struct PlugProgram {
-  /// What swarmlab is called as, to be this.
+  /// The path under which swarmlab is started to run as the sidecar.
   public static let path = "/swarmlab-plug"
   static let device = "/dev/net/tun"
 
@@ -37,14 +36,14 @@ public struct PlugProgram {
   private let names = socket(AF_INET, 2, 0)
   private var devices: [UInt32: (file: Int32, name: [UInt8])] = [:]
 
-  /// Runs until its input ends.
+  /// Relays traffic until stdin is closed.
   public static func run() -> Never {
     var plug = PlugProgram()
     _ = withAddress(socketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
     var frames = StreamFrames()
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
     while true {
-      // Its input comes last, since that may close devices.
+      // Handle stdin last, since a frame on it may close devices.
       let files = plug.devices.values.map(\.file) + [plug.names, 0]
       var waits = files.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
       poll(&waits, nfds_t(waits.count), -1)
@@ -86,7 +85,7 @@ public struct PlugProgram {
       devices[address] = nil
     }
     for (address, subnet) in wanted where devices[address.raw] == nil { try add(address, in: subnet) }
-    // To everywhere, by no gateway, and up; the device's name follows at byte 88.
+    // An `rtentry` for a default route that is up and has no gateway. The device name follows at byte 88.
     let route = padded(padded([], to: 8) + (0..<3).flatMap { _ in socketAddress(0) } + native(UInt16(1)), to: 88)
     _ = try? control(.removeRoute, route)
     if wish["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {

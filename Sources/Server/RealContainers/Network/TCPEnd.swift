@@ -1,28 +1,28 @@
 import SimSockets
 
-/// The far end of one TCP connection of a real container: segments on one side, the world's bytes on the other.
+/// The peer of one TCP connection of a real container. It converts between TCP segments and the world's byte streams.
 ///
-/// The line to the container keeps order and loses only what a full queue drops, so it takes segments in order alone, and
-/// sends all again that a whole tick has left unanswered. Delay and loss between nodes are the world's business.
+/// The link to the container preserves order and drops packets only when a queue is full. So only in-order segments are
+/// accepted, and all unacknowledged data is resent after a tick without progress. The world simulates delay and loss.
 ///
 /// Source: RFC 9293 §3.10.
 struct TCPEnd {
   private enum Phase {
-    /// The container has called, and the world has yet to say what comes of it.
+    /// The container has sent a SYN, and the world has not yet accepted or refused the connection.
     case asked
-    /// The container is called.
+    /// A SYN has been sent to the container.
     case calling
     case open
     case over
   }
 
-  /// What is to go to the container, and to the world; its driver takes them out.
+  /// The outboxes for the container and the world, which `PacketRouter` drains.
   var segments: [Segment] = []
   var orders: [NetOrder] = []
 
   private let socket: SocketNumber
   private var phase: Phase
-  /// What the container has not acknowledged, the number of its first byte, and how much of it is under way, a FIN included.
+  /// The unacknowledged data, the sequence number of its first byte, and how much has been sent, counting a FIN.
   private var waiting: ArraySlice<UInt8> = []
   private var first: UInt32 = 1
   private var sent = 0
@@ -31,13 +31,13 @@ struct TCPEnd {
   private var (isFinishing, hasFinished, hasHeardFinish) = (false, false, false)
   private var hasMoved = true
 
-  /// The world knows no windows, so what a container does not read gathers here. Beyond this it is reset.
+  /// The world has no flow control, so unread data is buffered here. Beyond this many bytes the connection is reset.
   private static let mostWaiting = 256 << 20
 
   var isOver: Bool { phase == .over }
   var backlog: Int { waiting.count }
 
-  /// The end that a container calls with this segment, or without one, that calls it.
+  /// Creates the peer for a container's outgoing `syn`. If `syn` is nil, starts an incoming connection instead.
   init(_ socket: SocketNumber, calledBy syn: Segment?) {
     (self.socket, phase) = (socket, syn == nil ? .calling : .asked)
     if let syn { (expected, window) = (syn.number &+ 1, Int(syn.window)) } else { post(.syn, at: 0) }
@@ -68,7 +68,7 @@ struct TCPEnd {
     switch phase {
     case .asked, .over: return
     case .calling:
-      // It still remembers an earlier connection of these ports.
+      // The container still has an earlier connection on these ports, so reset that.
       guard segment.flags.contains([.syn, .ack]) else { return post(.reset, at: segment.acknowledged) }
       (phase, expected, window) = (.open, segment.number &+ 1, Int(segment.window))
       post(.ack)
