@@ -11,8 +11,8 @@ import SwiftProtobuf
 
 /// One build, from a client's first call to the image.
 ///
-/// `ControlService.Solve` says where the image is to go, and lasts as long as the build. buildx then asks the *gateway* to solve the
-/// Dockerfile, and returns what comes of that; other clients name the Dockerfile in the first call.
+/// `ControlService.Solve` names the output image and lasts as long as the build. buildx then asks the *gateway* to
+/// solve the Dockerfile and returns the result; other clients name the Dockerfile in the first call.
 ///
 /// Source: moby/buildkit `control/control.go`, `client/build.go`.
 final class BuildJob {
@@ -20,9 +20,9 @@ final class BuildJob {
   private let server: BuildKitServer
   private var control: (request: PBSolveRequest, call: GRPCCall)?
   private var gateway: (request: PBGatewayRequest, call: GRPCCall)?
-  /// How it has ended, once it has.
+  /// The build's result, or nil while it runs.
   private var outcome: Result<Void, GRPCError>?
-  /// The ID of the result, and what the client is told of it.
+  /// The built image's ID, and the response for the client.
   private var image: String?
   private var response: PBSolveResponse = PBSolveResponse()
   private var fetcher: ContextFetcher?
@@ -33,7 +33,7 @@ final class BuildJob {
     progress = BuildProgress(of: name, server.engine)
   }
 
-  /// `ControlService.Solve`.
+  /// Handles `ControlService.Solve`.
   func begin(_ request: PBSolveRequest, _ call: GRPCCall) {
     control = (request, call)
     if outcome != nil { return answer() }
@@ -42,7 +42,7 @@ final class BuildJob {
     if let gateway { solve(gateway.request, gateway.call) }
   }
 
-  /// `LLBBridge.Solve`.
+  /// Handles `LLBBridge.Solve`.
   func solve(_ request: PBGatewayRequest, _ call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
     if fetcher != nil { return call.finish(GRPCError("a lab solves one Dockerfile at a time for a build")) }
@@ -50,10 +50,10 @@ final class BuildJob {
     start(request.frontend, request.options)
   }
 
-  /// It is over, or its client has gone.
-  func end(_ fault: GRPCError?) {
+  /// Ends the build, because it has finished or its client has disconnected.
+  func end(_ failure: GRPCError?) {
     if outcome != nil { return }
-    outcome = fault.map { .failure($0) } ?? .success(())
+    outcome = failure.map { .failure($0) } ?? .success(())
     stop()
     progress.tell(.failed(SolveFault(GRPCError.canceled.message)))
     progress.end()
@@ -62,7 +62,11 @@ final class BuildJob {
   }
 
   private func answer() {
-    if case .failure(let fault)? = outcome { control?.call.finish(fault) } else { control?.call.finish(with: response) }
+    if case .failure(let failure)? = outcome {
+      control?.call.finish(failure)
+    } else {
+      control?.call.finish(with: response)
+    }
   }
 
   private func stop() {
@@ -96,7 +100,7 @@ final class BuildJob {
     hangUp = server.engine.ask(EngineRequest("POST", BuildOrder.route, body: order.bytes)) { [self] lines in
       for news in JSON.parseStream(lines).compactMap(BuildNews.init) { hear(news, wish) }
     } end: { [self] refusal in
-      // The engine ends its answer once the image is on the disk, and no sooner may the client hear of it.
+      // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
         return hear(.failed(SolveFault(refusal ?? "the build was cut short")), wish)
       }
@@ -112,7 +116,8 @@ final class BuildJob {
       guard let names = wish.order.names?.compactMap({ try? ImageReference($0).canonical }) else { return }
       for key in ["containerimage.digest", "containerimage.config.digest"] { response.exported[key] = id }
       if !names.isEmpty { response.exported["image.name"] = names.joined(separator: ",") }
-    case .failed(let fault): conclude(.failure(GRPCError(fault, in: wish.filename, fetcher?.order.dockerfile ?? "")))
+    case .failed(let failure):
+      conclude(.failure(GRPCError(failure, in: wish.filename, fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       stop()
       gather(wish, all: true)
@@ -120,28 +125,28 @@ final class BuildJob {
     }
   }
 
-  /// Tells whoever has asked for the Dockerfile to be solved.
+  /// Reports the result to the call that asked to solve the Dockerfile.
   private func conclude(_ result: Result<String, GRPCError>) {
     stop()
     let call = gateway?.call
     gateway = nil
     switch result {
     case .success(let id): if let call { call.finish(with: BuildRequest.result(id)) } else { end(nil) }
-    case .failure(let fault): if let call { call.finish(fault) } else { end(fault) }
+    case .failure(let failure): if let call { call.finish(failure) } else { end(failure) }
     }
   }
 }
 
 extension GRPCError {
-  /// A fault with its place in a Dockerfile, which clients print with `>>>` before the lines.
+  /// Creates an error with its Dockerfile lines, which clients print with a `>>>` marker.
   ///
   /// Source: moby/buildkit `solver/errdefs/source.go`.
-  fileprivate init(_ fault: SolveFault, in filename: String, _ text: String) {
-    self.init(fault.sentence)
-    if fault.lines.isEmpty { return }
-    let ranges = fault.lines.map { number -> JSON in
-      let place: JSON = ["line": .int(Int64(number))]
-      return ["start": place, "end": place]
+  fileprivate init(_ failure: SolveFault, in filename: String, _ text: String) {
+    self.init(failure.sentence)
+    if failure.lines.isEmpty { return }
+    let ranges = failure.lines.map { number -> JSON in
+      let position: JSON = ["line": .int(Int64(number))]
+      return ["start": position, "end": position]
     }
     let source: JSON = [
       "info": ["filename": .string(filename), "data": .string(Base64.text(Array(text.utf8)))], "ranges": .array(ranges),

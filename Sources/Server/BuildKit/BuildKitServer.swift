@@ -1,45 +1,45 @@
 import EngineTypes
 import SimBase
 
-/// The engine that builds, as BuildKit needs it. Nothing is called back before the call has returned.
+/// The engine that runs builds for BuildKit. No callback is invoked before the method has returned.
 public protocol BuildEngine {
-  /// The present date.
+  /// The current date.
   var date: Timestamp { get }
-  /// Sends a request. `hear` is given the pieces of a good answer, and `end` why there was none. What comes back hangs up.
+  /// Sends a request and returns a function that cancels it. `hear` gets the chunks of a successful response, and `end`
+  /// gets the error message, or nil on success.
   func ask(
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void
-  /// Does something after a while of real time.
+  /// Calls `body` after a wall-clock delay.
   func after(_ span: Duration, _ body: @escaping () -> Void)
 }
 
-/// Where buildx and compose find an engine's BuildKit.
+/// An engine's BuildKit endpoint, as used by buildx and compose.
 ///
-/// A client opens two connections. On `/grpc` it asks for a build (`ControlService`); on `/session` the roles are turned, and it
-/// is asked for its files (`Session`). The engine sees none of that, only one request with all that was fetched.
+/// A client opens two connections. On `/grpc` it requests a build (`ControlService`). On `/session` the roles are
+/// reversed, and the server requests the client's files (`Session`). The engine then gets one request with all files.
 ///
 /// Source: moby/moby `api/server/router/grpc`, `api/server/router/session`; moby/buildkit `session/manager.go`.
 public final class BuildKitServer {
-  /// What becomes of a request that concerns BuildKit.
+  /// How a BuildKit-related request is handled.
   public enum Verdict: Equatable {
-    /// Its connection is to be upgraded, and ``open(_:write:hangUp:)`` takes it from there.
+    /// Upgrade the connection and pass it to ``open(_:write:hangUp:)``.
     case upgrade
-    /// It would lead to a client that waits for ever.
+    /// Reject the request with this message, because the client would otherwise wait forever.
     case refuse(String)
   }
 
   let engine: any BuildEngine
-  /// How much one build may fetch from its client.
+  /// The maximum number of bytes that one build may fetch from its client.
   let limitBytes: Int
   private var sessions: [String: GRPCConnection] = [:]
   private var waiting: [String: [(GRPCConnection?) -> Void]] = [:]
 
-  /// The listener of an engine.
   public init(_ engine: any BuildEngine, limitBytes: Int = InputLimits.buildContextBytes) {
     (self.engine, self.limitBytes) = (engine, limitBytes)
   }
 
-  /// What is to become of a request; nil where it is the engine's own business.
+  /// Decides how to handle a request. Returns nil if it does not concern BuildKit.
   public static func verdict(on request: EngineRequest) -> Verdict? {
     guard request.method == "POST" else { return nil }
     let query = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
@@ -86,7 +86,7 @@ public final class BuildKitServer {
     return link
   }
 
-  /// Finds a session. A client opens it while it asks for the build, so it may have yet to come.
+  /// Looks up a session, waiting up to 30 s for it, since a client opens it concurrently with its build request.
   func session(_ id: String, then goOn: @escaping (GRPCConnection?) -> Void) {
     if let link = sessions[id] { return goOn(link) }
     waiting[id, default: []].append(goOn)

@@ -9,14 +9,14 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// A build's news as BuildKit's clients draw them: steps are *vertexes*, with statuses and logs.
+/// Converts build events into BuildKit's progress messages, in which steps are *vertexes* with statuses and logs.
 ///
 /// Source: moby/buildkit `api/services/control/control.proto` (`StatusResponse`).
 final class BuildProgress {
   private let build: String
   private let engine: any BuildEngine
   private var watcher: GRPCCall?
-  /// What was told before anybody watched.
+  /// The messages buffered until a client calls `Status`.
   private var untold: [PBStatusResponse] = []
   private var isOver = false
   private var step: (name: String, digest: String, started: PBDate)?
@@ -38,7 +38,7 @@ final class BuildProgress {
   }
 
   func tell(_ news: BuildNews) {
-    // Clients put steps in order by their dates, and many of a lab's take no time.
+    // Clients order steps by timestamp, and simulated steps often take no time, so keep timestamps increasing.
     lastDate = max(engine.date, lastDate + .nanoseconds(1))
     let now = PBDate(lastDate)
     switch news {
@@ -57,7 +57,7 @@ final class BuildProgress {
         if isDone { $0.part.completed = now }
       }
     case .done(let isCached): tellStep(completed: now, isCached: isCached)
-    case .failed(let fault): tellStep(completed: now, error: fault.sentence)
+    case .failed(let failure): tellStep(completed: now, error: failure.sentence)
     case .built, .needsWholeContext: break
     }
   }

@@ -10,28 +10,28 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// What a client asks for, as far as a lab can do it; the rest is refused here, with the way out.
+/// A client's validated build request. Features that a lab does not support are rejected with a suggested alternative.
 ///
 /// Source: moby/buildkit `frontend/dockerui/config.go`; docker/buildx `build/opt.go`, `build/build.go`.
 struct BuildRequest {
-  /// The order, without files so far.
+  /// The build's options and image names. The files are added later.
   let order: BuildOrder
-  /// The session that has them.
+  /// The ID of the session that provides the files.
   let session: String
   /// The Dockerfile's name.
   let filename: String
-  /// Where the session has the context as an archive, as in `docker build - < context.tar`.
+  /// The session's path for a context that is uploaded as an archive, as in `docker build - < context.tar`.
   private(set) var upload: String?
 
-  /// The options that make a difference to the image. Others have paths and random names, which no history needs.
+  /// The options that affect the image. The others contain paths and random names, which should not be journaled.
   private static let kinds: Set<Substring> = [
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
-  /// Where a result has its image's settings. Clients pass them on unread, so ours have the image's ID there.
+  /// The metadata key for a result's image config. Clients pass the value on unread, so ours holds the image's ID.
   private static let configKey = "containerimage.config"
 
-  /// The wish in a `ControlService.Solve` and the options for its frontend.
+  /// Parses a `ControlService.Solve` request and the options for its frontend.
   init(_ request: PBSolveRequest, frontend: String, _ options: [String: String]) throws(GRPCError) {
     guard frontend == "dockerfile.v0" || options["source"]?.includes("docker/dockerfile") == true else {
       throw GRPCError(
@@ -63,7 +63,7 @@ struct BuildRequest {
 
   static func names(in request: PBSolveRequest) throws(GRPCError) -> [String]? {
     var exporters = request.exporters.map { (type: $0.type, options: $0.options) }
-    // Older clients have one at most.
+    // Older clients send at most one exporter, in separate fields.
     if exporters.isEmpty, !request.exporter.isEmpty { exporters = [(request.exporter, request.exporterOptions)] }
     var names: [String] = []
     for (type, options) in exporters {
@@ -77,9 +77,9 @@ struct BuildRequest {
     return exporters.isEmpty ? nil : names
   }
 
-  /// An image as the gateway answers with it: `bake` may hand that to another build as a context.
+  /// Returns the gateway's response for a built image. `bake` may pass it to another build as a context.
   static func result(_ id: String) -> PBGatewayResponse {
-    // The least that clients take for a graph of operations: a source with empty metadata, and an end that points to it.
+    // The smallest operation graph that clients accept: a source with empty metadata, and a final node pointing to it.
     let source = PBOperation.with { $0.source.name = "docker-image://" + id }.bytes
     let digest = "sha256:" + hexText(SHA256.digest(source))
     let end = PBOperation.with { $0.input.name = digest }.bytes

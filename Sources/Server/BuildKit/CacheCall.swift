@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwiftProtobuf
 
-/// `docker buildx du` and `prune`, by the engine's own routes for its build cache.
+/// Implements `docker buildx du` and `prune` with the engine's build-cache routes.
 ///
 /// Source: moby/buildkit `api/services/control/control.proto` (`PruneRequest`, `UsageRecord`).
 struct CacheCall {

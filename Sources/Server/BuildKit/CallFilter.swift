@@ -1,8 +1,8 @@
-/// Reads along what a client sends to a real BuildKit, and stops the call that would prune that engine's cache.
+/// Inspects a client's traffic to a real BuildKit, and blocks the call that would prune that engine's cache.
 public final class CallFilter {
   /// What to do with the client's bytes.
   public enum Verdict: Equatable, Sendable {
-    /// Send them on. They ask for builds of images with these names.
+    /// Forward the bytes. They request builds of images with these names.
     case pass(building: [String])
     /// Answer with these bytes, and close the connection.
     case refuse([UInt8])
@@ -12,15 +12,15 @@ public final class CallFilter {
   private var lastFrame: [UInt8] = []
   private var refusal: [UInt8]?
 
-  // What cannot be read along is not passed on either.
+  // Traffic that cannot be parsed is not forwarded.
   private lazy var link: GRPCConnection = GRPCConnection(
     write: { [unowned self] in lastFrame = $0 }, hangUp: { [unowned self] in refusal = refusal ?? [] },
     serve: { [unowned self] in inspect($0) })
 
-  /// A filter for a new connection. Use it on one thread.
+  /// Creates a filter for a new connection. It is not thread-safe.
   public init() {}
 
-  /// Takes the client's next bytes.
+  /// Inspects the client's next bytes and decides whether to forward them.
   public func take(_ bytes: [UInt8]) -> Verdict {
     names = []
     link.receive(bytes)

@@ -3,7 +3,7 @@ import Builder
 import Shell
 import SimBase
 
-/// Fetches from a client what its build needs: the Dockerfile, then the files and secrets that it names.
+/// Fetches a build's inputs from the client: first the Dockerfile, then the files and secrets that it refers to.
 ///
 /// Source: moby/buildkit `frontend/dockerui/config.go` (`ReadEntrypoint`, `MainContext`).
 final class ContextFetcher {
@@ -11,9 +11,9 @@ final class ContextFetcher {
   private(set) var order: BuildOrder
   private let wish: BuildRequest
   private let progress: BuildProgress
-  /// Whether the whole context is fetched, whatever the Dockerfile names.
+  /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
   private let wantsAll: Bool
-  /// `Dockerfile.dockerignore`, which counts in place of the context's.
+  /// The content of `Dockerfile.dockerignore`, which takes precedence over the context's `.dockerignore`.
   private var ownIgnoreFile: [UInt8]?
 
   init(_ wish: BuildRequest, _ session: Session, _ progress: BuildProgress, wantsAll: Bool) {
@@ -72,7 +72,7 @@ final class ContextFetcher {
 
   private func fetch(_ wanted: [String], of folder: String, then goOn: @escaping () -> Void) {
     let paths = wanted.map(tidied)
-    // What a word with variables or quotes stands for, only the build finds out.
+    // A path with variables or quotes is resolved only during the build, so it needs the whole folder.
     let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
     }
     session.folder(folder, only: [".dockerignore"]) { [self] files in
@@ -87,7 +87,7 @@ final class ContextFetcher {
     }
   }
 
-  /// The patterns of a `.dockerignore`. The client obeys them, and so never opens what it may not be allowed to.
+  /// Parses a `.dockerignore`. The client applies the patterns, so it never opens ignored files that may be unreadable.
   private static func patterns(in file: [UInt8]) -> [String] {
     SavedText(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""
@@ -97,11 +97,11 @@ final class ContextFetcher {
   }
 }
 
-/// A path below a folder, without `.`, `..` and needless slashes.
+/// Normalises a relative path by removing `.`, `..` and redundant slashes.
 private func tidied(_ path: String) -> String { String(FileTree.normal("/" + path).dropFirst()) }
 
 extension TarArchive {
-  /// The bytes of a file, or of the one that a link leads to.
+  /// Returns a file's content, following symbolic links.
   fileprivate func file(_ path: String, hops: Int = 8) -> [UInt8]? {
     switch items.last(where: { tidied($0.path) == tidied(path) })?.kind {
     case .file(let bytes): bytes

@@ -14,7 +14,7 @@ import SwiftProtobuf
 /// `frontend/gateway/pb/gateway.proto`.
 final class ControlService {
   private let server: BuildKitServer
-  /// Builds by the names that the client has given them. The calls about one come in any order.
+  /// The builds by their client-assigned references. The calls for one build may arrive in any order.
   private var jobs: [String: BuildJob] = [:]
 
   init(_ server: BuildKitServer) { self.server = server }
@@ -39,7 +39,7 @@ final class ControlService {
         call.finish(with: PBEmpty())
         job(build).end(request.hasError ? GRPCError(status: request.error) : nil)
       }
-    // A result is whole before a client hears of it, and a client's traces have no reader.
+    // Results are already evaluated when a client learns of them, and traces are discarded.
     case "LLBBridge/Evaluate", "TraceService/Export": answer(PBEmpty())
     case "Control/ListenBuildHistory", "Control/UpdateBuildHistory":
       call.finish(
@@ -56,7 +56,7 @@ final class ControlService {
     return job
   }
 
-  /// A session whose connection is the messages of a call.
+  /// Opens a session whose connection is tunnelled through the messages of a gRPC call.
   private func tunnel(_ call: GRPCCall) {
     let link = server.openSession(
       call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) }, hangUp: { call.finish() })

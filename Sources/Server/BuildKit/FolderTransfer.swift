@@ -8,8 +8,8 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// A folder on its way from a client: the client lists it, is asked for each file by its place in the list, and sends those
-/// in pieces, several at once.
+/// Receives a folder from a client. The client lists the entries, the server requests each file by its index, and the
+/// client sends the files in interleaved chunks.
 ///
 /// Source: tonistiigi/fsutil `send.go`, `types/wire.proto`, `types/stat.proto`.
 final class FolderTransfer {
@@ -19,18 +19,18 @@ final class FolderTransfer {
     static let link = 1 << 27
     /// Devices, pipes, sockets and the like.
     static let special = 0x0728_0000
-    /// Set-user-ID, set-group-ID and sticky, with what they are to Unix.
+    /// The set-user-ID, set-group-ID and sticky bits, with their Unix values.
     static let others: [(go: Int, unix: UInt16)] = [(1 << 23, 0o4000), (1 << 22, 0o2000), (1 << 20, 0o1000)]
   }
 
-  /// What was listed; nil for what is left out.
+  /// The listed entries by index, with nil for special files, which are skipped.
   private var items: [TarArchive.Item?] = []
-  /// The files that have yet to come, as far as they have.
+  /// The content received so far for each incomplete file, by index.
   private var coming: [Int: [UInt8]] = [:]
   private var listedBytes = 0
   private(set) var contentBytes = 0
 
-  /// How large its archive will be, as far as is known. The list comes first, so too much is refused before it is sent.
+  /// The estimated size of the archive. The listing comes first, so an oversized folder is rejected before it is sent.
   var expectedBytes: Int { max(listedBytes, contentBytes) + 512 * items.count }
 
   var archive: TarArchive {
@@ -39,7 +39,7 @@ final class FolderTransfer {
     return archive
   }
 
-  /// Takes a packet; the answers come back.
+  /// Handles a packet and returns the packets to send in reply.
   func take(_ packet: PBPacket) -> [PBPacket] {
     switch packet.kind {
     case .entry where packet.hasStat:
@@ -48,11 +48,11 @@ final class FolderTransfer {
     case .entry:
       return coming.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } } + farewell
     case .data:
-      let (place, piece) = (Int(packet.id), packet.data)
+      let (index, piece) = (Int(packet.id), packet.data)
       contentBytes += piece.count
-      coming[place]? += piece
-      guard piece.isEmpty, let content = coming.removeValue(forKey: place) else { return [] }
-      items[place]?.kind = .file(content)
+      coming[index]? += piece
+      guard piece.isEmpty, let content = coming.removeValue(forKey: index) else { return [] }
+      items[index]?.kind = .file(content)
       return farewell
     case .request, .end, .UNRECOGNIZED: return []
     }

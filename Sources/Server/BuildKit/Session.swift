@@ -10,11 +10,11 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// What one build asks of its client, one thing at a time: folders, an archive, secrets.
+/// Fetches one build's folders, context archive and secrets from its client, one at a time.
 ///
 /// Source: moby/buildkit `session/filesync`, `session/upload`, `session/secrets`.
 final class Session {
-  /// Ends the build. Whoever has asked for something hears no more then.
+  /// Fails the build. The pending completion handler is then never called.
   let fail: (SolveFault) -> Void
   private(set) var receivedBytes = 0
   private let link: GRPCConnection
@@ -30,7 +30,7 @@ final class Session {
     call?.cancel(.canceled)
   }
 
-  /// Fetches these paths of a folder and what they lead to; all of it, if none is named.
+  /// Fetches these paths of a folder, following symbolic links. If `paths` is empty, fetches the whole folder.
   func folder(
     _ name: String, only paths: [String], without patterns: [String] = [], then goOn: @escaping (TarArchive) -> Void
   ) {
@@ -52,7 +52,7 @@ final class Session {
     }
   }
 
-  /// Fetches the archive that the client reads from its input.
+  /// Fetches the context archive that the client reads from its stdin.
   func upload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
@@ -95,7 +95,7 @@ final class Session {
     return call
   }
 
-  /// Whether the build may go on with so many bytes.
+  /// Returns whether the size is within the limit, and fails the build if it is not.
   @discardableResult
   private func checkSize(_ bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }

@@ -4,14 +4,14 @@ import NIOHTTP2
 import SimBase
 import SwiftProtobuf
 
-/// A gRPC call, ours or the peer's: messages both ways, and at last a status.
+/// An incoming or outgoing gRPC call: messages in both directions, followed by a status.
 ///
 /// Source: grpc/grpc `doc/PROTOCOL-HTTP2.md`.
 final class GRPCCall {
   let stream: HTTP2StreamID
-  /// What it was begun with.
+  /// The request headers that started the call.
   let headers: [HTTPHeader]
-  /// The caller will send no more.
+  /// Called when the caller has finished sending.
   var heardAll: () -> Void = {}
   var ended: (GRPCError?) -> Void = { _ in }
 
@@ -20,17 +20,17 @@ final class GRPCCall {
   private var unread: ByteBuffer = ByteBuffer()
 
   private static let messageLimit: Int = 16 << 20
-  /// swift-nio-http2 sends headers in one frame, and peers take 16 KiB.
+  /// The maximum header size: swift-nio-http2 sends headers in one frame, and peers accept frames of 16 KiB.
   static let headerLimit: Int = 15_000
 
   init(on connection: GRPCConnection, stream: HTTP2StreamID, headers: [HTTPHeader]) {
     (self.connection, self.stream, self.headers) = (connection, stream, headers)
   }
 
-  /// `/moby.buildkit.v1.Control/Solve`.
+  /// The method's path, such as `/moby.buildkit.v1.Control/Solve`.
   var method: String { headers.value(of: ":path") ?? "" }
 
-  /// Sets who gets the messages that arrive.
+  /// Sets the handler for incoming messages.
   func on<Request: Message>(_ type: Request.Type, _ handle: @escaping (Request) -> Void) {
     decode = { handle(try Request(serializedBytes: $0)) }
   }
@@ -66,16 +66,16 @@ final class GRPCCall {
     }
   }
 
-  /// Tells that it is over, and lets go of all who listened.
+  /// Calls `ended` and releases all handlers.
   func end(_ error: GRPCError?) {
-    let tell = ended
+    let onEnd = ended
     (decode, heardAll, ended, connection) = ({ _ in }, {}, { _ in }, nil)
-    tell(error)
+    onEnd(error)
   }
 }
 
 extension Message {
-  /// Encoding fails only beyond 2 GiB.
+  /// The serialised message. Encoding fails only beyond 2 GiB.
   var bytes: [UInt8] { (try? serializedBytes()) ?? [] }
 }
 

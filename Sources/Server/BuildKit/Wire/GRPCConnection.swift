@@ -4,15 +4,15 @@ import NIOEmbedded
 import NIOHPACK
 import NIOHTTP2
 
-/// One side of an HTTP/2 connection whose streams are gRPC calls: bytes come in, bytes go out.
+/// One side of an HTTP/2 connection whose streams are gRPC calls.
 ///
-/// It has no socket of its own, as its bytes may travel on a hijacked connection or inside another call. Whatever arrives
-/// is taken at once, so the peer may always send. Use it on one thread.
+/// It owns no socket, because its bytes may travel on a hijacked connection or inside another call. Incoming data is
+/// consumed immediately, so the peer is never blocked by flow control. It is not thread-safe.
 public final class GRPCConnection {
   private let channel: EmbeddedChannel = EmbeddedChannel()
   private var write: ([UInt8]) -> Void
   private var hangUp: () -> Void
-  /// Takes the peer's calls; nil where we are the one who calls.
+  /// Handles the peer's calls. It is nil if this side is the client.
   private let serve: ((GRPCCall) -> Void)?
   private var calls: [HTTP2StreamID: GRPCCall] = [:]
   private var lastStream: Int = -1
@@ -23,7 +23,7 @@ public final class GRPCConnection {
   init(write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void, serve: ((GRPCCall) -> Void)? = nil) {
     (self.write, self.hangUp, self.serve) = (write, hangUp, serve)
     var configuration = NIOHTTP2Handler.ConnectionConfiguration()
-    // A stream's window is larger than all that a build may be sent, so only that of the connection needs updates.
+    // A stream's window exceeds any build's input, so only the connection's window needs updates.
     configuration.initialSettings = [
       HTTP2Setting(parameter: .initialWindowSize, value: Int(Int32.max)),
       HTTP2Setting(parameter: .maxHeaderListSize, value: 1 << 20),
@@ -45,9 +45,9 @@ public final class GRPCConnection {
     hangUp()
   }
 
-  // MARK: In
+  // MARK: Receiving
 
-  /// Takes what the peer has sent. A peer that breaks the protocol is hung up on.
+  /// Processes bytes from the peer. A protocol error closes the connection.
   public func receive(_ bytes: [UInt8]) {
     if isClosed { return }
     channel.pipeline.fireChannelRead(ByteBuffer(bytes: bytes))
@@ -103,14 +103,14 @@ public final class GRPCConnection {
     return call
   }
 
-  /// Sends no more on a call. Whoever was called tells how it went.
+  /// Ends this side of a call. A server sends the trailers with the call's status.
   func finish(_ call: GRPCCall, trailers: [HTTPHeader]) {
     if serve == nil { return send(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream) }
     send(trailers, on: call.stream, isLast: true)
     end(call, nil)
   }
 
-  /// Ends a call, whatever either side has yet to send.
+  /// Cancels a call immediately with RST_STREAM.
   func reset(_ call: GRPCCall, _ error: GRPCError?) {
     send(.rstStream(.cancel), on: call.stream)
     end(call, error)
@@ -118,11 +118,11 @@ public final class GRPCConnection {
 
   private func end(_ call: GRPCCall, _ error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
 
-  // MARK: Out
+  // MARK: Sending
 
   private func send(_ headers: [HTTPHeader], on stream: HTTP2StreamID, isLast: Bool = false) {
     var block = HPACKHeaders()
-    // Answers use no dynamic table, so that `CallFilter` can put one among those of another server.
+    // Responses avoid the HPACK dynamic table, so that `CallFilter` can insert one among another server's.
     for header in headers {
       block.add(name: header.name, value: header.value, indexing: serve == nil ? .indexable : .nonIndexable)
     }

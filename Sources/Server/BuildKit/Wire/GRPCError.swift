@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwiftProtobuf
 
-/// Why a call has failed.
+/// The error status of a failed gRPC call.
 struct GRPCError: Error {
   enum Code: Int32 {
     case canceled = 1
@@ -20,7 +20,7 @@ struct GRPCError: Error {
 
   init(status: PBStatus) { self.status = status }
 
-  /// Nil where all went well.
+  /// Parses a call's trailers. Returns nil if the call succeeded.
   init?(trailers: [HTTPHeader]) {
     let number = trailers.value(of: "grpc-status").flatMap { Int32($0) }
     if number == 0 { return nil }
@@ -30,7 +30,7 @@ struct GRPCError: Error {
     self.init(String(decoding: bytes, as: UTF8.self), number.flatMap(Code.init) ?? .unknown)
   }
 
-  /// What does not fit into a frame loses its details, and the end of its message.
+  /// The error as gRPC trailers. To fit in one frame, a long message is truncated and large details are dropped.
   var trailers: [HTTPHeader] {
     let text = DateRewriting.percentEncoded(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
     let details = Base64.text(status.bytes, padded: false)
