@@ -5,9 +5,9 @@ import NIOCore
 import SimBase
 import Timeline
 
-/// Sends what happens in a lab to those who watch, as server-sent events (docs/FEED.md).
+/// Streams a lab's changes to dashboard viewers as server-sent events (docs/FEED.md).
 ///
-/// The first of them begins the timeline and the last one ends it: without them there is no timer and no look at the world.
+/// The first viewer starts timeline recording and the last one stops it, so an unwatched lab has no overhead.
 final class DashboardFeed {
   private unowned let server: any DashboardHost
   private var viewers: [HTTPConnection] = []
@@ -18,14 +18,13 @@ final class DashboardFeed {
   /// Reverse proxies close connections that are silent for a minute.
   static let keepAliveInterval: TimeAmount = .seconds(25)
   private static let beat = TimeAmount.milliseconds(100)
-  /// A jump of the clock makes frames faster than a browser takes them.
+  /// A limit is needed because `clock advance` produces frames faster than a browser can process them.
   private static let framesPerBeat = 100
 
   init(_ server: any DashboardHost) { self.server = server }
 
-  /// Shows somebody the present, and from then on what changes.
+  /// Adds a viewer, sends it the current scene, and streams changes from then on.
   func admit(_ viewer: HTTPConnection) {
-    guard let timeline = server.world.timeline else { return viewer.refuse(404, "this lab has nothing to show") }
     server.pump()
     sendNews()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
@@ -34,37 +33,38 @@ final class DashboardFeed {
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
     viewer.begin(head)
     viewer.send(
-      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", timeline.scene().json) + event("clock", clock)
+      Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", server.world.scene().json)
+        + event("clock", clock)
     )
     if timer == nil { beat() }
   }
 
-  /// Shows everybody the present in the place of all that they have seen.
+  /// Sends all viewers the current scene, replacing the history that they have received.
   func restart() {
-    guard !viewers.isEmpty, let timeline = server.world.timeline else { return }
-    let news = event("scene", timeline.scene().json) + event("clock", clock)
+    if viewers.isEmpty { return }
+    let news = event("scene", server.world.scene().json) + event("clock", clock)
     for viewer in viewers { viewer.send(news) }
   }
 
-  /// Somebody has gone.
+  /// Removes a disconnected viewer.
   func dismiss(_ viewer: HTTPConnection) {
     viewers.removeAll { $0 === viewer }
     guard viewers.isEmpty else { return }
     timer.take()?.cancel()
-    server.world.timeline?.end()
+    server.world.stopRecordingTimeline()
   }
 
   private func beat() {
     let began = NIODeadline.now()
     sendNews()
     if viewers.isEmpty { return }
-    // In a large lab the page gets fewer frames, and never more than a tenth of the time.
+    // The feed uses at most a tenth of the server's time, so a large lab sends fewer frames.
     let pause = max(DashboardFeed.beat, (NIODeadline.now() - began) * 9)
     timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in beat() }
   }
 
   private func sendNews() {
-    let frames = server.world.timeline?.takeAll().joined(atMost: DashboardFeed.framesPerBeat) ?? []
+    let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerBeat)
     var news = frames.flatMap { event("frame", $0.json) }
     if clock != toldClock || .now() - toldAt > Self.keepAliveInterval {
       (toldClock, toldAt) = (clock, .now())

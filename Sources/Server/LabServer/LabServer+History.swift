@@ -13,11 +13,11 @@ import World
 
 /// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
 extension LabServer {
-  /// Begins to keep snapshots. Real containers have no past that could be brought back.
+  /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func keepHistory(in folder: LabFolder) {
-    guard real == nil, let store, let box = world.timeline?.box else { return }
+    guard real == nil, let store else { return }
     acceptAll()
-    rewinder = Rewinder(store, box, folder) { [unowned self] in Array(replies.keys) }
+    rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }
 
   func rewind(_ body: JSON, _ connection: HTTPConnection) {
@@ -41,7 +41,7 @@ extension LabServer {
     followReplacedMachines()
     ports?.lookAnew()
     endClients()
-    // Whoever was connected at that instant is gone.
+    // The clients that were connected at that instant no longer exist.
     for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
     page?.restartFeed()
     let warning = outcome.historyError.map(Self.historyWarning)
@@ -68,23 +68,23 @@ extension LabServer {
   }
 
   func scene(_ connection: HTTPConnection) {
-    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    let world = world.simulation.world
     answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
   }
 
   func specs(_ connection: HTTPConnection) {
-    guard let world = world.timeline?.box.world else { return refuse(connection, 404, "this lab has nothing to show") }
+    let world = world.simulation.world
     answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(StoreSpecs.objects)).text.utf8))
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {
-    guard let box = world.timeline?.box else { return refuse(connection, 404, "this lab has nothing to explain") }
     do throws(UnknownSubject) {
-      answer(connection, Array(try Explanation(of: name, in: box.simulation).json.text.utf8))
+      answer(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
     } catch { refuse(connection, 404, error.message) }
   }
 
-  /// The rewinder, once no input waits and no jump is under way; nil, with a refusal, where there is none.
+  /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
+  /// clock is advancing.
   private func idleRewinder(_ wish: String, _ connection: HTTPConnection) -> Rewinder? {
     if refuseForRealTime(wish, connection) { return nil }
     guard let rewinder else {
@@ -100,7 +100,7 @@ extension LabServer {
     return rewinder
   }
 
-  /// Leaves out the error's own advice to try again, which would rewind further.
+  /// Builds the warning for an unsaved journal. It omits the error's advice to retry, which would rewind further.
   private static func historyWarning(_ error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.words(of: code) } else { error.description }
     return
@@ -121,7 +121,7 @@ extension LabServer {
     refuse(connection, 409, error.description)
   }
 
-  /// Ends what clients have asked of the world that is gone.
+  /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
   private func endClients() {
     let (open, sleepers, reason) = (replies, waiting, "the lab was rewound")
     (waiting, heldUp) = ([], [:])
