@@ -14,7 +14,8 @@ import Testing
       settle() { quiet swarmlab clock advance 30s; }
       reboot() { quiet swarmlab stop; quiet swarmlab up; settle; }
       crash() { quiet swarmlab chaos kill "$1"; quiet swarmlab chaos restart "$1"; settle; }
-      configs() { swarmlab docker config ls --format '{{.Name}}' | xargs; }
+      on_manager() { swarmlab exec manager1 docker "$@"; }
+      configs() { on_manager config ls --format '{{.Name}}' | xargs; }
       \(script)
       """
     ).lines
@@ -26,11 +27,11 @@ import Testing
   func looking(managers: Int, restart: String) throws {
     let found = try lines(
       """
-      write() { quiet swarmlab docker run --rm -v data:/d alpine sh -c "echo $1 >/d/f"; }
+      write() { quiet on_manager run --rm -v data:/d alpine sh -c "echo $1 >/d/f"; }
       quiet swarmlab up --seed 7 --speed 10 --managers \(managers) --workers 0; write old
       quiet swarmlab exec manager1 ls /; write new; \(restart); quiet swarmlab exec manager1 ls /
-      echo x | quiet swarmlab docker config create kept -; \(restart)
-      configs; swarmlab docker run --rm -v data:/d alpine cat /d/f
+      echo x | quiet on_manager config create kept -; \(restart)
+      configs; on_manager run --rm -v data:/d alpine cat /d/f
       """)
     #expect(found == ["kept", "new"])
   }
@@ -39,9 +40,10 @@ import Testing
     let found = try lines(
       """
       quiet swarmlab up --seed 7 --speed 10 --workers 0
-      quiet at_prompt manager1 'echo 10.1.2.3 db >>/etc/hosts; find / -type f >/tmp/before'
+      digest() { at_prompt manager1 'find /bin /certs /etc /usr -type f | xargs cat | sha256sum' | grep -oE '[0-9a-f]{64}'; }
+      quiet at_prompt manager1 'echo 10.1.2.3 db >>/etc/hosts'; before=$(digest)
       swarmlab exec manager1 tail -n 1 /etc/hosts; crash manager1; swarmlab exec manager1 tail -n 1 /etc/hosts
-      quiet at_prompt manager1 'find / -type f | grep -v /tmp/ >/tmp/after; grep -v /tmp/ /tmp/before | cmp - /tmp/after'
+      test "$(digest)" = "$before"
       swarmlab exec manager1 sh -c 'rm -r /certs'; swarmlab exec manager1 sh -c 'test -e /certs || echo removed'
       """)
     #expect(found == ["10.1.2.3 db", "10.1.2.3 db", "removed"])
@@ -85,8 +87,8 @@ import Testing
     let found = try lines(
       """
       size() { find "$SWARMLAB_HOME/lab" -type f -exec cat {} + | wc -c; }
-      quiet swarmlab up --seed 7 --speed 10 --workers 1; quiet swarmlab docker swarm update --task-history-limit 2
-      quiet swarmlab docker service create -d --replicas 100 nginx; settle
+      quiet swarmlab up --seed 7 --speed 10 --workers 1; quiet on_manager swarm update --task-history-limit 2
+      quiet on_manager service create -d --replicas 100 nginx; settle
       for _ in 1 2 3 4; do reboot; done; size
       for _ in 1 2 3 4; do reboot; done; size
       """
@@ -99,8 +101,8 @@ import Testing
     let found = try lines(
       """
       quiet swarmlab up --seed 7 --speed 10 --managers 3 --workers 0; quiet swarmlab chaos kill manager3; settle
-      quiet swarmlab docker swarm update --autolock; key=$(swarmlab docker swarm unlock-key -q)
-      head -c 100000 /dev/zero | quiet swarmlab docker config create large -
+      quiet on_manager swarm update --autolock; key=$(on_manager swarm unlock-key -q)
+      head -c 100000 /dev/zero | quiet on_manager config create large -
       for node in manager1 manager2; do crash $node; echo "$key" | quiet swarmlab exec $node docker swarm unlock; settle; done
       for node in manager1 manager2; do crash $node; echo "$key" | quiet swarmlab exec $node docker swarm unlock; settle; done
       quiet swarmlab chaos restart manager3; settle; settle; crash manager3

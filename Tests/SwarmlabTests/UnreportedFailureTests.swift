@@ -20,8 +20,9 @@ import Testing
       """
       printf '%s\\n' 'nodes: {managers: 1, workers: 0}' '```console' '$ echo a >a' '$ echo b >b' '```' >a.lab.md
       swarmlab up --lab a.lab.md; echo quit | swarmlab lab play --name lab a.lab.md
-      mkdir "$SWARMLAB_HOME/lab/desk.new"; swarmlab lab goto end
+      mkdir "$SWARMLAB_HOME/lab/desk.new"; swarmlab lab goto end || echo "status $?"
       """)
-    #expect(result.error.components(separatedBy: "are not saved").count == 2, "\(result.error)")
+    #expect(result.error.components(separatedBy: "are not stored").count == 2, "\(result.error)")
+    #expect(result.lines.last == "status 1")
   }
 }
