@@ -39,7 +39,7 @@ struct ServiceFileTests {
       """
     let servers: [ServerDescription] = [
       .page("{hostnam} on {hostname}", type: "text/plain; charset=utf-8"), .page("<p>hi", type: "text/html"),
-      .visits(in: "store"), .echoedText, .requestBack, .redis, .registry, .opaque,
+      .visits(in: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
     ]
     #expect(try services(text) == servers.enumerated().map { PersonaService(UInt16($0.offset + 1), $0.element) })
   }

@@ -9,9 +9,9 @@ import Testing
     var configuration = ShellProcess.Configuration(isFirstProcess: true, isBash: isBash)
     configuration.memory = memory
     // A twentieth of what is usual: debug builds take their time.
-    configuration.work = Bounds.work / 20
+    configuration.work = WorkBudget.work / 20
     let runner = ShellRunner(ShellProcess(script: script, configuration))
-    runner.files.room = 2 << 20
+    runner.files.freeSpace = 2 << 20
     runner.send(.endOfInput)
     runner.send(.start)
     return runner
@@ -82,9 +82,9 @@ import Testing
     let runner = BoundsTests.runner(script)
     for _ in 0..<3 {
       #expect(runner.status == nil)
-      #expect(runner.shell.pace.work < runner.shell.configuration.work + 2 * Bounds.share)
-      #expect(runner.shell.pace.frames < Bounds.frames * 5 / 4)
-      #expect(runner.shell.countedMemory < 1 << 20)
+      #expect(runner.shell.budgetUsage.work < runner.shell.configuration.work + 2 * WorkBudget.timeSlice)
+      #expect(runner.shell.budgetUsage.frames < WorkBudget.frames * 5 / 4)
+      #expect(runner.shell.currentMemory < 1 << 20)
       guard let next = runner.shell.nextDeadline else {
         Issue.record("it waits for nobody")
         return
@@ -143,7 +143,7 @@ import Testing
     runner.advance(by: .seconds(9))
     #expect(runner.err.hasPrefix("\(name): write error: No space left on device\n"))
     #expect(runner.status == 1 || name == "tee")
-    #expect(runner.files.room ?? .max < 140_000)
+    #expect(runner.files.freeSpace ?? .max < 140_000)
     let size = runner.files.entry("/f")?.size ?? 0
     #expect(size > 1_900_000 && size < 2 << 20)
   }
@@ -162,6 +162,6 @@ import Testing
       "i=0; while touch /tmp/$i 2> /dev/null; do i=$((i + 1)); done; rm -r /tmp; mkdir /new && echo ok")
     runner.advance(by: .seconds(9))
     #expect(runner.out == "ok\n")
-    #expect(runner.files.room ?? 0 > 2 << 20 - 2_000)
+    #expect(runner.files.freeSpace ?? 0 > 2 << 20 - 2_000)
   }
 }

@@ -34,7 +34,7 @@ import Testing
 
   @Test("an invalid regular expression is rejected", arguments: ["(", "[a", "\\"])
   func refused(pattern: String) {
-    #expect(throws: PosixRegex.Failure.self) { try PosixRegex(pattern, isExtended: true) }
+    #expect(throws: PosixRegex.CompileError.self) { try PosixRegex(pattern, isExtended: true) }
   }
 
   @Test("a pathological regular expression terminates")

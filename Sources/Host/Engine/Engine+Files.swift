@@ -96,7 +96,7 @@ extension Engine {
     if container.state.startedAt == nil { return [] }
     var made: [String] = []
     for target in container.mounts.map(\.target) {
-      var path = FileTree.normal(target)
+      var path = FileTree.normalized(target)
       while path != "/" && image.linkEntry(path) == nil {
         made.append(path)
         path = FileTree.directory(of: path)
@@ -113,8 +113,8 @@ extension Engine {
 
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
-    let path = FileTree.normal(path)
-    if let file = memory.handedFiles[number]?.first(where: { FileTree.normal($0.path) == path }) { return file.bytes }
+    let path = FileTree.normalized(path)
+    if let file = memory.handedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) { return file.bytes }
     let container = disk.containers[existing: number]
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
@@ -127,7 +127,7 @@ extension Engine {
 
   /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
   func names(in path: String, of number: ContainerNumber) -> [String]? {
-    let path = FileTree.normal(path)
+    let path = FileTree.normalized(path)
     let container = disk.containers[existing: number]
     var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
     if let mount = container.mount(above: path) {
@@ -138,7 +138,7 @@ extension Engine {
       }
     }
     let prefix = path == "/" ? path : path + "/"
-    let added = (container.mounts.map(\.target) + (memory.handedFiles[number] ?? []).map { FileTree.normal($0.path) })
+    let added = (container.mounts.map(\.target) + (memory.handedFiles[number] ?? []).map { FileTree.normalized($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : Table(((names ?? []) + added).map { ($0, true) }).keys
   }
@@ -189,16 +189,16 @@ extension Engine {
       try? files.makeDirectory(parent, parents: true, at: now)
       try? files.write(file.path, file.bytes, mode: file.mode, at: now)
       try? files.setOwner(file.path, user: file.user, group: file.group)
-      files.readOnly.append(FileTree.normal(file.path))
+      files.readOnly.append(FileTree.normalized(file.path))
     }
-    files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normal($0.target) }
+    files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normalized($0.target) }
     if disk.containers[existing: number].host.value.isReadOnly {
       // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
-      let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normal($0.target) }
+      let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normalized($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
     let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
-    files.room = isDiskFull ? 0 : config.fileSpace - countedFileUse()
+    files.freeSpace = isDiskFull ? 0 : config.fileSpace - countedFileUse()
     return files
   }
 
@@ -206,8 +206,8 @@ extension Engine {
   mutating func putFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
     var files = taken
     let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
-    if let room = files.room { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
-    files.room = nil
+    if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
+    files.freeSpace = nil
     files.readOnly = []
     files.kernel = nil
     for (index, mount) in activeMounts(of: number).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
@@ -319,7 +319,7 @@ extension Container {
   fileprivate func mount(above path: String) -> Mount? {
     mounts.compactMap { given in
       var mount = given
-      mount.target = FileTree.normal(given.target)
+      mount.target = FileTree.normalized(given.target)
       return path == mount.target || path.hasPrefix(mount.target + "/") ? mount : nil
     }.max { $0.target.count < $1.target.count }
   }

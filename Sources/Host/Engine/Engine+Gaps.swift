@@ -67,7 +67,7 @@ extension Engine {
     let place = place(of: number)
     return services.indices.flatMap { index in
       let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? Server }
-      return (running ?? Server(services[index].server)).gaps(in: place)
+      return (running ?? Server(services[index].server)).unmodelledFeatures(in: place)
     }
   }
 }

@@ -98,7 +98,7 @@ extension Engine {
   ) {
     guard let probe = memory.running[existing: number].probe else { return }
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
-    let isExcused = code > 0 && runningProxy(of: number)?.gaps.isEmpty == false
+    let isExcused = code > 0 && runningProxy(of: number)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
     let code = code == 0 || isExcused ? (memory.running[existing: number].failsProbes ? 1 : 0) : code
     endTools(of: .probe(number))

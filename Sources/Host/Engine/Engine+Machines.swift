@@ -93,7 +93,7 @@ extension Engine {
     try? disk.machineFiles.remove(path, recursive: true)
     for item in archive.items {
       // Skip invalid paths, such as one below a regular file.
-      try? disk.machineFiles.put(item, under: path, at: now)
+      try? disk.machineFiles.extract(item, under: path, at: now)
     }
     for id in memory.nodeViews.keys { syncNodeMounts(of: id, at: now) }
   }

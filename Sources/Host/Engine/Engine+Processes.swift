@@ -48,7 +48,7 @@ extension Engine {
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
     let parts = owners.map { (held: process($0)?.countedMemory ?? 0, owner: $0) }
     let own = Int(clamping: disk.containers[existing: number].host.value.memory)
-    let limit = own > 0 ? min(own, ShellProcess.mostMemory) : ShellProcess.mostMemory
+    let limit = own > 0 ? min(own, ShellProcess.maxMemory) : ShellProcess.maxMemory
     guard parts.reduce(0, { $0 + $1.held }) > limit, let largest = parts.max(by: { $0.held < $1.held }) else { return }
     step(largest.owner, .outOfMemory, at: now, into: &out)
     rescheduleOwner(largest.owner)

@@ -150,7 +150,7 @@ extension Engine {
       }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let server = ServingCommand(command.arguments, in: command.directory, isTerminal: hasTerminal)
-    let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.usualCurl
+    let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.program(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curl: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
     if let port = machine.openPort, openPorts(of: number).contains(ContainerPort(port.number, port.transport)) {

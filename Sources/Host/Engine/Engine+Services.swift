@@ -30,7 +30,7 @@ extension Engine {
     }
     var services = persona.services(in: place(of: number))
     if persona.answersPlainly {
-      let known = PlainServer.ports(of: persona.name).map { ContainerPort($0) }
+      let known = FallbackServer.ports(of: persona.name).map { ContainerPort($0) }
       services.add(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.add(container.config.value.portsOfHealthCheck)
       if services.isEmpty { services.add([Self.anyPort]) }
@@ -62,7 +62,7 @@ extension Engine {
       contents(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
     else { return nil }
     func isWritable(_ path: String) -> Bool {
-      !host.isReadOnly || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normal($0.target)) }
+      !host.isReadOnly || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normalized($0.target)) }
     }
     let cache = "/var/cache/nginx/client_temp"
     if !isWritable(cache) { return "mkdir() \"\(cache)\" failed (30: Read-only file system)" }
@@ -129,7 +129,7 @@ extension [PersonaService] {
   /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
   fileprivate mutating func add(_ ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
-      append(PersonaService(port.number, PlainServer.page))
+      append(PersonaService(port.number, FallbackServer.page))
     }
   }
 }

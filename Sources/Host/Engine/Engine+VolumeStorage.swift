@@ -25,7 +25,7 @@ extension Engine {
     else { return .own }
     let device = options["device"] ?? ""
     if (options["o"] ?? "").split(separator: ",").contains(where: { $0 == "bind" || $0 == "rbind" }) {
-      return .folder(FileTree.normal(device))
+      return .folder(FileTree.normalized(device))
     }
     if let share = NetworkShare(volumeOptions: options) { return .share(share) }
     if type == "tmpfs" { return .memory }
@@ -92,7 +92,7 @@ extension Engine {
   public var exportedFolders: [(path: String, isRoot: Bool)] {
     (disk.machineFiles.text("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
       guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }
-      return (FileTree.normal(String(path)), line.includes("fsid=0"))
+      return (FileTree.normalized(String(path)), line.includes("fsid=0"))
     }
   }
 }

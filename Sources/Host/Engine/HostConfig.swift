@@ -205,7 +205,7 @@ extension HostConfig {
     if isPrivileged { return .all }
     let added = Capabilities((capAdd ?? []).compactMap { Capabilities(named: $0) })
     let dropped = Capabilities((capDrop ?? []).compactMap { Capabilities(named: $0) })
-    return added == .all ? added.subtracting(dropped) : Capabilities.usual.subtracting(dropped).union(added)
+    return added == .all ? added.subtracting(dropped) : Capabilities.dockerDefault.subtracting(dropped).union(added)
   }
 
   /// Returns the first validation error of this config on a machine with `cpus` CPUs, or nil if it is valid.

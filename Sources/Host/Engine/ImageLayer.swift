@@ -120,7 +120,7 @@ extension FileTree {
         try? remove(directory + "/" + name.dropFirst(LayerContent.whiteout.count), recursive: true)
       } else {
         if !item.isDirectory, isDirectory(item.path) { try? remove(item.path, recursive: true) }
-        try? put(item, under: "", keepingOwner: true, at: item.modified)
+        try? extract(item, under: "", keepingOwner: true, at: item.modified)
       }
     }
   }

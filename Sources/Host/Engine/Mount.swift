@@ -75,7 +75,7 @@ public struct Mount: Hashable, Sendable {
 
 extension Mount {
   /// The normalized subpath of the volume or image that is mounted.
-  var part: String { FileTree.normal(details.subpath) }
+  var part: String { FileTree.normalized(details.subpath) }
 
   /// Returns the value of a tmpfs option, such as `10m` for `size=10m`.
   func memoryOption(_ name: String) -> Substring? {

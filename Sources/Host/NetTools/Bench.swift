@@ -7,7 +7,7 @@ import SimSockets
 /// refused or reset connection aborts the run, as does a timeout (30 seconds by default).
 ///
 /// Source: Apache httpd `support/ab.c`.
-struct Bench: NetProgram {
+struct ApacheBench: NetProgram {
   /// One request in flight.
   private struct Exchange {
     var start: Instant
@@ -27,14 +27,14 @@ struct Bench: NetProgram {
   private var started = 0
   private var address: IPv4Address?
   private var start = Instant.zero
-  private var lastNews = Instant.zero
+  private var lastActivity = Instant.zero
   private var isOver = false
 
-  init(_ words: ArraySlice<String>) throws(Refusal) { options = try BenchOptions(words) }
+  init(_ words: ArraySlice<String>) throws(ToolUsageError) { options = try BenchOptions(words) }
 
   var nextDeadline: Instant? {
     if address == nil || isOver { return nil }
-    return earliest(lastNews + options.patience, options.span.map { start + $0 })
+    return earliest(lastActivity + options.patience, options.span.map { start + $0 })
   }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
@@ -45,14 +45,14 @@ struct Bench: NetProgram {
       out.complain("apr_sockaddr_info_get() for \(options.url.host): \(ToolFault.lookup(answer)) (670002)")
       out.post(.exit(50))
     case .due:
-      if let span = options.span, start + span <= now { return end(now, code: 0, &out) }
-      if lastNews + options.patience <= now {
+      if let span = options.span, start + span <= now { return printReportAndExit(now, code: 0, &out) }
+      if lastActivity + options.patience <= now {
         fail("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
       }
     case .connected(.own(let number)):
-      lastNews = now
+      lastActivity = now
       exchanges.update(number) { $0.connected = now }
-      send(number, now, &out)
+      sendRequest(number, now, &out)
     case .failed(_, let failure):
       let code: Int32 =
         switch failure {
@@ -62,17 +62,17 @@ struct Bench: NetProgram {
         }
       fail("apr_socket_recv: \(ToolFault.connect(failure, .debian)) (\(code))", code: code, &out)
     case .received(.own(let number), let bytes):
-      lastNews = now
-      take(bytes, number, now, &out)
-    case .finished(.own(let number)): finish(number, isKept: false, now, &out)
+      lastActivity = now
+      handleResponseBytes(bytes, number, now, &out)
+    case .finished(.own(let number)): finishExchange(number, isKept: false, now, &out)
     case .reset(.own(let number)):
       guard exchanges.contains(number) else { return }
       if !options.ignoresResets {
         return fail("apr_socket_recv: Connection reset by peer (104)", code: 104, &out)
       }
       report.resets += 1
-      finish(number, isKept: false, now, &out)
-    case .signal(let signal): if signal == 2, address != nil { end(now, code: 1, &out) } else { out.die(of: signal) }
+      finishExchange(number, isKept: false, now, &out)
+    case .signal(let signal): if signal == 2, address != nil { printReportAndExit(now, code: 1, &out) } else { out.exitFromSignal(of: signal) }
     case .input, .inputEnded, .accepted, .connected, .received, .finished, .reset, .echoed, .answered: break
     }
   }
@@ -86,7 +86,7 @@ struct Bench: NetProgram {
         return out.post(.exit(2))
       }
     }
-    request = options.request(body)
+    request = options.requestBytes(body)
     out.print(
       """
       This is ApacheBench, Version 2.3 <$Revision: 1923142 $>
@@ -94,7 +94,7 @@ struct Bench: NetProgram {
       Licensed to The Apache Software Foundation, http://www.apache.org/
 
       """)
-    out.write("Benchmarking \(options.url.host) (be patient)" + (heartbeat == nil ? "..." : "\n"))
+    out.write("Benchmarking \(options.url.host) (be patient)" + (progressInterval == nil ? "..." : "\n"))
     if let address = IPv4Address(typed: options.url.host) {
       begin(address, now, &out)
     } else {
@@ -103,12 +103,12 @@ struct Bench: NetProgram {
   }
 
   /// The number of requests between progress messages; nil if none are printed.
-  private var heartbeat: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
+  private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
   private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     self.address = address
-    (start, lastNews) = (now, now)
-    for _ in 0..<options.width { connect(now, &out) }
+    (start, lastActivity) = (now, now)
+    for _ in 0..<options.concurrency { connect(now, &out) }
   }
 
   private mutating func connect(_ now: Instant, _ out: inout Outbox<NetOrder>) {
@@ -119,7 +119,7 @@ struct Bench: NetProgram {
     connections += 1
   }
 
-  private mutating func send(_ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func sendRequest(_ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let isHead = options.isHead
     exchanges.update(number) { exchange in
       exchange.sent = now
@@ -128,7 +128,7 @@ struct Bench: NetProgram {
     out.post(.send(.own(number), request))
   }
 
-  private mutating func take(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleResponseBytes(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let isWhole = exchanges.update(number) { exchange in
       exchange.answered = exchange.answered ?? now
       for part in exchange.reader.parts(bytes) {
@@ -143,23 +143,23 @@ struct Bench: NetProgram {
     guard isWhole == true else { return }
     let isKept = options.keepsAlive && exchanges[number]?.head?.keepsAlive == true
     if !isKept { out.post(.close(.own(number))) }
-    finish(number, isKept: isKept, now, &out)
+    finishExchange(number, isKept: isKept, now, &out)
   }
 
   /// Records a response and starts the next request, on the same connection or a new one.
-  private mutating func finish(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishExchange(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
-    count(exchange, now)
-    if isKept { report.kept += 1 }
-    if let interval = heartbeat, report.done % interval == 0 { out.complain("Completed \(report.done) requests") }
-    if report.done == options.count { return end(now, code: 0, &out) }
+    recordStatistics(exchange, now)
+    if isKept { report.keepAliveCount += 1 }
+    if let interval = progressInterval, report.done % interval == 0 { out.complain("Completed \(report.done) requests") }
+    if report.done == options.count { return printReportAndExit(now, code: 0, &out) }
     guard isKept, started < options.count else { return connect(now, &out) }
     started += 1
     exchanges[number] = Exchange(start: now, connected: now)
-    send(number, now, &out)
+    sendRequest(number, now, &out)
   }
 
-  private mutating func count(_ exchange: Exchange, _ now: Instant) {
+  private mutating func recordStatistics(_ exchange: Exchange, _ now: Instant) {
     let connected = exchange.connected ?? now
     report.connect.add(connected - exchange.start)
     report.processing.add(now - connected)
@@ -169,7 +169,7 @@ struct Bench: NetProgram {
     report.bodyBytes += exchange.body
     if let head = exchange.head {
       if report.server.isEmpty { report.server = head.header("Server") ?? "" }
-      if (head.status ?? 0) / 100 != 2 { report.faults += 1 }
+      if (head.status ?? 0) / 100 != 2 { report.non2xxCount += 1 }
     }
     if report.length == nil { report.length = exchange.body }
     if report.length != exchange.body, !options.isVariable { report.wrongLengths += 1 }
@@ -182,9 +182,9 @@ struct Bench: NetProgram {
     out.post(.exit(code))
   }
 
-  private mutating func end(_ now: Instant, code: Int32, _ out: inout Outbox<NetOrder>) {
+  private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetOrder>) {
     isOver = true
-    if heartbeat == nil { out.print("..done") } else { out.complain("Finished \(report.done) requests") }
+    if progressInterval == nil { out.print("..done") } else { out.complain("Finished \(report.done) requests") }
     out.write(report.text(options, after: now - start))
     out.post(.exit(code))
   }

@@ -5,7 +5,7 @@ struct BenchOptions {
   let url: WebURL
   /// The total number of requests (`-n`).
   let count: Int
-  let width: Int
+  let concurrency: Int
   let keepsAlive: Bool
   /// Whether responses may differ in length (`-l`).
   let isVariable: Bool
@@ -17,33 +17,33 @@ struct BenchOptions {
   let postFile: String?
   private let options: ToolOptions
 
-  init(_ words: ArraySlice<String>) throws(Refusal) {
+  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
     } catch {
-      throw BenchOptions.refusal(error.text)
+      throw BenchOptions.usageError(error.text)
     }
-    if options.has("h") { throw Refusal(BenchOptions.usage, code: 0) }
-    guard options.operands.count == 1 else { throw BenchOptions.refusal("wrong number of arguments") }
+    if options.has("h") { throw ToolUsageError(BenchOptions.usage, code: 0) }
+    guard options.operands.count == 1 else { throw BenchOptions.usageError("wrong number of arguments") }
     url = WebURL(options.operands[0])
     let typed = options.operands[0].firstRange(of: "://").map { options.operands[0][$0.upperBound...] }
     guard (typed ?? options.operands[0][...]).contains("/"), url.port != nil, !url.host.isEmpty else {
-      throw BenchOptions.refusal("invalid URL")
+      throw BenchOptions.usageError("invalid URL")
     }
-    if url.scheme == "https" { throw Refusal("SSL not compiled in; no https support", code: 1) }
-    func number(_ name: String, _ usual: Int, _ text: String) throws(Refusal) -> Int {
+    if url.scheme == "https" { throw ToolUsageError("SSL not compiled in; no https support", code: 1) }
+    func number(_ name: String, _ usual: Int, _ text: String) throws(ToolUsageError) -> Int {
       guard let given = options[name] else { return usual }
-      guard let number = Int(given), (1...10_000_000).contains(number) else { throw BenchOptions.refusal(text) }
+      guard let number = Int(given), (1...10_000_000).contains(number) else { throw BenchOptions.usageError(text) }
       return number
     }
     let seconds = options["t"].flatMap { Int64($0) }
     span = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
     count = try number("n", seconds == nil ? 1 : 50_000, "Invalid number of requests")
-    width = try number("c", 1, "Invalid Concurrency [Range 0..20000]")
-    if width > 20_000 { throw BenchOptions.refusal("Invalid Concurrency [Range 0..20000]") }
-    if width > count {
-      throw BenchOptions.refusal("Cannot use concurrency level greater than total number of requests")
+    concurrency = try number("c", 1, "Invalid Concurrency [Range 0..20000]")
+    if concurrency > 20_000 { throw BenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }
+    if concurrency > count {
+      throw BenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
     }
     patience = .seconds(Int64(try number("s", 30, "Invalid timeout")))
     keepsAlive = options.has("k")
@@ -56,7 +56,7 @@ struct BenchOptions {
   }
 
   /// Returns the bytes of the HTTP request.
-  func request(_ body: [UInt8]?) -> [UInt8] {
+  func requestBytes(_ body: [UInt8]?) -> [UInt8] {
     let method = options["m"] ?? (options.has("i") ? "HEAD" : body == nil ? "GET" : "POST")
     var lines = ["\(method) \(url.target) HTTP/1.0"]
     if keepsAlive { lines.append("Connection: Keep-Alive") }
@@ -76,7 +76,7 @@ struct BenchOptions {
 
   var isHead: Bool { options.has("i") }
 
-  private static func refusal(_ reason: String) -> Refusal { Refusal("ab: \(reason)\n\(usage)", code: 22) }
+  private static func usageError(_ reason: String) -> ToolUsageError { ToolUsageError("ab: \(reason)\n\(usage)", code: 22) }
 
   private static let usage = """
     Usage: ab [options] [http[s]://]hostname[:port]/path

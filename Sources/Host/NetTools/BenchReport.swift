@@ -1,7 +1,7 @@
 import SimBase
 
 /// A histogram of times in microseconds. Only distinct values are stored, however many requests there are.
-struct BenchTimes {
+struct BenchHistogram {
   private var counts: Table<Int64, Int> = [:]
   private(set) var count = 0
   private var sum: Int64 = 0
@@ -47,9 +47,9 @@ struct BenchTimes {
   var columns: String {
     let round = { (time: Int64) in String((time + 500) / 1_000) }
     return [
-      round(self[0]).indented(to: 5), round(mean).indented(to: 4),
-      decimal((deviation + 50) / 100, places: 1).indented(to: 5),
-      round(median).indented(to: 6), round(self[count - 1]).indented(to: 7),
+      round(self[0]).leftPadded(to: 5), round(mean).leftPadded(to: 4),
+      decimal((deviation + 50) / 100, places: 1).leftPadded(to: 5),
+      round(median).leftPadded(to: 6), round(self[count - 1]).leftPadded(to: 7),
     ].joined(separator: " ")
   }
 }
@@ -58,18 +58,18 @@ struct BenchTimes {
 ///
 /// Source: Apache httpd `support/ab.c` (`output_results`).
 struct BenchReport {
-  var connect = BenchTimes()
-  var processing = BenchTimes()
-  var waiting = BenchTimes()
-  var total = BenchTimes()
+  var connect = BenchHistogram()
+  var processing = BenchHistogram()
+  var waiting = BenchHistogram()
+  var total = BenchHistogram()
 
   var server = ""
   /// The body length of the first response. Responses of another length count as failed.
   var length: Int?
   var wrongLengths = 0
   var resets = 0
-  var faults = 0
-  var kept = 0
+  var non2xxCount = 0
+  var keepAliveCount = 0
   var headBytes = 0
   var bodyBytes = 0
 
@@ -83,19 +83,19 @@ struct BenchReport {
       "", "", "Server Software:        \(server)", "Server Hostname:        \(options.url.host)",
       "Server Port:            \(options.url.port ?? 80)", "", "Document Path:          \(options.url.target)",
       "Document Length:        \(options.isVariable ? "Variable" : "\(length ?? 0) bytes")", "",
-      "Concurrency Level:      \(options.width)",
+      "Concurrency Level:      \(options.concurrency)",
       "Time taken for tests:   \(ratio(time.nanoseconds, 1_000_000, 3)) seconds",
       "Complete requests:      \(done)", "Failed requests:        \(bad)",
     ]
     if bad > 0 { lines.append("   (Connect: 0, Receive: \(resets), Length: \(wrongLengths), Exceptions: 0)") }
-    if faults > 0 { lines.append("Non-2xx responses:      \(faults)") }
-    if options.keepsAlive { lines.append("Keep-Alive requests:    \(kept)") }
+    if non2xxCount > 0 { lines.append("Non-2xx responses:      \(non2xxCount)") }
+    if options.keepsAlive { lines.append("Keep-Alive requests:    \(keepAliveCount)") }
     lines += [
       "Total transferred:      \(headBytes + bodyBytes) bytes", "HTML transferred:       \(bodyBytes) bytes",
     ]
     let microseconds = time.nanoseconds / 1_000
     if microseconds > 0, done > 0 {
-      let (count, width) = (Int64(done), Int64(options.width))
+      let (count, width) = (Int64(done), Int64(options.concurrency))
       lines += [
         "Requests per second:    \(ratio(count * 100_000_000, microseconds, 2)) [#/sec] (mean)",
         "Time per request:       \(ratio(microseconds * width, count, 3)) [ms] (mean)",
@@ -126,7 +126,7 @@ struct BenchReport {
     guard options.showsPercentages, done > 1 else { return lines }
     lines += ["", "Percentage of the requests served within a certain time (ms)"]
     for part in [50, 66, 75, 80, 90, 95, 98, 99, 100] {
-      let time = String((total[done * part / 100] + 500) / 1_000).indented(to: 5)
+      let time = String((total[done * part / 100] + 500) / 1_000).leftPadded(to: 5)
       lines.append(part == 100 ? " 100%  \(time) (longest request)" : "  \(part)%  \(time)")
     }
     return lines

@@ -4,7 +4,7 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func connected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
@@ -13,10 +13,10 @@ extension Curl {
       let end = "\(peer.host) (\(remote.ip) port \(remote.port))"
       out.complain("* Established connection to \(end) from \(facts.local.ip) port \(facts.local.port) ")
     }
-    request(place, now, &out)
+    sendRequest(place, now, &out)
   }
 
-  mutating func request(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func sendRequest(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     stage = .answering
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
@@ -24,7 +24,7 @@ extension Curl {
     let form = isPlain ? nil : options.form(to: url)
     let body = isPlain ? nil : form.map { $0.body(read) } ?? options.data(read)
     if form != nil, body == nil { return fail(.noFile, now, &out) }
-    let head = options.head(of: url, body: body, form: form, isRedirected: isRedirected)
+    let head = options.requestHead(of: url, body: body, form: form, isRedirected: isRedirected)
     facts.method = String(head.prefix { $0 != " " })
     facts.requestSize += head.utf8.count + (body?.count ?? 0)
     facts.uploaded = body?.count ?? 0
@@ -45,32 +45,32 @@ extension Curl {
 }
 
 extension Curl {
-  mutating func take(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     facts.answered = facts.answered ?? now
     for part in reader.parts(bytes) {
       switch part {
       case .head(let head):
-        take(head, now, &out)
+        handleResponseHead(head, now, &out)
         if stage != .answering { return }
       case .body(let bytes):
         if location != nil { continue }
         facts.downloaded += bytes.count
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.complain("{ [\(bytes.count) bytes data]") }
         deliver(bytes, &out)
-      case .end: return end(place, now, &out)
+      case .end: return finishResponse(place, now, &out)
       case .trouble(let trouble): return fail(trouble == .notHTTP ? .notHTTP : .malformed, now, &out)
       }
     }
   }
 
   private mutating func deliver(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetOrder>) {
-    if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.take(bytes) }
+    if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.append(bytes) }
   }
 
-  private mutating func take(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleResponseHead(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let status = head.status ?? 0
     // With -f, curl stops before the empty line that ends the headers.
-    let isRefused = status >= 400 && options.failsOnFault
+    let isRefused = status >= 400 && options.failsOnHTTPError
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" } + (isRefused ? [] : [""])
     if options.isVerbose {
       if head.start.hasPrefix("HTTP/1.0") { out.complain("* HTTP 1.0, assume close after body") }
@@ -92,11 +92,11 @@ extension Curl {
         location = next
         if !options.isHead, options.isVerbose { out.complain("* Ignoring the response-body") }
       } else {
-        facts.redirectURL = url.following(next).text
+        facts.redirectURL = url.resolvingRedirect(next).text
       }
     }
     if isRefused { return fail(.status(status), now, &out) }
-    if status >= 400, options.failsWithBody { statusFault = .status(status) }
+    if status >= 400, options.failsWithBody { statusError = .status(status) }
   }
 
   /// Handles the server closing the connection, which either ends the body or is premature.
@@ -109,27 +109,27 @@ extension Curl {
       return dial(remote.ip, now, &out)
     }
     if isReset { return fail(.reset, isGone: true, now, &out) }
-    if reader.mayEnd { return end(place, now, &out) }
+    if reader.mayEnd { return finishResponse(place, now, &out) }
     if reader.isUntouched || facts.status == 0 { return fail(.empty, now, &out) }
-    fail(reader.missing.map { .short(by: $0) } ?? .cutChunk, now, &out)
+    fail(reader.missing.map { .truncated(by: $0) } ?? .cutChunk, now, &out)
   }
 
   /// Handles a complete response: keeps or closes the connection, and follows a redirect if there is one.
-  private mutating func end(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishResponse(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
-      idle.append(Idle(number: connection, place: host, remote: facts.remote))
+      idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))
       if options.isVerbose { out.complain("* Connection #\(connection) to host \(host) left intact") }
     } else {
       out.post(.close(.own(connection)))
       if options.isVerbose { out.complain("* shutting down connection #\(connection)") }
     }
     connection = -1
-    guard let location else { return finish(statusFault, now, &out) }
-    if facts.redirections == options.followLimit { return finish(.redirections(options.followLimit), now, &out) }
+    guard let location else { return finishTransfer(statusError, now, &out) }
+    if facts.redirections == options.followLimit { return finishTransfer(.redirections(options.followLimit), now, &out) }
     facts.redirections += 1
     facts.redirected = now
-    url = url.following(location)
+    url = url.resolvingRedirect(location)
     // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
     if options.isVerbose { out.complain("* Issue another request to this URL: '\(url.text)'") }
@@ -148,22 +148,22 @@ extension Curl {
       if connection >= 0 { out.complain("* closing connection #\(connection)") }
     }
     connection = -1
-    finish(fault, now, &out)
+    finishTransfer(fault, now, &out)
   }
 
-  private mutating func finish(_ fault: CurlFault?, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishTransfer(_ fault: CurlFault?, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     (connectDeadline, deadline) = (nil, nil)
     facts.end = now
     if showsMeter { out.complain(CurlMeter.line(facts, at: now)) }
     if let fault, options.showsErrors { out.complain("curl: (\(fault.code)) \(fault.text)") }
-    if retriesLeft > 0, let reason = retryReason(fault) { return pause(reason, now, &out) }
+    if retriesLeft > 0, let reason = retryReason(fault) { return scheduleRetry(reason, now, &out) }
     if let path = sink.path, path != "/dev/null", fault == nil || !sink.content.isEmpty {
       out.post(.save(path: path, sink.content))
     }
-    sink.empty()
+    sink.removeAll()
     code = fault?.code ?? 0
     if let format = options.writeOut {
-      for part in facts.text(format, code: code, message: fault?.text ?? "") where !part.text.isEmpty {
+      for part in facts.expandWriteOut(format, code: code, message: fault?.text ?? "") where !part.text.isEmpty {
         out.post(.write(part.output, Array(part.text.utf8)))
       }
     }
@@ -178,7 +178,7 @@ extension Curl {
   }
 
   /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
-  private mutating func pause(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func scheduleRetry(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let asked = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
     let pause = asked.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
     retryPause = min(retryPause * 2, .minutes(10))

@@ -26,7 +26,7 @@ struct Curl: NetProgram {
   }
 
   /// An idle keep-alive connection.
-  struct Idle {
+  struct IdleConnection {
     let number: Int
     /// The host and port as they were typed.
     let place: String
@@ -47,7 +47,7 @@ struct Curl: NetProgram {
   private var globIndex = 0
   var code: Int32 = 0
 
-  var facts = CurlFacts()
+  var facts = CurlTransferInfo()
   var url = WebURL("")
   /// The server that receives the request: the URL's host, or a proxy.
   var peer = WebURL("")
@@ -58,9 +58,9 @@ struct Curl: NetProgram {
   /// The redirect target of the response that is being read.
   var location: String?
   /// The HTTP status error for `--fail-with-body`, which is reported after the body has been read.
-  var statusFault: CurlFault?
+  var statusError: CurlFault?
 
-  var idle: [Idle] = []
+  var idle: [IdleConnection] = []
   var connection = -1
   private var connections = 0
   var isReused = false
@@ -72,8 +72,8 @@ struct Curl: NetProgram {
   var connectDeadline: Instant?
   var deadline: Instant?
 
-  init(_ words: ArraySlice<String>, isTerminal: Bool, version: String) throws(Refusal) {
-    let operations = try CurlOptions.operations(words, version: version)
+  init(_ words: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
+    let operations = try CurlOptions.parseOperations(words, version: version)
     (options, later) = (operations[0], operations.dropFirst())
     self.isTerminal = isTerminal
   }
@@ -85,9 +85,9 @@ struct Curl: NetProgram {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
     case .inputEnded: if stage == .readingInput { stage = .between }
-    case .due: comeDue(place, now, &out)
-    case .resolved(_, let answer): if stage == .resolving { take(answer, now, &out) }
-    case .connected(.own(connection)): connected(place, now, &out)
+    case .due: handleTimer(place, now, &out)
+    case .resolved(_, let answer): if stage == .resolving { handleDNSAnswer(answer, now, &out) }
+    case .connected(.own(connection)): handleConnected(place, now, &out)
     case .failed(.own(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
         let source = "\(place.addresses.first ?? .any) port \(facts.local.port)"
@@ -95,13 +95,13 @@ struct Curl: NetProgram {
         out.complain("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
-    case .received(.own(connection), let bytes): if stage == .answering { take(bytes, place, now, &out) }
+    case .received(.own(connection), let bytes): if stage == .answering { handleResponseBytes(bytes, place, now, &out) }
     case .finished(.own(connection)): if stage == .answering { connectionEnded(isReset: false, place, now, &out) }
     case .reset(.own(connection)): if stage == .answering { connectionEnded(isReset: true, place, now, &out) }
     case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
-      out.die(of: signal)
+      out.exitFromSignal(of: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
     // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.
@@ -109,16 +109,16 @@ struct Curl: NetProgram {
     if stage == .between { wake = now + .milliseconds(1) }
   }
 
-  private mutating func comeDue(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleTimer(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if let wake, wake <= now {
       self.wake = nil
       if stage == .pausing { begin(place, now, &out) }
     } else if [connectDeadline, deadline].contains(where: { $0.map { $0 <= now } ?? false }) {
       let time = now - facts.start
       switch stage {
-      case .resolving: fail(.connecting("Resolving", after: time), now, &out)
-      case .connecting: fail(.connecting("Connection", after: time), now, &out)
-      default: fail(.slow(after: time, facts.downloaded, of: facts.expected), now, &out)
+      case .resolving: fail(.connectTimeout("Resolving", after: time), now, &out)
+      case .connecting: fail(.connectTimeout("Connection", after: time), now, &out)
+      default: fail(.transferTimeout(after: time, facts.downloaded, of: facts.expected), now, &out)
       }
     }
   }
@@ -138,7 +138,7 @@ struct Curl: NetProgram {
       let text = options.urls[urlIndex]
       urlIndex += 1
       globIndex = 0
-      do throws(CurlGlob.Fault) {
+      do throws(CurlGlob.PatternError) {
         glob = options.globs ? try CurlGlob(text) : CurlGlob(plain: text)
       } catch {
         glob = nil
@@ -152,7 +152,7 @@ struct Curl: NetProgram {
     }
     guard let (text, words) = glob?[globIndex] else { return }
     globIndex += 1
-    facts = CurlFacts()
+    facts = CurlTransferInfo()
     facts.url = text
     facts.number = urlIndex - 1
     retriesLeft = options.retries
@@ -164,12 +164,12 @@ struct Curl: NetProgram {
 
   /// Starts or retries a transfer.
   private mutating func begin(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
-    var fresh = CurlFacts()
+    var fresh = CurlTransferInfo()
     (fresh.url, fresh.number, fresh.start, fresh.file) = (facts.url, facts.number, now, sink.path ?? "")
     fresh.retries = options.retries - retriesLeft
     fresh.curlVersion = options.version
     facts = fresh
-    sink.empty()
+    sink.removeAll()
     isRedirected = false
     deadline = options.span.map { now + $0 + .milliseconds(1) }
     if showsMeter { out.post(.write(.error, Array((CurlMeter.head + CurlMeter.line(facts, at: now)).utf8))) }
@@ -185,7 +185,7 @@ struct Curl: NetProgram {
   /// Requests the current URL, reusing an idle connection if there is one.
   mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     facts.effectiveURL = url.text
-    (location, statusFault) = (nil, nil)
+    (location, statusError) = (nil, nil)
     if !["", "http"].contains(url.scheme) { return fail(.scheme(url.scheme), now, &out) }
     if facts.url.isEmpty || facts.url.contains(" ") {
       return fail(.url("Malformed input to a URL function"), now, &out)
@@ -201,7 +201,7 @@ struct Curl: NetProgram {
       isReused = true
       (facts.named, facts.connected) = (now, now)
       if options.isVerbose { out.complain("* Reusing existing http: connection with host \(peer.host)") }
-      return request(place, now, &out)
+      return sendRequest(place, now, &out)
     }
     isReused = false
     if let address = IPv4Address(typed: options.fixedAddress(peer.host, port) ?? peer.host) {
@@ -213,7 +213,7 @@ struct Curl: NetProgram {
     }
   }
 
-  private mutating func take(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleDNSAnswer(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard case .addresses(let all) = answer, let first = all.first else {
       return fail(peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), now, &out)
     }

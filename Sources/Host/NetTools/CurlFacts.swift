@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// The details and timings of one `curl` transfer, which `-w` can print.
-struct CurlFacts {
+struct CurlTransferInfo {
   var url = ""
   var number = 0
   /// curl's own version.
@@ -40,7 +40,7 @@ struct CurlFacts {
   func speed(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
-  func text(_ format: String, code: Int32, message: String) -> [(output: NetOrder.Output, text: String)] {
+  func expandWriteOut(_ format: String, code: Int32, message: String) -> [(output: NetOrder.Output, text: String)] {
     var parts: [(output: NetOrder.Output, text: String)] = [(.output, "")]
     func add(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]

@@ -21,10 +21,10 @@ struct CurlFault: Error, Equatable {
       text: "Failed to connect to \(place) after \(time.milliseconds) ms: Could not connect to server",
       reason: failure == .refused ? ": connection refused" : failure == .timedOut ? ": timeout" : nil)
   }
-  static func connecting(_ phase: String, after time: Duration) -> CurlFault {
+  static func connectTimeout(_ phase: String, after time: Duration) -> CurlFault {
     CurlFault(code: 28, text: "\(phase) timed out after \(time.milliseconds) milliseconds", reason: ": timeout")
   }
-  static func slow(after time: Duration, _ count: Int, of size: Int?) -> CurlFault {
+  static func transferTimeout(after time: Duration, _ count: Int, of size: Int?) -> CurlFault {
     let size = size.map { " out of \($0)" } ?? ""
     return CurlFault(
       code: 28, text: "Operation timed out after \(time.milliseconds) milliseconds with \(count)\(size) bytes received",
@@ -35,7 +35,7 @@ struct CurlFault: Error, Equatable {
     return CurlFault(
       code: 22, text: "The requested URL returned error: \(status)", reason: isPassing ? ": HTTP error" : nil)
   }
-  static func short(by missing: Int) -> CurlFault {
+  static func truncated(by missing: Int) -> CurlFault {
     CurlFault(code: 18, text: "end of response with \(missing) bytes missing")
   }
 

@@ -6,7 +6,7 @@ import SimBase
 struct CurlForm {
   /// The multipart boundary.
   let boundary: String
-  private let fields: [ToolOptions.Given]
+  private let fields: [ToolOptions.ParsedOption]
 
   /// Creates the form from the options, or returns nil if they have no form fields. `seed` determines the boundary.
   init?(_ options: ToolOptions, seed: String) {

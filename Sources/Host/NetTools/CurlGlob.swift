@@ -7,7 +7,7 @@ import SimBase
 /// Source: curl `src/tool_urlglob.c`.
 struct CurlGlob {
   /// A syntax error in a URL pattern, with its 1-based position.
-  struct Fault: Error, Equatable {
+  struct PatternError: Error, Equatable {
     let reason: String
     let place: Int
   }
@@ -46,7 +46,7 @@ struct CurlGlob {
   /// Creates a pattern that is one literal URL.
   init(plain url: String) { parts = [.text(url)] }
 
-  init(_ url: String) throws(Fault) {
+  init(_ url: String) throws(PatternError) {
     let characters = Array(url)
     var place = 0
     var text = ""
@@ -54,7 +54,7 @@ struct CurlGlob {
       let character = characters[place]
       guard character == "[" || character == "{" else {
         if character == "]" || character == "}" {
-          throw Fault(reason: "unmatched close brace/bracket", place: place + 1)
+          throw PatternError(reason: "unmatched close brace/bracket", place: place + 1)
         }
         text.append(character)
         place += 1
@@ -71,12 +71,12 @@ struct CurlGlob {
         continue
       }
       let reason = character == "{" ? "unmatched brace" : "bad range"
-      guard let close, let inner else { throw Fault(reason: reason, place: characters.count) }
-      guard let part = character == "{" ? CurlGlob.words(inner) : CurlGlob.range(inner) else {
-        throw Fault(reason: character == "{" ? "empty string within braces" : "bad range", place: place + 2)
+      guard let close, let inner else { throw PatternError(reason: reason, place: characters.count) }
+      guard let part = character == "{" ? CurlGlob.words(inner) : CurlGlob.parseRange(inner) else {
+        throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", place: place + 2)
       }
       let (product, isTooMany) = count.multipliedReportingOverflow(by: part.count)
-      if isTooMany { throw Fault(reason: "range overflow", place: place + 2) }
+      if isTooMany { throw PatternError(reason: "range overflow", place: place + 2) }
       count = product
       if !text.isEmpty { parts.append(.text(text)) }
       parts.append(part)
@@ -106,7 +106,7 @@ struct CurlGlob {
   }
 
   /// Parses a range such as `1-5`, `001-100` or `a-z`, with an optional step such as `:2`.
-  private static func range(_ text: String) -> Part? {
+  private static func parseRange(_ text: String) -> Part? {
     let halves = text.split(separator: ":", maxSplits: 1).map(String.init)
     let ends = (halves.first ?? "").split(separator: "-", omittingEmptySubsequences: false).map(String.init)
     guard ends.count == 2, let step = halves.count == 2 ? Int(halves[1]) : 1, step > 0 else { return nil }

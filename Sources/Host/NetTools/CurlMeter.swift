@@ -11,7 +11,7 @@ enum CurlMeter {
     """
 
   /// Returns the status line for a transfer at the given time.
-  static func line(_ facts: CurlFacts, at now: Instant) -> String {
+  static func line(_ facts: CurlTransferInfo, at now: Instant) -> String {
     var facts = facts
     facts.end = now
     let speed = (down: facts.speed(facts.downloaded), up: facts.speed(facts.uploaded))
@@ -21,21 +21,21 @@ enum CurlMeter {
     let spent = (now - facts.start).seconds
     let all = facts.expected == nil || speed.down == 0 ? 0 : Int64(size / speed.down)
     let fields = [
-      percent(facts.downloaded + facts.uploaded, of: total), short(total),
-      percent(facts.expected == nil ? 0 : facts.downloaded, of: size), short(facts.downloaded),
-      percent(facts.uploaded, of: facts.uploaded), short(facts.uploaded), short(speed.down), short(speed.up),
-      clock(all), clock(spent), clock(max(0, all - spent)), short(speed.down + speed.up),
+      percent(facts.downloaded + facts.uploaded, of: total), formatSize(total),
+      percent(facts.expected == nil ? 0 : facts.downloaded, of: size), formatSize(facts.downloaded),
+      percent(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down), formatSize(speed.up),
+      formatDuration(all), formatDuration(spent), formatDuration(max(0, all - spent)), formatSize(speed.down + speed.up),
     ]
     return "\r" + fields.joined(separator: " ")
   }
 
   private static func percent(_ part: Int, of whole: Int) -> String {
-    String(whole == 0 ? 0 : part * 100 / whole).indented(to: 3)
+    String(whole == 0 ? 0 : part * 100 / whole).leftPadded(to: 3)
   }
 
   /// Formats a byte count in six characters.
-  private static func short(_ count: Int) -> String {
-    if count < 100_000 { return String(count).indented(to: 6) }
+  private static func formatSize(_ count: Int) -> String {
+    if count < 100_000 { return String(count).leftPadded(to: 6) }
     var (value, unit) = (count, 0)
     while value / 1_024 >= 1_000 {
       value /= 1_024
@@ -44,11 +44,11 @@ enum CurlMeter {
     let (whole, rest) = (value / 1_024, value % 1_024)
     let letter = ["k", "M", "G", "T", "P", "E"][min(unit, 5)]
     let fraction = whole <= 99 ? String(rest * 100 / 1_024).padded(zerosTo: 2) : "\(rest * 10 / 1_024)"
-    return ("\(whole).\(fraction)" + letter).indented(to: 6)
+    return ("\(whole).\(fraction)" + letter).leftPadded(to: 6)
   }
 
   /// Formats a duration in seven characters; blank for less than a second.
-  private static func clock(_ seconds: Int64) -> String {
+  private static func formatDuration(_ seconds: Int64) -> String {
     if seconds <= 0 { return "       " }
     let (hours, minutes) = (seconds / 3_600, String(seconds % 3_600 / 60).padded(zerosTo: 2))
     if hours > 9 { return "\(hours)h \(minutes)m" }

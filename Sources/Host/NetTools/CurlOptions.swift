@@ -20,9 +20,9 @@ struct CurlOptions {
   private static let help = "curl: try 'curl --help' or 'curl --manual' for more information"
 
   /// Parses the arguments into operations, which are separated by `--next`.
-  static func operations(_ words: ArraySlice<String>, version: String) throws(Refusal) -> [CurlOptions] {
-    if words.isEmpty { throw Refusal(help, code: 2) }
-    if words.contains("-V") || words.contains("--version") { throw Refusal(said(version), code: 0) }
+  static func parseOperations(_ words: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions] {
+    if words.isEmpty { throw ToolUsageError(help, code: 2) }
+    if words.contains("-V") || words.contains("--version") { throw ToolUsageError(versionText(version), code: 0) }
     var all: [CurlOptions] = []
     for part in words.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "--next" || $0 == "-:" }) {
       var next = try CurlOptions(part, version: version)
@@ -34,14 +34,14 @@ struct CurlOptions {
     return all
   }
 
-  private static func said(_ version: String) -> String {
+  private static func versionText(_ version: String) -> String {
     "curl \(version) (x86_64-pc-linux-gnu) libcurl/\(version)\nProtocols: http\nFeatures: alt-svc AsynchDNS IPv6 Largefile"
   }
 
-  private init(_ words: ArraySlice<String>, version: String) throws(Refusal) {
+  private init(_ words: ArraySlice<String>, version: String) throws(ToolUsageError) {
     self.version = version
     let advice = "\n" + CurlOptions.help
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: CurlOptions.letters, long: CurlOptions.longNames)
     } catch {
       let (name, reason) =
@@ -49,17 +49,17 @@ struct CurlOptions {
         case .unknown(let name): (name, "is unknown")
         case .missing(let name): (name, "requires parameter")
         }
-      throw Refusal("curl: option \(name.count == 1 ? "-" : "--")\(name): \(reason)\(advice)", code: 2)
+      throw ToolUsageError("curl: option \(name.count == 1 ? "-" : "--")\(name): \(reason)\(advice)", code: 2)
     }
     for name in ["m", "connect-timeout", "retry", "retry-delay", "retry-max-time", "max-redirs"] {
       guard let text = options[name], Duration(seconds: text) == nil, !(name == "max-redirs" && text == "-1") else {
         continue
       }
       let option = name == "m" ? "-m" : "--\(name)"
-      throw Refusal("curl: option \(option): expected a proper numerical parameter\(advice)", code: 2)
+      throw ToolUsageError("curl: option \(option): expected a proper numerical parameter\(advice)", code: 2)
     }
     urls = options.given.filter { $0.name == "url" }.map(\.value) + options.operands
-    if urls.isEmpty { throw Refusal("curl: (2) no URL specified\(advice)", code: 2) }
+    if urls.isEmpty { throw ToolUsageError("curl: (2) no URL specified\(advice)", code: 2) }
     outputs = options.given.compactMap { given in
       switch given.name {
       case "o": given.value == "-" ? .standard : .file(given.value)
@@ -103,7 +103,7 @@ struct CurlOptions {
   var isVerbose: Bool { options.has("v") }
   var isHead: Bool { options.has("I") }
   var includesHead: Bool { options.has("i") || isHead }
-  var failsOnFault: Bool { options.has("f") }
+  var failsOnHTTPError: Bool { options.has("f") }
   var failsWithBody: Bool { options.has("fail-with-body") }
   var endsEarly: Bool { options.has("fail-early") }
   var follows: Bool { options.has("L") }
@@ -150,7 +150,7 @@ struct CurlOptions {
 
   /// Whether request data is read from standard input.
   var wantsInput: Bool { dataGiven.contains { $0.value == "@-" && $0.name != "data-raw" } }
-  private var dataGiven: [ToolOptions.Given] {
+  private var dataGiven: [ToolOptions.ParsedOption] {
     options.given.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
   }
 
@@ -195,7 +195,7 @@ struct CurlOptions {
   var putsDataInURL: Bool { options.has("G") }
 
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
-  func head(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
+  func requestHead(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
     let method = options["X"] ?? (isHead ? "HEAD" : body == nil ? "GET" : "POST")
     var given = options.all("H")
     if options.has("json") {

@@ -26,6 +26,6 @@ struct CurlSink {
     }
   }
 
-  mutating func take(_ bytes: ArraySlice<UInt8>) { if path != "/dev/null" { content += bytes } }
-  mutating func empty() { content = [] }
+  mutating func append(_ bytes: ArraySlice<UInt8>) { if path != "/dev/null" { content += bytes } }
+  mutating func removeAll() { content = [] }
 }

@@ -16,7 +16,7 @@ struct Dig: NetProgram {
   private let shown: Table<String, Bool>
   private var start = Instant.zero
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
     arguments = words.joined(separator: " ")
     var (name, type, server): (String?, String, String?) = (nil, "", nil)
@@ -30,11 +30,11 @@ struct Dig: NetProgram {
       } else if word == "-x" {
         (name, type) = (rest.popFirst(), "PTR")
       } else if word == "-t" || word == "-q" || word == "-p" || word == "-c" {
-        guard let value = rest.popFirst() else { throw Refusal("dig: option '\(word)' requires an argument") }
+        guard let value = rest.popFirst() else { throw ToolUsageError("dig: option '\(word)' requires an argument") }
         if word == "-t" { type = value.uppercased() }
         if word == "-q" { name = value }
       } else if word.hasPrefix("-") {
-        if !["-4", "-6", "-r", "-u"].contains(word) { throw Refusal("Invalid option: \(word)\n\(Dig.usage)") }
+        if !["-4", "-6", "-r", "-u"].contains(word) { throw ToolUsageError("Invalid option: \(word)\n\(Dig.usage)") }
       } else if Dig.types.contains(word.uppercased()), name != nil {
         type = word.uppercased()
       } else if word.uppercased() != "IN" {
@@ -75,14 +75,14 @@ struct Dig: NetProgram {
     case .started:
       start = now
       out.post(.resolve(question))
-    case .resolved(_, let answer): show(answer, server ?? "\(place.nameserver)", now, &out)
-    case .signal(let signal): out.die(of: signal)
+    case .resolved(_, let answer): printResponse(answer, server ?? "\(place.nameserver)", now, &out)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private func show(_ answer: NameAnswer, _ server: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private func printResponse(_ answer: NameAnswer, _ server: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let isShort = shown["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"

@@ -21,7 +21,7 @@ struct GNUWget: NetProgram {
   private var address: IPv4Address?
   private var connection = 0
   /// The host and port of the idle keep-alive connection; nil if there is none.
-  private var keptPlace: String?
+  private var idleEndpoint: String?
   private var isUp = false
   private var isReused = false
   private var reader = WebMessageReader(isAnswer: true)
@@ -38,7 +38,7 @@ struct GNUWget: NetProgram {
   private var deadline: Instant?
   private var wake: Instant?
 
-  init(_ words: ArraySlice<String>) throws(Refusal) {
+  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
     options = try WgetOptions(words, flavor: .debian)
     urls = options.urls[...]
   }
@@ -50,7 +50,7 @@ struct GNUWget: NetProgram {
     case .started:
       start = now
       if options.isSpider { log("Spider mode enabled. Check if remote file exists.\n", &out) }
-      nextURL(place, now, &out)
+      startNextURL(place, now, &out)
     case .due:
       if let wake, wake <= now {
         self.wake = nil
@@ -59,23 +59,23 @@ struct GNUWget: NetProgram {
         self.deadline = nil
         out.post(.close(.own(connection)))
         if !isUp { log("failed: Connection timed out.\n", &out) }
-        broken(isUp ? "Read error (Connection timed out) in headers." : nil, place, now, &out)
+        retryOrGiveUp(isUp ? "Read error (Connection timed out) in headers." : nil, place, now, &out)
       }
-    case .resolved(_, let answer): take(answer, place, now, &out)
+    case .resolved(_, let answer): handleDNSAnswer(answer, place, now, &out)
     case .connected(.own(connection)):
       isUp = true
       log("connected.\n", &out)
-      request(now, &out)
+      sendRequest(now, &out)
     case .failed(.own(connection), let failure):
       deadline = nil
       log("failed: \(ToolFault.connect(failure, .debian)).\n", &out)
-      if failure == .timedOut { return broken(nil, place, now, &out) }
-      end(4, place, now, &out)
-    case .received(.own(connection), let bytes): take(bytes, place, now, &out)
+      if failure == .timedOut { return retryOrGiveUp(nil, place, now, &out) }
+      finishURL(4, place, now, &out)
+    case .received(.own(connection), let bytes): handleResponseBytes(bytes, place, now, &out)
     case .finished(.own(connection)): connectionEnded("No data received.", place, now, &out)
     case .reset(.own(connection)):
       connectionEnded("Read error (Connection reset by peer) in headers.", place, now, &out)
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
@@ -88,7 +88,7 @@ struct GNUWget: NetProgram {
 
   // MARK: Connecting
 
-  private mutating func nextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func startNextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
         let speed = GNUWgetMeter.speed(total, in: totalTime)
@@ -112,27 +112,27 @@ struct GNUWget: NetProgram {
 
   private mutating func open(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     tries += 1
-    log("--\(date(now))--  \(tries > 1 ? "(try:\(String(tries).indented(to: 2)))  " : "")\(url.text)\n", &out)
+    log("--\(date(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out)
     (head, content, count) = (nil, [], 0)
     let end = "\(url.host):\(url.port ?? 80)"
-    isReused = keptPlace == end
+    isReused = idleEndpoint == end
     if isReused {
       log("Reusing existing connection to \(end).\n", &out)
-      return request(now, &out)
+      return sendRequest(now, &out)
     }
-    if keptPlace != nil { out.post(.close(.own(connection))) }
-    keptPlace = nil
+    if idleEndpoint != nil { out.post(.close(.own(connection))) }
+    idleEndpoint = nil
     if let address = IPv4Address(typed: url.host) { return dial(address, now, &out) }
     log("Resolving \(url.host) (\(url.host))... ", &out)
     out.post(.resolve(NameQuestion(url.host)))
   }
 
-  private mutating func take(
+  private mutating func handleDNSAnswer(
     _ answer: NameAnswer, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       log("failed: \(ToolFault.lookup(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
-      return end(4, place, now, &out)
+      return finishURL(4, place, now, &out)
     }
     log(all.map(\.description).joined(separator: ", ") + "\n", &out)
     dial(first, now, &out)
@@ -148,34 +148,34 @@ struct GNUWget: NetProgram {
     out.post(.dial(.own(connection), to: SocketAddress(address, port)))
   }
 
-  private mutating func request(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func sendRequest(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     log("HTTP request sent, awaiting response... ", &out)
     reader = WebMessageReader(isAnswer: true, answersHead: options.isSpider)
-    keptPlace = nil
+    idleEndpoint = nil
     deadline = now + options.patience
-    out.post(.send(.own(connection), options.request(url)))
+    out.post(.send(.own(connection), options.requestBytes(url)))
   }
 
   // MARK: The response
 
-  private mutating func take(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     deadline = now + options.patience
     for part in reader.parts(bytes) {
       switch part {
-      case .head(let head): if !take(head, place, now, &out) { return }
+      case .head(let head): if !handleResponseHead(head, place, now, &out) { return }
       case .body(let bytes):
         // The body of an error or a redirect is discarded.
         guard (head?.status ?? 0) / 100 == 2 else { continue }
         count += bytes.count
         if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
-      case .end: return finish(place, now, &out)
-      case .trouble: return broken("Read error in headers.", place, now, &out)
+      case .end: return finishResponse(place, now, &out)
+      case .trouble: return retryOrGiveUp("Read error in headers.", place, now, &out)
       }
     }
   }
 
   /// Handles the response headers. Returns false if the rest of the response should not be read.
-  private mutating func take(
+  private mutating func handleResponseHead(
     _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) -> Bool {
     let status = head.status ?? 0
@@ -192,25 +192,25 @@ struct GNUWget: NetProgram {
     if options.isSpider {
       log("Remote file exists.\n\n", &out)
       out.post(.close(.own(connection)))
-      end(0, place, now, &out)
+      finishURL(0, place, now, &out)
       return false
     }
     log("Saving to: ‘\(fileName == "-" ? "STDOUT" : fileName)’\n", &out)
     return true
   }
 
-  private mutating func finish(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
-    guard let head, let status = head.status else { return end(4, place, now, &out) }
+  private mutating func finishResponse(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+    guard let head, let status = head.status else { return finishURL(4, place, now, &out) }
     deadline = nil
-    if head.keepsAlive { keptPlace = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.own(connection))) }
+    if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.own(connection))) }
     if status / 100 == 3, let location = head.header("Location") {
       log("Location: \(location) [following]\n", &out)
       redirections += 1
       if redirections > 20 {
         log("20 redirections exceeded.\n", &out)
-        return end(8, place, now, &out)
+        return finishURL(8, place, now, &out)
       }
-      url = url.following(location)
+      url = url.resolvingRedirect(location)
       tries = 0
       return open(now, &out)
     }
@@ -223,7 +223,7 @@ struct GNUWget: NetProgram {
       } else if !options.isSpider {
         log("\(text)\n\n", &out)
       }
-      return end(8, place, now, &out)
+      return finishURL(8, place, now, &out)
     }
     let time = now - bodyStart
     let size = head.header("Content-Length").flatMap { Int($0) }
@@ -236,44 +236,44 @@ struct GNUWget: NetProgram {
     files += 1
     total += count
     totalTime += time
-    end(0, place, now, &out)
+    finishURL(0, place, now, &out)
   }
 
   private mutating func connectionEnded(
     _ reason: String, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
-    if keptPlace != nil {
-      keptPlace = nil
+    if idleEndpoint != nil {
+      idleEndpoint = nil
     } else if isReused, reader.isUntouched, let address {
       // The server closed the reused connection before the request arrived.
       isReused = false
       dial(address, now, &out)
     } else if reader.mayEnd {
-      finish(place, now, &out)
+      finishResponse(place, now, &out)
     } else if count > 0 {
       let size = head?.header("Content-Length").flatMap { Int($0) }
       let speed = GNUWgetMeter.speed(count, in: now - bodyStart)
       log("\n" + GNUWgetMeter.rows(count, of: size, in: now - bodyStart), &out)
-      broken("\n\(date(now)) (\(speed)) - Connection closed at byte \(count).", place, now, &out)
+      retryOrGiveUp("\n\(date(now)) (\(speed)) - Connection closed at byte \(count).", place, now, &out)
     } else {
-      broken(reason, place, now, &out)
+      retryOrGiveUp(reason, place, now, &out)
     }
   }
 
   /// Retries after a broken connection, waiting one second longer each time, until the tries are used up.
-  private mutating func broken(
+  private mutating func retryOrGiveUp(
     _ reason: String?, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
     log((reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
-    if !mayTry { return end(4, place, now, &out) }
+    if !mayTry { return finishURL(4, place, now, &out) }
     wake = now + .seconds(Int64(min(tries, 10)))
   }
 
-  private mutating func end(_ code: Int32, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishURL(_ code: Int32, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     deadline = nil
     if code != 0 { self.code = self.code == 0 ? code : min(self.code, code) }
-    nextURL(place, now, &out)
+    startNextURL(place, now, &out)
   }
 }

@@ -11,12 +11,12 @@ enum GNUWgetMeter {
     for row in max(0, last - 1_000)...last {
       let end = min(count, (row + 1) * 51_200)
       let dots = (end - row * 51_200) / 1_024
-      text += "\(row * 50)K".indented(to: 7)
+      text += "\(row * 50)K".leftPadded(to: 7)
       for group in 0..<5 {
         text += " " + String(repeating: ".", count: max(0, min(10, dots - group * 10))).padded(to: 10)
       }
-      if let size { text += "\(size == 0 ? 100 : end * 100 / size)%".indented(to: 4) }
-      text += " " + rate(count, in: time, units: ["B", "K", "M", "G"]).indented(to: 5)
+      if let size { text += "\(size == 0 ? 100 : end * 100 / size)%".leftPadded(to: 4) }
+      text += " " + rate(count, in: time, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
       text += row == last ? "=\(seconds(time))s\n" : (size == nil ? "\n" : " 0s\n")
     }
     return text

@@ -14,7 +14,7 @@ struct GetEnt: NetProgram {
 
   private static let files = ["passwd", "group", "shadow", "services", "protocols", "networks", "shells"]
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let advice = "Try `getent --help' or `getent --usage' for more information."
     let usage = """
       Usage: getent database [key ...]
@@ -23,10 +23,10 @@ struct GetEnt: NetProgram {
       \t\tpasswd protocols services shadow shells
       """
     guard let database = words.first else {
-      throw Refusal(flavor == .busybox ? usage : "getent: wrong number of arguments\n" + advice)
+      throw ToolUsageError(flavor == .busybox ? usage : "getent: wrong number of arguments\n" + advice)
     }
     guard (GetEnt.files + ["hosts", "ahosts", "ahostsv4", "ahostsv6"]).contains(database) else {
-      throw Refusal(
+      throw ToolUsageError(
         flavor == .busybox
           ? "getent: Unknown database `\(database)'\n" + usage : "Unknown database: \(database)\n" + advice)
     }
@@ -40,28 +40,28 @@ struct GetEnt: NetProgram {
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     switch event {
-    case .started: if isWhole { list(place, &out) } else { next(place, &out) }
-    case .resolved(let question, let answer): take(question, answer, place, &out)
-    case .signal(let signal): out.die(of: signal)
+    case .started: if isWhole { list(place, &out) } else { lookUpNextKey(place, &out) }
+    case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private mutating func next(_ place: NetPlace, _ out: inout Outbox<NetOrder>) {
+  private mutating func lookUpNextKey(_ place: NetPlace, _ out: inout Outbox<NetOrder>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
-        if let address, database != "hosts" { return take(NameQuestion(key), .addresses([address]), place, &out) }
+        if let address, database != "hosts" { return handleDNSAnswer(NameQuestion(key), .addresses([address]), place, &out) }
         return out.post(.resolve(address.map { NameQuestion("\($0)", .pointer) } ?? NameQuestion(key)))
       }
-      guard let line = lines(place).first(where: { isAnswer($0, to: key) }) else { return out.post(.exit(2)) }
+      guard let line = lines(place).first(where: { isEntry($0, to: key) }) else { return out.post(.exit(2)) }
       out.print(line)
     }
     out.post(.exit(0))
   }
 
-  private mutating func take(
+  private mutating func handleDNSAnswer(
     _ question: NameQuestion, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetOrder>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
@@ -78,7 +78,7 @@ struct GetEnt: NetProgram {
         }
       }
     }
-    next(place, &out)
+    lookUpNextKey(place, &out)
   }
 
   private func printHost(_ address: String, _ name: String, _ out: inout Outbox<NetOrder>) {
@@ -105,7 +105,7 @@ struct GetEnt: NetProgram {
   }
 
   /// Returns whether a line's name or numeric ID equals the key.
-  private func isAnswer(_ line: String, to key: String) -> Bool {
+  private func isEntry(_ line: String, to key: String) -> Bool {
     let fields = line.split(omittingEmptySubsequences: false) { ":\t /".contains($0) }.map(String.init)
     if fields.first == key { return true }
     let isNumbered = key.utf8.allSatisfy { (48...57).contains($0) }

@@ -16,7 +16,7 @@ struct NSLookup: NetProgram {
   private var questions: [NameQuestion]
   private var answers: [NameAnswer?]
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     var type = ""
     var operands: [String] = []
     for word in words {
@@ -28,12 +28,12 @@ struct NSLookup: NetProgram {
       if parts.count == 2, ["type", "query", "querytype", "q", "t"].contains(parts[0]) {
         type = parts[1].uppercased()
       } else if flavor == .busybox, parts.first != "debug" {
-        throw Usage.refusal("nslookup", .unknown(String(word.dropFirst())))
+        throw BusyboxUsage.usageError("nslookup", .unknown(String(word.dropFirst())))
       }
     }
     guard let name = operands.first, operands.count < 3 else {
       // BIND's nslookup would read names from standard input.
-      throw flavor == .busybox ? Usage.refusal("nslookup") : Refusal("", code: 0)
+      throw flavor == .busybox ? BusyboxUsage.usageError("nslookup") : ToolUsageError("", code: 0)
     }
     self.flavor = flavor
     self.name = name
@@ -51,16 +51,16 @@ struct NSLookup: NetProgram {
       guard let index = questions.firstIndex(of: question) else { return }
       answers[index] = answer
       let all = answers.compactMap { $0 }
-      if all.count == questions.count { show(all, place, &out) }
-    case .signal(let signal): out.die(of: signal)
+      if all.count == questions.count { printAnswers(all, place, &out) }
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private func show(_ answers: [NameAnswer], _ place: NetPlace, _ out: inout Outbox<NetOrder>) {
+  private func printAnswers(_ answers: [NameAnswer], _ place: NetPlace, _ out: inout Outbox<NetOrder>) {
     let server = self.server ?? "\(place.nameserver)"
-    if flavor == .debian { return showLikeBind(answers, server, &out) }
+    if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
     if answers.allSatisfy({ $0 == .silence }) {
       out.print(";; connection timed out; no servers could be reached\n")
       return out.post(.exit(1))
@@ -76,7 +76,7 @@ struct NSLookup: NetProgram {
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))
   }
 
-  private func showLikeBind(_ answers: [NameAnswer], _ server: String, _ out: inout Outbox<NetOrder>) {
+  private func printAnswersLikeBind(_ answers: [NameAnswer], _ server: String, _ out: inout Outbox<NetOrder>) {
     let first = answers[0]
     if first == .silence {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }

@@ -19,23 +19,23 @@ public enum NetTool {
   ]
 
   /// The `curl` version in Alpine 3.22 and Debian 13.
-  public static let usualCurl = "8.14.1"
+  public static let defaultCurlVersion = "8.14.1"
 
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
   /// whether standard output is a terminal, and `curl` is the curl version to report.
   public static func program(
-    for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = usualCurl
+    for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = defaultCurlVersion
   ) -> (any NetProgram)? {
     guard let name = words.first?.split(separator: "/").last else { return nil }
     let words = words.dropFirst()
-    do throws(Refusal) {
+    do throws(ToolUsageError) {
       switch name {
-      case "ab": return try Bench(words)
+      case "ab": return try ApacheBench(words)
       case "curl": return try Curl(words, isTerminal: isTerminal, version: curl)
       case "dig": return try Dig(words, flavor: flavor)
       case "getent": return try GetEnt(words, flavor: flavor)
       case "nc": return try Netcat.program(words, flavor: flavor)
-      case "mariadb-admin", "mysqladmin", "pg_isready": return PortCheck(String(name), words)
+      case "mariadb-admin", "mysqladmin", "pg_isready": return DatabaseReadinessCheck(String(name), words)
       case "nslookup": return try NSLookup(words, flavor: flavor)
       case "ping": return try Ping(words, flavor: flavor)
       case "redis-cli": return try RedisClient(words, isTerminal: isTerminal)
@@ -45,13 +45,13 @@ public enum NetTool {
       default: return nil
       }
     } catch {
-      return RefusedTool(refusal: error)
+      return UsageErrorProgram(refusal: error)
     }
   }
 }
 
 /// The message and exit code of a tool that exits at startup, usually because of invalid arguments.
-struct Refusal: Error {
+struct ToolUsageError: Error {
   /// The message, of one or more lines, without a final newline.
   var text: String
   var code: Int32 = 1
@@ -63,8 +63,8 @@ struct Refusal: Error {
 }
 
 /// A program that only prints a usage error and exits.
-struct RefusedTool: NetProgram {
-  let refusal: Refusal
+struct UsageErrorProgram: NetProgram {
+  let refusal: ToolUsageError
   var nextDeadline: Instant? { nil }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {

@@ -17,7 +17,7 @@ struct Netcat: NetProgram {
   private let isScan: Bool
   private let verbosity: Int
   /// Whether the connection is half-closed at the end of standard input.
-  private let tellsEnd: Bool
+  private let halfClosesAtEOF: Bool
 
   private var address: IPv4Address?
   /// The index in `ports` of the current port, which is also its socket number.
@@ -26,49 +26,49 @@ struct Netcat: NetProgram {
   private var hasSucceeded = false
   private var deadline: Instant?
   /// The number of idle timeouts so far; busybox exits at the second.
-  private var silences = 0
+  private var idleTimeouts = 0
   private var early: [UInt8] = []
   private var isInputOver = false
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func program(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) -> any NetProgram {
+  static func program(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram {
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
         words, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
     } catch {
-      throw flavor == .busybox ? Usage.refusal("nc", error) : Refusal("nc: \(error.text)\n\(Netcat.usage)")
+      throw flavor == .busybox ? BusyboxUsage.usageError("nc", error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
     return options.has("l")
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
   }
 
-  private init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(Refusal) {
+  private init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? Usage.refusal("nc") : Refusal(Netcat.usage)
+      throw flavor == .busybox ? BusyboxUsage.usageError("nc") : ToolUsageError(Netcat.usage)
     }
     guard options.operands.count > 1 else {
-      throw flavor == .busybox ? Usage.refusal("nc") : Refusal("nc: missing port number")
+      throw flavor == .busybox ? BusyboxUsage.usageError("nc") : ToolUsageError("nc: missing port number")
     }
     let text = options.operands[1]
     let ends = text.split(separator: "-", omittingEmptySubsequences: false).compactMap { UInt16($0) }
     guard let first = ends.first, let last = ends.last, first > 0, first <= last,
       ends.count == text.split(separator: "-", omittingEmptySubsequences: false).count, ends.count < 3
-    else { throw Refusal(flavor == .busybox ? "nc: bad port '\(text)'" : "nc: port number invalid: \(text)") }
+    else { throw ToolUsageError(flavor == .busybox ? "nc: bad port '\(text)'" : "nc: port number invalid: \(text)") }
     self.flavor = flavor
     self.host = host
     ports = Array(first...last)
     transport = options.has("u") ? .udp : .tcp
     if let text = options["w"] {
-      guard let span = Duration(seconds: text) else { throw Refusal("nc: invalid number '\(text)'") }
+      guard let span = Duration(seconds: text) else { throw ToolUsageError("nc: invalid number '\(text)'") }
       patience = span
     } else {
       patience = nil
     }
     isScan = options.has("z")
     verbosity = options.all("v").count
-    tellsEnd = flavor == .busybox || options.has("N")
+    halfClosesAtEOF = flavor == .busybox || options.has("N")
   }
 
   private static let usage = """
@@ -99,22 +99,22 @@ struct Netcat: NetProgram {
         out.complain("nc: " + (flavor == .busybox ? ToolFault.badHost(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
-    case .due: if let deadline, deadline <= now { comeDue(place, now, &out) }
-    case .connected(.own(index)): connected(place, now, &out)
-    case .failed(.own(index), let failure): failed(ToolFault.connect(failure, flavor), now, &out)
+    case .due: if let deadline, deadline <= now { handleTimeout(place, now, &out) }
+    case .connected(.own(index)): handleConnected(place, now, &out)
+    case .failed(.own(index), let failure): handleConnectFailure(ToolFault.connect(failure, flavor), now, &out)
     case .received(.own(index), let bytes):
       out.post(.write(.output, bytes))
-      listen(from: now)
+      resetIdleTimer(from: now)
     case .finished(.own(index)), .reset(.own(index)):
       // In a UDP scan, this means that the port is unreachable.
-      if isScan { return failed(ToolFault.connect(.refused, flavor), now, &out) }
+      if isScan { return handleConnectFailure(ToolFault.connect(.refused, flavor), now, &out) }
       isPeerOver = true
       endIfOver(&out)
-    case .input(let bytes): take(bytes, now, &out)
+    case .input(let bytes): handleInput(bytes, now, &out)
     case .inputEnded:
       isInputOver = true
       if isUp, !isScan { endInput(&out) }
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
@@ -125,7 +125,7 @@ struct Netcat: NetProgram {
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func connected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
@@ -141,22 +141,22 @@ struct Netcat: NetProgram {
       switch flavor {
       case .busybox: out.complain("\(host) (\(address):\(ports[index])) open")
       case .debian:
-        let service = service(ports[index], place)
+        let service = serviceName(ports[index], place)
         out.complain("Connection to \(hostText) \(ports[index]) port [\(transport.name)/\(service)] succeeded!")
       }
     }
     if isScan {
       out.post(.close(.own(index)))
-      return next(now, &out)
+      return tryNextPort(now, &out)
     }
     isUp = true
     if !early.isEmpty { out.post(.send(.own(index), early)) }
     early = []
-    listen(from: now)
+    resetIdleTimer(from: now)
     if isInputOver { endInput(&out) }
   }
 
-  private mutating func failed(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let isRefusal = reason == ToolFault.connect(.refused, flavor)
     switch flavor {
     case .busybox:
@@ -168,49 +168,49 @@ struct Netcat: NetProgram {
         out.complain("nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) failed: \(reason)")
       }
     }
-    next(now, &out)
+    tryNextPort(now, &out)
   }
 
   /// Tries the next port of the range, or exits if none is left.
-  private mutating func next(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func tryNextPort(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     index += 1
     if index < ports.count { return dial(now, &out) }
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func comeDue(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleTimeout(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     deadline = nil
     if isUp {
-      silences += 1
-      if flavor == .busybox, silences < 2 { return listen(from: now) }
+      idleTimeouts += 1
+      if flavor == .busybox, idleTimeouts < 2 { return resetIdleTimer(from: now) }
       return out.post(.exit(0))
     }
     if transport == .udp { return succeed(place, now, &out) }
     out.post(.close(.own(index)))
-    guard flavor == .debian else { return failed(ToolFault.connect(.timedOut, flavor), now, &out) }
+    guard flavor == .debian else { return handleConnectFailure(ToolFault.connect(.timedOut, flavor), now, &out) }
     if verbosity > 0 {
       out.complain(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")
     }
-    next(now, &out)
+    tryNextPort(now, &out)
   }
 
   // MARK: Relaying data
 
-  private mutating func listen(from now: Instant) { deadline = patience.map { now + $0 } }
+  private mutating func resetIdleTimer(from now: Instant) { deadline = patience.map { now + $0 } }
 
-  private mutating func take(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleInput(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if isScan || isPeerOver { return }
     if isUp {
       out.post(.send(.own(index), bytes))
-      listen(from: now)
+      resetIdleTimer(from: now)
     } else {
       early += bytes
     }
   }
 
   private mutating func endInput(_ out: inout Outbox<NetOrder>) {
-    if tellsEnd, !isPeerOver { out.post(.finish(.own(index))) }
+    if halfClosesAtEOF, !isPeerOver { out.post(.finish(.own(index))) }
     endIfOver(&out)
   }
 
@@ -224,7 +224,7 @@ struct Netcat: NetProgram {
   }
 
   /// Returns a port's service name from `/etc/services`, or `*` if it has none.
-  private func service(_ port: UInt16, _ place: NetPlace) -> String {
+  private func serviceName(_ port: UInt16, _ place: NetPlace) -> String {
     let lines = String(decoding: place.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
     let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
     return words.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"

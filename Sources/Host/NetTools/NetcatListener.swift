@@ -13,7 +13,7 @@ struct NetcatListener: NetProgram {
   private let isLasting: Bool
   private let isVerbose: Bool
   /// Whether the connection is half-closed at the end of standard input.
-  private let tellsEnd: Bool
+  private let halfClosesAtEOF: Bool
 
   /// The connected clients with their unread data. The first is being served.
   private var peers: [Peer] = []
@@ -28,20 +28,20 @@ struct NetcatListener: NetProgram {
   }
 
   /// The stand-in for the ephemeral port that busybox `nc` listens on without `-p`.
-  private static let picked: UInt16 = 40_961
+  private static let ephemeralPort: UInt16 = 40_961
 
-  init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
     let text = options["p"] ?? (flavor == .debian ? options.operands.last : nil)
-    if text == nil, flavor == .debian { throw Refusal("nc: missing port with option -l") }
-    guard let port = text.map({ UInt16($0) }) ?? NetcatListener.picked, port > 0 else {
-      throw Refusal(
+    if text == nil, flavor == .debian { throw ToolUsageError("nc: missing port with option -l") }
+    guard let port = text.map({ UInt16($0) }) ?? NetcatListener.ephemeralPort, port > 0 else {
+      throw ToolUsageError(
         flavor == .busybox ? "nc: invalid number '\(text ?? "")'" : "nc: port number invalid: \(text ?? "")")
     }
     openPort = ListeningPort(port, options.has("u") ? .udp : .tcp)
     isLasting = options.has("k")
     isVerbose = options.has("v")
-    tellsEnd = flavor == .busybox || options.has("N")
+    halfClosesAtEOF = flavor == .busybox || options.has("N")
   }
 
   var nextDeadline: Instant? { nil }
@@ -57,21 +57,21 @@ struct NetcatListener: NetProgram {
       if peers.count == 1 { serve(&out) }
     case .received(let socket, let bytes):
       if peers.first?.socket == socket { return out.post(.write(.output, bytes)) }
-      change(socket) { $0.unread += bytes }
+      updatePeer(socket) { $0.unread += bytes }
     case .finished(let socket), .reset(let socket):
-      change(socket) { $0.isOver = true }
+      updatePeer(socket) { $0.isOver = true }
       endIfOver(&out)
     case .input(let bytes): if let peer = peers.first { out.post(.send(peer.socket, bytes)) } else { input += bytes }
     case .inputEnded:
       isInputOver = true
-      if let peer = peers.first, tellsEnd { out.post(.finish(peer.socket)) }
+      if let peer = peers.first, halfClosesAtEOF { out.post(.finish(peer.socket)) }
       endIfOver(&out)
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .resolved, .connected, .failed, .echoed, .answered: break
     }
   }
 
-  private mutating func change(_ socket: SocketNumber, _ body: (inout Peer) -> Void) {
+  private mutating func updatePeer(_ socket: SocketNumber, _ body: (inout Peer) -> Void) {
     if let index = peers.firstIndex(where: { $0.socket == socket }) { body(&peers[index]) }
   }
 
@@ -88,7 +88,7 @@ struct NetcatListener: NetProgram {
     if !peer.unread.isEmpty { out.post(.write(.output, peer.unread)) }
     if !input.isEmpty { out.post(.send(peer.socket, input)) }
     input = []
-    if isInputOver, tellsEnd { out.post(.finish(peer.socket)) }
+    if isInputOver, halfClosesAtEOF { out.post(.finish(peer.socket)) }
     endIfOver(&out)
   }
 

@@ -22,27 +22,27 @@ struct Ping: NetProgram {
   private let source: String?
 
   private var address: IPv4Address?
-  private var account = PingAccount()
+  private var account = PingStatistics()
   /// When the next ping goes out; nil when all are sent.
   private var nextPing: Instant?
   /// The time at which `ping` stops waiting for missing replies.
-  private var lastMoment: Instant?
+  private var replyDeadline: Instant?
   private var deadline: Instant?
   /// The host name of the responder. iputils looks it up at the first reply, and buffers output until then.
   private var peer: String?
   private var heldLines: [String] = []
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "qvAc:s:t:w:W:I:np:i:46DOf")
     } catch {
-      if flavor == .busybox { throw Usage.refusal("ping", error) }
-      throw Refusal("ping: \(error.text)", code: 2)
+      if flavor == .busybox { throw BusyboxUsage.usageError("ping", error) }
+      throw ToolUsageError("ping: \(error.text)", code: 2)
     }
     guard let host = options.operands.first, options.operands.count == 1 || flavor == .debian else {
-      if flavor == .busybox { throw Usage.refusal("ping") }
-      throw Refusal("ping: usage error: Destination address required")
+      if flavor == .busybox { throw BusyboxUsage.usageError("ping") }
+      throw ToolUsageError("ping: usage error: Destination address required")
     }
     self.flavor = flavor
     self.host = host
@@ -59,7 +59,7 @@ struct Ping: NetProgram {
     if flavor == .busybox || options.has("n") || IPv4Address(typed: host) != nil { peer = "" }
   }
 
-  var nextDeadline: Instant? { earliest(earliest(nextPing, lastMoment), flavor == .debian ? deadline : nil) }
+  var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     switch event {
@@ -71,7 +71,7 @@ struct Ping: NetProgram {
       }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
-        name(answer, now, &out)
+        handleReverseLookup(answer, now, &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
         begin(first, place, now, &out)
       } else {
@@ -79,8 +79,8 @@ struct Ping: NetProgram {
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due: goOn(now, &out)
-    case .echoed(let number, let from, let trip, let isExpired): hear(number, from, trip, isExpired, now, &out)
-    case .signal(let signal): if signal == 2, address != nil { end(&out) } else { out.die(of: signal) }
+    case .echoed(let number, let from, let trip, let isExpired): handleReply(number, from, trip, isExpired, now, &out)
+    case .signal(let signal): if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
     }
   }
@@ -105,10 +105,10 @@ struct Ping: NetProgram {
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
   private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let address else { return }
-    if let deadline, deadline <= now { return end(&out) }
-    if let limit = lastMoment, limit <= now { return end(&out) }
+    if let deadline, deadline <= now { return printStatisticsAndExit(&out) }
+    if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(&out) }
     guard let due = nextPing, due <= now else { return }
-    account.sent(at: now)
+    account.recordSent(at: now)
     out.post(.echo(account.sent, to: address, hops: hops, size: size))
     nextPing = now + interval
     // With a deadline, iputils keeps sending until it has received `count` replies.
@@ -116,12 +116,12 @@ struct Ping: NetProgram {
     nextPing = nil
     let reply = account.longest * 2
     switch flavor {
-    case .busybox: lastMoment = now + (account.received == 0 ? patience : max(.seconds(1), reply))
-    case .debian: lastMoment = now + (account.received == 0 ? patience : max(interval, reply))
+    case .busybox: replyDeadline = now + (account.received == 0 ? patience : max(.seconds(1), reply))
+    case .debian: replyDeadline = now + (account.received == 0 ? patience : max(interval, reply))
     }
   }
 
-  private mutating func hear(
+  private mutating func handleReply(
     _ number: Int, _ from: IPv4Address, _ trip: Duration, _ isExpired: Bool, _ now: Instant,
     _ out: inout Outbox<NetOrder>
   ) {
@@ -131,19 +131,19 @@ struct Ping: NetProgram {
       account.errors += 1
       if !isQuiet { out.print("From \(from) icmp_seq=\(number) Time to live exceeded") }
     } else {
-      account.received(trip)
-      if !isQuiet { tell(number, from, trip, &out) }
+      account.recordReply(trip)
+      if !isQuiet { printReply(number, from, trip, &out) }
     }
-    if let count, account.received + account.errors >= count, heldLines.isEmpty { end(&out) }
+    if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(&out) }
   }
 
-  private mutating func tell(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetOrder>) {
+  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetOrder>) {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
       let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
       return out.print("\(size + 8) bytes from \(from): seq=\(number - 1) ttl=64\(time)")
     }
-    let time = size >= 16 ? " time=\(PingAccount.shortText(trip)) ms" : ""
+    let time = size >= 16 ? " time=\(PingStatistics.shortText(trip)) ms" : ""
     let line = "icmp_seq=\(number) ttl=64\(time)"
     guard let peer else {
       if heldLines.isEmpty { out.post(.resolve(NameQuestion("\(from)", .pointer))) }
@@ -154,13 +154,13 @@ struct Ping: NetProgram {
   }
 
   /// Handles the reverse lookup of the responder and prints the buffered reply lines.
-  private mutating func name(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleReverseLookup(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
-    sayHeldLines(&out)
-    if let count, account.received + account.errors >= count { end(&out) }
+    printHeldLines(&out)
+    if let count, account.received + account.errors >= count { printStatisticsAndExit(&out) }
   }
 
-  private mutating func sayHeldLines(_ out: inout Outbox<NetOrder>) {
+  private mutating func printHeldLines(_ out: inout Outbox<NetOrder>) {
     guard let address else { return }
     let peer = self.peer ?? "\(address)"
     for line in heldLines { out.print("\(size + 8) bytes from \(peer) (\(address)): \(line)") }
@@ -168,8 +168,8 @@ struct Ping: NetProgram {
     heldLines = []
   }
 
-  private mutating func end(_ out: inout Outbox<NetOrder>) {
-    if !heldLines.isEmpty { sayHeldLines(&out) }
+  private mutating func printStatisticsAndExit(_ out: inout Outbox<NetOrder>) {
+    if !heldLines.isEmpty { printHeldLines(&out) }
     out.write(account.text(of: host, flavor: flavor, isTimed: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0
     out.post(.exit(account.received == 0 || isShort ? 1 : 0))
@@ -179,22 +179,22 @@ struct Ping: NetProgram {
 extension Ping {
   private static func numbers(
     _ options: ToolOptions, flavor: NetTool.Flavor
-  ) throws(Refusal) -> (count: Int?, size: Int?, hops: Int?) {
-    func number(_ name: String) throws(Refusal) -> Int? {
+  ) throws(ToolUsageError) -> (count: Int?, size: Int?, hops: Int?) {
+    func number(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }
-      guard let number = Int(text), (0...Int(Int32.max)).contains(number) else { throw refusal(text, flavor) }
+      guard let number = Int(text), (0...Int(Int32.max)).contains(number) else { throw invalidNumberError(text, flavor) }
       return number
     }
     return (try number("c"), try number("s"), try number("t"))
   }
 
-  private static func span(_ text: String?, flavor: NetTool.Flavor) throws(Refusal) -> Duration? {
+  private static func span(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
     guard let text else { return nil }
-    guard let span = Duration(seconds: text) else { throw refusal(text, flavor) }
+    guard let span = Duration(seconds: text) else { throw invalidNumberError(text, flavor) }
     return span
   }
 
-  private static func refusal(_ text: String, _ flavor: NetTool.Flavor) -> Refusal {
-    Refusal(flavor == .busybox ? "ping: invalid number '\(text)'" : "ping: invalid argument: '\(text)'")
+  private static func invalidNumberError(_ text: String, _ flavor: NetTool.Flavor) -> ToolUsageError {
+    ToolUsageError(flavor == .busybox ? "ping: invalid number '\(text)'" : "ping: invalid argument: '\(text)'")
   }
 }

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The packet counts and round-trip times of a `ping` run.
-struct PingAccount {
+struct PingStatistics {
   private(set) var sent = 0
   private(set) var received = 0
   /// The number of ICMP errors from routers on the path.
@@ -14,13 +14,13 @@ struct PingAccount {
   private var first: Instant?
   private var last = Instant.zero
 
-  mutating func sent(at now: Instant) {
+  mutating func recordSent(at now: Instant) {
     sent += 1
     if first == nil { first = now }
     last = now
   }
 
-  mutating func received(_ trip: Duration) {
+  mutating func recordReply(_ trip: Duration) {
     shortest = received == 0 ? trip : min(shortest, trip)
     longest = max(longest, trip)
     received += 1

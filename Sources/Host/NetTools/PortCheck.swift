@@ -4,7 +4,7 @@ import SimSockets
 /// Simulates `pg_isready -h db` and `mysqladmin ping -h db`, which check whether a database accepts connections.
 ///
 /// Source: PostgreSQL `src/bin/scripts/pg_isready.c`; MySQL `client/mysqladmin.cc`.
-struct PortCheck: NetProgram {
+struct DatabaseReadinessCheck: NetProgram {
   private let isPostgres: Bool
   private let host: String
   private let port: UInt16
@@ -13,8 +13,8 @@ struct PortCheck: NetProgram {
 
   init(_ name: String, _ words: ArraySlice<String>) {
     isPostgres = name == "pg_isready"
-    host = PortCheck.host(words) ?? "localhost"
-    let text = PortCheck.value(["--port", isPostgres ? "-p" : "-P"], words)
+    host = DatabaseReadinessCheck.host(words) ?? "localhost"
+    let text = DatabaseReadinessCheck.value(["--port", isPostgres ? "-p" : "-P"], words)
     port = text.flatMap { UInt16($0) } ?? (isPostgres ? 5_432 : 3_306)
     isQuiet = words.contains("-q") || words.contains("--quiet")
   }
@@ -40,10 +40,10 @@ struct PortCheck: NetProgram {
       deadline = now + .seconds(3)
       if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameQuestion(host))) }
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { dial(first, &out) } else { end(isUp: false, &out) }
-    case .connected: end(isUp: true, &out)
-    case .failed, .due: end(isUp: false, &out)
-    case .signal(let signal): out.die(of: signal)
+      if case .addresses(let all) = answer, let first = all.first { dial(first, &out) } else { reportAndExit(isUp: false, &out) }
+    case .connected: reportAndExit(isUp: true, &out)
+    case .failed, .due: reportAndExit(isUp: false, &out)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .input, .inputEnded, .accepted, .received, .finished, .reset, .echoed, .answered: break
     }
   }
@@ -52,7 +52,7 @@ struct PortCheck: NetProgram {
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 
-  private func end(isUp: Bool, _ out: inout Outbox<NetOrder>) {
+  private func reportAndExit(isUp: Bool, _ out: inout Outbox<NetOrder>) {
     if isPostgres {
       if !isQuiet { out.print("\(host):\(port) - \(isUp ? "accepting connections" : "no response")") }
     } else if isUp {

@@ -36,8 +36,8 @@ struct RedisClient: NetProgram {
   /// The time of the next repetition, with `-i`.
   private var wake: Instant?
 
-  init(_ words: ArraySlice<String>, isTerminal: Bool) throws(Refusal) {
-    do throws(ToolOptions.Fault) {
+  init(_ words: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
         words, short: "h:p:a:n:r:i:u:s:d:D:xXc23e",
         long: [
@@ -49,11 +49,11 @@ struct RedisClient: NetProgram {
         switch error {
         case .unknown(let name), .missing(let name): (name.count == 1 ? "-" : "--") + name
         }
-      throw Refusal("Unrecognized option or bad number of args for: '\(name)'")
+      throw ToolUsageError("Unrecognized option or bad number of args for: '\(name)'")
     }
-    if options.has("version") { throw Refusal("redis-cli 7.4.2", code: 0) }
+    if options.has("version") { throw ToolUsageError("redis-cli 7.4.2", code: 0) }
     host = options["h"] ?? "127.0.0.1"
-    guard let port = UInt16(options["p"] ?? "6379") else { throw Refusal("Invalid server port.") }
+    guard let port = UInt16(options["p"] ?? "6379") else { throw ToolUsageError("Invalid server port.") }
     self.port = port
     self.isTerminal = isTerminal
     isInteractive = options.operands.isEmpty
@@ -74,35 +74,35 @@ struct RedisClient: NetProgram {
         out.complain(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
-      greet(place)
+      queueHandshake(place)
       if !options.has("x") || isInteractive { connect(&out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         address = first
         connect(&out)
       } else {
-        refuse(ToolFault.lookup(answer), &out)
+        handleConnectFailure(ToolFault.lookup(answer), &out)
       }
     case .connected(.own(connection)):
       isUp = true
-      giveNext(&out)
+      sendNextCommand(&out)
       if isUp, !isWaiting { prompt(&out) }
-    case .failed(.own(connection), let failure): refuse(ToolFault.connect(failure, .debian), &out)
-    case .received(.own(connection), let bytes): takeReplies(bytes, now, &out)
-    case .finished(.own(connection)), .reset(.own(connection)): lose(&out)
-    case .input(let bytes): take(bytes, &out)
+    case .failed(.own(connection), let failure): handleConnectFailure(ToolFault.connect(failure, .debian), &out)
+    case .received(.own(connection), let bytes): handleReplies(bytes, now, &out)
+    case .finished(.own(connection)), .reset(.own(connection)): handleDisconnect(&out)
+    case .input(let bytes): handleInput(bytes, &out)
     case .inputEnded: endInput(&out)
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due:
       wake = nil
-      giveNext(&out)
+      sendNextCommand(&out)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
   // MARK: The connection
 
-  private mutating func greet(_ place: NetPlace) {
+  private mutating func queueHandshake(_ place: NetPlace) {
     var first: [[String]] = []
     if let password = options["a"] ?? place.variable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])
@@ -124,7 +124,7 @@ struct RedisClient: NetProgram {
     }
   }
 
-  private mutating func refuse(_ reason: String, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnectFailure(_ reason: String, _ out: inout Outbox<NetOrder>) {
     out.complain("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
     // In interactive mode, the next line triggers a new connection attempt.
@@ -134,7 +134,7 @@ struct RedisClient: NetProgram {
     if isInputOver { out.post(.exit(0)) } else { prompt(&out) }
   }
 
-  private mutating func lose(_ out: inout Outbox<NetOrder>) {
+  private mutating func handleDisconnect(_ out: inout Outbox<NetOrder>) {
     isUp = false
     isGone = true
     connection += 1
@@ -150,7 +150,7 @@ struct RedisClient: NetProgram {
 
   // MARK: Commands and replies
 
-  private mutating func giveNext(_ out: inout Outbox<NetOrder>) {
+  private mutating func sendNextCommand(_ out: inout Outbox<NetOrder>) {
     guard isUp, !isWaiting, !isListening else { return }
     guard let words = queue.first else {
       if !isInteractive || isInputOver { out.post(.exit(0)) }
@@ -165,7 +165,7 @@ struct RedisClient: NetProgram {
     out.post(.send(.own(connection), RedisReply.list(words).bytes))
   }
 
-  private mutating func takeReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
     do throws(RedisTrouble) {
       for reply in try reader.take(bytes) {
         isWaiting = false
@@ -173,7 +173,7 @@ struct RedisClient: NetProgram {
           greetings -= 1
           if case .error(let text) = reply { out.complain("AUTH failed: \(text)") }
         } else if isShown {
-          out.write(reply.shown())
+          out.write(reply.formatted())
         } else {
           out.post(.write(.output, reply.raw + [10]))
         }
@@ -181,7 +181,7 @@ struct RedisClient: NetProgram {
           wake = now + pause
           return
         }
-        giveNext(&out)
+        sendNextCommand(&out)
         if !isWaiting, !isListening { prompt(&out) }
       }
     } catch {
@@ -198,17 +198,17 @@ struct RedisClient: NetProgram {
     out.write(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
   }
 
-  private mutating func take(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
+  private mutating func handleInput(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
       let words = RedisWords.split(line[..<end])
       line.removeFirst(end + 1)
-      take(words, &out)
+      handleCommandLine(words, &out)
     }
   }
 
   /// Handles the arguments of one input line; nil means that the line has an unclosed quote.
-  private mutating func take(_ words: [[UInt8]]?, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetOrder>) {
     guard let words else {
       out.print("Invalid argument(s)")
       return prompt(&out)
@@ -221,7 +221,7 @@ struct RedisClient: NetProgram {
       return
     }
     queue.append(words)
-    if isGone { connect(&out) } else { giveNext(&out) }
+    if isGone { connect(&out) } else { sendNextCommand(&out) }
   }
 
   private mutating func endInput(_ out: inout Outbox<NetOrder>) {
@@ -232,7 +232,7 @@ struct RedisClient: NetProgram {
       for index in queue.indices.dropFirst(greetings) { queue[index].append(line) }
       return connect(&out)
     }
-    if !line.isEmpty { take([10], &out) }
+    if !line.isEmpty { handleInput([10], &out) }
     isInputOver = true
     if isGone || (isUp && queue.isEmpty && !isWaiting && !isListening) { out.post(.exit(0)) }
   }

@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisReply {
   /// Formats the reply for a terminal: `(integer) 1`, `1) "a"`. `lead` prefixes every line but the first.
-  func shown(lead: String = "") -> String {
+  func formatted(lead: String = "") -> String {
     switch self {
     case .status(let text): return text + "\n"
     case .error(let text): return "(error) \(text)\n"
@@ -15,7 +15,7 @@ extension RedisReply {
       let width = String(parts.count).count
       let inner = lead + String(repeating: " ", count: width + 2)
       return parts.enumerated().map { index, part in
-        (index == 0 ? "" : lead) + String(index + 1).indented(to: width) + ") " + part.shown(lead: inner)
+        (index == 0 ? "" : lead) + String(index + 1).leftPadded(to: width) + ") " + part.formatted(lead: inner)
       }.joined()
     }
   }

@@ -16,19 +16,19 @@ struct Telnet: NetProgram {
   private var early: [UInt8] = []
   private var isInputOver = false
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(ToolUsageError) {
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
     } catch {
-      throw flavor == .busybox ? Usage.refusal("telnet", error) : Refusal("telnet: \(error.text)", code: 64)
+      throw flavor == .busybox ? BusyboxUsage.usageError("telnet", error) : ToolUsageError("telnet: \(error.text)", code: 64)
     }
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? Usage.refusal("telnet") : Refusal("telnet> ", code: 0)
+      throw flavor == .busybox ? BusyboxUsage.usageError("telnet") : ToolUsageError("telnet> ", code: 0)
     }
     let text = options.operands.count > 1 ? options.operands[1] : "23"
     guard let port = UInt16(text) else {
-      throw Refusal(
+      throw ToolUsageError(
         flavor == .busybox
           ? "telnet: bad port '\(text)'"
           : "Server lookup failure:  \(host):\(text), Servname not supported for ai_socktype")
@@ -75,7 +75,7 @@ struct Telnet: NetProgram {
     case .inputEnded:
       isInputOver = true
       if isUp { end(0, &out) }
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .accepted, .echoed, .answered: break
     }
   }

@@ -3,7 +3,7 @@ import SimBase
 /// Command-line arguments, parsed as `getopt_long` does.
 struct ToolOptions {
   /// An unknown option or a missing value. The option is named as it was typed, without its dashes.
-  enum Fault: Error, Equatable {
+  enum ParseError: Error, Equatable {
     case unknown(String)
     case missing(String)
 
@@ -18,13 +18,13 @@ struct ToolOptions {
   }
 
   /// One parsed option, under its short name if it has one.
-  struct Given: Equatable {
+  struct ParsedOption: Equatable {
     var name: String
     var value: String
   }
 
   /// The options in command-line order.
-  var given: [Given] = []
+  var given: [ParsedOption] = []
   /// The arguments that are not options.
   private(set) var operands: [String] = []
 
@@ -32,7 +32,7 @@ struct ToolOptions {
   /// long name to its short name and colon. With `stops`, the first operand ends option parsing.
   init(
     _ words: ArraySlice<String>, short: String, long: Table<String, String> = [:], stops: Bool = false
-  ) throws(Fault) {
+  ) throws(ParseError) {
     var rest = words
     while let word = rest.popFirst() {
       if word == "--" {
@@ -44,13 +44,13 @@ struct ToolOptions {
         let name = String(parts[0])
         guard let meaning = long[name] else { throw .unknown(name) }
         guard meaning.hasSuffix(":") else {
-          given.append(Given(name: meaning, value: ""))
+          given.append(ParsedOption(name: meaning, value: ""))
           continue
         }
         guard let value = parts.count > 1 ? String(parts[1]) : rest.popFirst() else { throw .missing(name) }
-        given.append(Given(name: String(meaning.dropLast()), value: value))
+        given.append(ParsedOption(name: String(meaning.dropLast()), value: value))
       } else if word.hasPrefix("-"), word.count > 1 {
-        try takeLetters(word.dropFirst(), short: short, rest: &rest)
+        try parseShortOptions(word.dropFirst(), short: short, rest: &rest)
       } else {
         operands.append(word)
         if stops {
@@ -69,19 +69,19 @@ struct ToolOptions {
   func all(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
 
   /// Parses a group of short options: `-qc3` is `-q -c 3`.
-  private mutating func takeLetters(
+  private mutating func parseShortOptions(
     _ letters: Substring, short: String, rest: inout ArraySlice<String>
-  ) throws(Fault) {
+  ) throws(ParseError) {
     var letters = letters
     while let letter = letters.popFirst() {
       guard letter != ":", let place = short.firstIndex(of: letter) else { throw .unknown(String(letter)) }
       let after = short.index(after: place)
       guard after < short.endIndex, short[after] == ":" else {
-        given.append(Given(name: String(letter), value: ""))
+        given.append(ParsedOption(name: String(letter), value: ""))
         continue
       }
       guard let value = letters.isEmpty ? rest.popFirst() : String(letters) else { throw .missing(String(letter)) }
-      given.append(Given(name: String(letter), value: value))
+      given.append(ParsedOption(name: String(letter), value: value))
       return
     }
   }

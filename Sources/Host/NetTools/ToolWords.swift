@@ -11,7 +11,7 @@ extension Outbox<NetOrder> {
   /// Writes a line on standard error.
   mutating func complain(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
   /// Exits with 128 plus the signal number, which is how a shell reports death by signal.
-  mutating func die(of signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
+  mutating func exitFromSignal(of signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }
 
 extension IPv4Address {
@@ -69,5 +69,5 @@ func squareRoot(_ number: Int64) -> Int64 {
 
 extension StringProtocol {
   /// Pads the text with spaces on the left, up to `width` characters.
-  func indented(to width: Int) -> String { String(repeating: " ", count: Swift.max(0, width - count)) + self }
+  func leftPadded(to width: Int) -> String { String(repeating: " ", count: Swift.max(0, width - count)) + self }
 }

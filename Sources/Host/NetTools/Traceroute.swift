@@ -19,7 +19,7 @@ struct Traceroute: NetProgram {
   private let host: String
   private let isNumeric: Bool
   private let hops: Int
-  private let probesAHop: Int
+  private let probesPerHop: Int
   private let patience: Duration
   private let window: Int
 
@@ -30,21 +30,21 @@ struct Traceroute: NetProgram {
   private var names: Table<IPv4Address, String> = [:]
   private var isAsking = false
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
-      throw flavor == .busybox ? Usage.refusal("traceroute", error) : Refusal("traceroute: \(error.text)", code: 2)
+      throw flavor == .busybox ? BusyboxUsage.usageError("traceroute", error) : ToolUsageError("traceroute: \(error.text)", code: 2)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox
-        ? Usage.refusal("traceroute") : Refusal("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
+        ? BusyboxUsage.usageError("traceroute") : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
     }
-    func number(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(Refusal) -> Int {
+    func number(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
       guard let text = options[name] else { return usual }
       guard let number = Int(text), range.contains(number) else {
-        throw Refusal(
+        throw ToolUsageError(
           flavor == .busybox
             ? "traceroute: invalid number '\(text)'" : "Cannot handle `-\(name)' option with arg `\(text)'",
           code: flavor == .busybox ? 1 : 2)
@@ -55,7 +55,7 @@ struct Traceroute: NetProgram {
     self.host = host
     isNumeric = options.has("n")
     hops = try number("m", 30, 1...255)
-    probesAHop = try number("q", 3, 1...10)
+    probesPerHop = try number("q", 3, 1...10)
     patience = .seconds(Int64(try number("w", flavor == .busybox ? 3 : 5, 1...86_400)))
     window = flavor == .busybox ? 1 : 16
   }
@@ -84,7 +84,7 @@ struct Traceroute: NetProgram {
       }
     case .echoed(let number, let from, let after, let isExpired):
       if probes.indices.contains(number), !probes[number].isOver { probes[number].answer = (from, after, isExpired) }
-    case .signal(let signal): return out.die(of: signal)
+    case .signal(let signal): return out.exitFromSignal(of: signal)
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: return
     }
     goOn(now, &out)
@@ -98,8 +98,8 @@ struct Traceroute: NetProgram {
   /// Prints the completed hops and sends as many probes as the window allows.
   private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let address else { return }
-    while probes.count >= (written + 1) * probesAHop {
-      let hop = probes[(written * probesAHop)..<((written + 1) * probesAHop)]
+    while probes.count >= (written + 1) * probesPerHop {
+      let hop = probes[(written * probesPerHop)..<((written + 1) * probesPerHop)]
       guard hop.allSatisfy(\.isOver) else { break }
       let unnamed = hop.compactMap(\.answer?.from).first { names[$0] == nil }
       if let unnamed, !isNumeric {
@@ -111,8 +111,8 @@ struct Traceroute: NetProgram {
       out.print(line(Array(hop)))
       if written == hops || hop.contains(where: { $0.answer?.isExpired == false }) { return out.post(.exit(0)) }
     }
-    while probes.count < hops * probesAHop, probes.count(where: { !$0.isOver }) < window {
-      out.post(.echo(probes.count, to: address, hops: probes.count / probesAHop + 1))
+    while probes.count < hops * probesPerHop, probes.count(where: { !$0.isOver }) < window {
+      out.post(.echo(probes.count, to: address, hops: probes.count / probesPerHop + 1))
       probes.append(Probe(sent: now))
     }
   }
@@ -121,7 +121,7 @@ struct Traceroute: NetProgram {
   private func line(_ hop: [Probe]) -> String {
     // busybox separates all fields with two spaces; Debian's does so only for the times.
     let gap = flavor == .busybox ? "  " : " "
-    var text = String(written).indented(to: 2) + (flavor == .busybox ? "" : " ")
+    var text = String(written).leftPadded(to: 2) + (flavor == .busybox ? "" : " ")
     var last: IPv4Address?
     for probe in hop {
       guard let answer = probe.answer else {

@@ -1,9 +1,9 @@
 /// The usage messages that busybox prints for invalid arguments.
-enum Usage {
+enum BusyboxUsage {
   /// Returns the usage error: the option error if there is one, the BusyBox banner and the applet's help text.
-  static func refusal(_ applet: String, _ optionError: ToolOptions.Fault? = nil) -> Refusal {
+  static func usageError(_ applet: String, _ optionError: ToolOptions.ParseError? = nil) -> ToolUsageError {
     let reason = optionError.map { "\(applet): \($0.text)\n" } ?? ""
-    return Refusal("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(text(of: applet))")
+    return ToolUsageError("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(text(of: applet))")
   }
 
   private static func text(of applet: String) -> String {

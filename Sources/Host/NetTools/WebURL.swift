@@ -45,7 +45,7 @@ struct WebURL: Equatable {
   var authority: String { host + (portText.map { ":" + $0 } ?? "") }
 
   /// Resolves a `Location:` header against this URL.
-  func following(_ location: String) -> WebURL {
+  func resolvingRedirect(_ location: String) -> WebURL {
     if location.includes("://") { return WebURL(location) }
     var next = self
     if location.hasPrefix("//") { return WebURL(scheme + ":" + location) }

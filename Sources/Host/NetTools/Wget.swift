@@ -21,7 +21,7 @@ struct Wget: NetProgram {
   private var content: [UInt8] = []
   private var deadline: Instant?
 
-  init(_ words: ArraySlice<String>) throws(Refusal) {
+  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
     options = try WgetOptions(words, flavor: .busybox)
     urls = options.urls[...]
   }
@@ -30,7 +30,7 @@ struct Wget: NetProgram {
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     switch event {
-    case .started: nextURL(place, now, &out)
+    case .started: startNextURL(place, now, &out)
     case .due: if let deadline, deadline <= now { fail("download timed out", &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
@@ -39,24 +39,24 @@ struct Wget: NetProgram {
         fail("bad address '\(url.host)'", &out)
       }
     case .connected(.own(connection)):
-      out.post(.send(.own(connection), options.request(url)))
-      wait(from: now)
+      out.post(.send(.own(connection), options.requestBytes(url)))
+      resetTimeout(from: now)
     case .failed(.own(connection), let failure):
       fail("can't connect to remote host (\(address)): \(ToolFault.connect(failure, .busybox))", &out)
     case .received(.own(connection), let bytes):
-      wait(from: now)
-      for part in reader.parts(bytes) where !take(part, place, now, &out) { return }
+      resetTimeout(from: now)
+      for part in reader.parts(bytes) where !handleResponsePart(part, place, now, &out) { return }
     case .finished(.own(connection)): connectionEnded(place, now, &out)
     case .reset(.own(connection)):
       fail(
         meter.isRunning ? "read error: Connection reset by peer" : "error getting response: Connection reset by peer",
         &out)
-    case .signal(let signal): out.die(of: signal)
+    case .signal(let signal): out.exitFromSignal(of: signal)
     case .input, .inputEnded, .accepted, .echoed, .answered, .connected, .failed, .received, .finished, .reset: break
     }
   }
 
-  private mutating func wait(from now: Instant) { deadline = now + options.patience }
+  private mutating func resetTimeout(from now: Instant) { deadline = now + options.patience }
 
   /// Exits with an error, saving any partial download.
   private func fail(_ reason: String, _ out: inout Outbox<NetOrder>) {
@@ -65,7 +65,7 @@ struct Wget: NetProgram {
     out.post(.exit(1))
   }
 
-  private mutating func nextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func startNextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     open(WebURL(text), now, &out)
@@ -98,21 +98,21 @@ struct Wget: NetProgram {
     connection += 1
     reader = WebMessageReader(isAnswer: true)
     out.post(.dial(.own(connection), to: end))
-    wait(from: now)
+    resetTimeout(from: now)
   }
 
   /// Handles the next part of a response. Returns false if the rest of the response should not be read.
-  private mutating func take(
+  private mutating func handleResponsePart(
     _ part: WebMessageReader.Part, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) -> Bool {
     switch part {
-    case .head(let head): return take(head, place, now, &out)
+    case .head(let head): return handleResponseHead(head, place, now, &out)
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       meter.count += bytes.count
       if !options.isQuiet, let line = meter.update(at: now) { out.complain(line) }
       return true
-    case .end: finish(place, now, &out)
+    case .end: finishDownload(place, now, &out)
     case .trouble(.notHTTP), .trouble(.headTooLarge):
       fail("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
     case .trouble: fail(meter.isRunning ? "bad chunk length" : "bad header line", &out)
@@ -120,7 +120,7 @@ struct Wget: NetProgram {
     return false
   }
 
-  private mutating func take(
+  private mutating func handleResponseHead(
     _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) -> Bool {
     if options.showsAnswer {
@@ -141,7 +141,7 @@ struct Wget: NetProgram {
         url.target = location
         connect(to: address, isNew: false, now, &out)
       } else {
-        open(url.following(location), now, &out)
+        open(url.resolvingRedirect(location), now, &out)
       }
       return false
     default:
@@ -151,7 +151,7 @@ struct Wget: NetProgram {
     if options.isSpider {
       if !options.isQuiet { out.complain("remote file exists") }
       out.post(.close(.own(connection)))
-      nextURL(place, now, &out)
+      startNextURL(place, now, &out)
       return false
     }
     if fileName != "-", options.output == nil, place.read(fileName) != nil {
@@ -167,13 +167,13 @@ struct Wget: NetProgram {
 
   private mutating func connectionEnded(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     if reader.mayEnd {
-      finish(place, now, &out)
+      finishDownload(place, now, &out)
     } else {
       fail(meter.isRunning ? "connection closed prematurely" : "error getting response", &out)
     }
   }
 
-  private mutating func finish(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishDownload(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     out.post(.close(.own(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {
@@ -185,6 +185,6 @@ struct Wget: NetProgram {
       out.complain(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
     }
     meter = WgetMeter()
-    nextURL(place, now, &out)
+    startNextURL(place, now, &out)
   }
 }

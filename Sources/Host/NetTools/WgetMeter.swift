@@ -40,21 +40,21 @@ struct WgetMeter {
 
   private func line(of size: Int?, at now: Instant) -> String {
     let name = String(file.prefix(20)).padded(to: 20)
-    guard let size, size > 0 else { return "\(name) \(WgetMeter.short(count)) --:--:-- ETA" }
+    guard let size, size > 0 else { return "\(name) \(WgetMeter.formatSize(count)) --:--:-- ETA" }
     let elapsed = (now - start).seconds
     let stars = String(repeating: "*", count: 32 * count / size).padded(to: 32)
-    let bar = "\(String(100 * count / size).indented(to: 3))% |\(stars)| "
-    guard count > 0 else { return "\(name) \(bar)\(WgetMeter.short(count)) --:--:-- ETA" }
+    let bar = "\(String(100 * count / size).leftPadded(to: 3))% |\(stars)| "
+    guard count > 0 else { return "\(name) \(bar)\(WgetMeter.formatSize(count)) --:--:-- ETA" }
     let left = Int64(size) * elapsed / Int64(count) - elapsed
     let clock = [left % 3_600 / 60, left % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":")
-    return "\(name) \(bar)\(WgetMeter.short(count))\("\(left / 3_600)".indented(to: 3)):\(clock) ETA"
+    return "\(name) \(bar)\(WgetMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
   }
 
   /// Formats a byte count in five characters: `    6`, `12345`, `97.6k`, ` 123M`.
   ///
   /// Source: busybox `smart_ulltoa5`.
-  private static func short(_ number: Int) -> String {
-    if number < 100_000 { return String(number).indented(to: 5) }
+  private static func formatSize(_ number: Int) -> String {
+    if number < 100_000 { return String(number).leftPadded(to: 5) }
     var (tenths, unit) = (number, -1)
     tenths *= 10
     repeat {
@@ -62,6 +62,6 @@ struct WgetMeter {
       unit += 1
     } while tenths >= 100_000
     let digits = tenths >= 1_000 ? "\(tenths / 10)" : decimal(Int64(tenths), places: 1)
-    return (digits + ["k", "M", "G", "T", "P"][min(unit, 4)]).indented(to: 5)
+    return (digits + ["k", "M", "G", "T", "P"][min(unit, 4)]).leftPadded(to: 5)
   }
 }

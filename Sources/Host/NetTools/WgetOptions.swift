@@ -22,9 +22,9 @@ struct WgetOptions {
   private let headers: [String]
   private let post: String?
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(Refusal) {
+  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
-    let options = try WgetOptions.read(words, flavor)
+    let options = try WgetOptions.parseArguments(words, flavor)
     urls = options.operands
     output = options["O"]
     folder = options["P"]
@@ -41,37 +41,37 @@ struct WgetOptions {
     let span = flavor == .busybox ? Int64(time).map { .seconds($0) } : Duration(seconds: time)
     guard let span, span >= .zero, span <= .seconds(1_000_000_000) else {
       throw flavor == .busybox
-        ? Refusal("wget: invalid number '\(time)'")
-        : Refusal("wget: --timeout: Invalid time period ‘\(time)’", code: 2)
+        ? ToolUsageError("wget: invalid number '\(time)'")
+        : ToolUsageError("wget: --timeout: Invalid time period ‘\(time)’", code: 2)
     }
     patience = span == .zero ? .hours(24 * 365) : span
     guard let tries = Int(count == "inf" ? "0" : count), tries >= 0 else {
-      throw Refusal("wget: --tries: Invalid number ‘\(count)’.", code: 2)
+      throw ToolUsageError("wget: --tries: Invalid number ‘\(count)’.", code: 2)
     }
     self.tries = tries
   }
 
   // MARK: Parsing
 
-  private static func read(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(Refusal) -> ToolOptions {
+  private static func parseArguments(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(ToolUsageError) -> ToolOptions {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
     let options: ToolOptions
-    do throws(ToolOptions.Fault) {
+    do throws(ToolOptions.ParseError) {
       options =
         flavor == .busybox
         ? try ToolOptions(words, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
         : try ToolOptions(words, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
     } catch {
-      throw flavor == .busybox ? Usage.refusal("wget", error) : Refusal("wget: \(error.text)\(usage)", code: 2)
+      throw flavor == .busybox ? BusyboxUsage.usageError("wget", error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
-      throw flavor == .busybox ? Usage.refusal("wget") : Refusal("wget: missing URL\(usage)")
+      throw flavor == .busybox ? BusyboxUsage.usageError("wget") : ToolUsageError("wget: missing URL\(usage)")
     }
     for text in options.operands where flavor == .debian {
       let url = WebURL(text)
-      if !["", "http"].contains(url.scheme) { throw Refusal("\(text): Unsupported scheme ‘\(url.scheme)’.") }
-      if url.port == nil { throw Refusal("\(text): Bad port number.") }
-      if url.host.isEmpty { throw Refusal("\(text): Invalid host name.") }
+      if !["", "http"].contains(url.scheme) { throw ToolUsageError("\(text): Unsupported scheme ‘\(url.scheme)’.") }
+      if url.port == nil { throw ToolUsageError("\(text): Bad port number.") }
+      if url.host.isEmpty { throw ToolUsageError("\(text): Invalid host name.") }
     }
     return options
   }
@@ -93,7 +93,7 @@ struct WgetOptions {
   // MARK: The request
 
   /// Builds the HTTP request for a URL. A `--header` replaces the default header of the same name.
-  func request(_ url: WebURL) -> [UInt8] {
+  func requestBytes(_ url: WebURL) -> [UInt8] {
     var lines = ["Host: \(url.authority)", "User-Agent: \(agent)"]
     lines +=
       flavor == .busybox

@@ -30,7 +30,7 @@ public struct Capabilities: OptionSet, Sendable {
   /// `CAP_SYS_RESOURCE`: allows raising hard resource limits.
   public static let raiseLimits = Capabilities(rawValue: 1 << 24)
   /// The capabilities that Docker gives a container by default.
-  public static let usual = Capabilities(rawValue: 0xA804_25FB)
+  public static let dockerDefault = Capabilities(rawValue: 0xA804_25FB)
   /// All capabilities, as in a privileged container.
   public static let all = Capabilities(rawValue: 0x1FF_FFFF_FFFF)
 

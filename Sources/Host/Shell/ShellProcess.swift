@@ -48,13 +48,13 @@ public struct ShellProcess: Sendable {
     /// Returns a hint to print after `NAME: not found`.
     public var advice: (@Sendable (String) -> String)?
     /// The memory limit for all of the shell's processes, in bytes.
-    public var memory = ShellProcess.mostMemory
+    public var memory = ShellProcess.maxMemory
     /// The maximum number of concurrent processes.
-    public var processes = ShellProcess.mostProcesses
+    public var processes = ShellProcess.maxProcesses
     /// The resource limits that differ from the defaults, keyed by Docker's names such as `nofile`.
     public var limits = Table<String, ProcessLimit>()
     /// The maximum work at one instant, in the units of `WorkBudget`.
-    var work = Bounds.work
+    var work = WorkBudget.work
     /// The host programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
     public var mortalPrograms: [String]
 
@@ -79,10 +79,10 @@ public struct ShellProcess: Sendable {
     }
   }
 
-  struct External: Sendable {
+  struct ExternalProcess: Sendable {
     var strand: Int
     /// Whether the program has asked for standard input and has not reached its end.
-    var isHungry = false
+    var wantsInput = false
   }
 
   /// The settings that the shell was started with.
@@ -93,26 +93,26 @@ public struct ShellProcess: Sendable {
   public internal(set) var nextDeadline: Instant?
 
   var strands = Table<Int, Strand>()
-  var plumbing = Plumbing()
-  var externals = Table<Int, External>()
+  var openFiles = OpenFileTable()
+  var externals = Table<Int, ExternalProcess>()
   var lastProcessID: Int
   var lastExternal = 0
   /// The number of consecutive preemptions for exhausting the work budget.
-  var cutsInARow = 0
+  var consecutivePreemptions = 0
   /// The time of the last step and the budget used at that instant.
-  var pace = Pace(at: .zero)
+  var budgetUsage = BudgetUsage(at: .zero)
   /// The process ID at which scheduling resumes after a preemption.
-  var firstInTurn: Int?
+  var nextToRun: Int?
   /// The memory accounting for the shell's processes.
-  var memory = Memory()
+  var memory = MemoryAccounting()
   /// Pending signals between tasks, which are delivered between time slices.
   var signals: [(strand: Int, signal: Int)] = []
 
   /// Creates a shell that will run a script.
   public init(script: String, arguments: [String] = [], name: String = "sh", _ configuration: Configuration = .init()) {
     self.init(name: name, title: "\(name) -c \(script)", configuration)
-    let (commands, error) = ShellParser.script(script)
-    changeMain { main in
+    let (commands, error) = ShellParser.parseScript(script)
+    updateMainTask { main in
       main.positional = arguments
       main.frames = [.script(commands, next: 0, error: error)]
     }
@@ -122,7 +122,7 @@ public struct ShellProcess: Sendable {
   public init(command: [String], _ configuration: Configuration = .init()) {
     let title = command.joined(separator: " ")
     self.init(name: "sh", title: title, configuration)
-    changeMain { $0.frames = [.leave, .dispatch(command)] }
+    updateMainTask { $0.frames = [.leave, .dispatch(command)] }
   }
 
   private init(name: String, title: String, _ configuration: Configuration) {
@@ -135,13 +135,13 @@ public struct ShellProcess: Sendable {
       directory: configuration.directory)
     main.options.expandsBraces = configuration.isBash
     main.limits = configuration.limits
-    main.descriptors[0] = plumbing.add(.input)
-    main.descriptors[1] = plumbing.add(.output(.output))
-    main.descriptors[2] = plumbing.add(.output(.error))
+    main.descriptors[0] = openFiles.add(.input)
+    main.descriptors[1] = openFiles.add(.output(.output))
+    main.descriptors[2] = openFiles.add(.output(.error))
     strands[configuration.processID] = main
   }
 
-  private mutating func changeMain(_ change: (inout Strand) -> Void) {
+  private mutating func updateMainTask(_ change: (inout Strand) -> Void) {
     strands.update(configuration.processID, change)
   }
 
@@ -149,9 +149,9 @@ public struct ShellProcess: Sendable {
   /// must have ended its last script; the next `step` begins the new one.
   public mutating func run(_ script: String) {
     precondition(configuration.isSession, "only a session takes another script")
-    let (commands, error) = ShellParser.script(script)
+    let (commands, error) = ShellParser.parseScript(script)
     exitStatus = nil
-    changeMain { main in
+    updateMainTask { main in
       main.wait = nil
       main.pendingSignals = []
       main.frames = [.script(commands, next: 0, error: error)]
@@ -190,7 +190,7 @@ public struct ShellProcess: Sendable {
     swap(&turn.files, &files)
     swap(&turn.out, &out)
     turn.files.user = configuration.user
-    take(input, &turn)
+    handleInput(input, &turn)
     runAll(&turn)
     turn.files.user = nil
     swap(&turn.files, &files)
@@ -209,9 +209,9 @@ struct Turn {
   var out: Outbox<ShellOrder>
 
   /// Parses a script, charges the cost, and returns the frame that runs it.
-  mutating func parse(_ script: String) -> Frame {
-    work += script.utf8.count * Bounds.perParsedByte
-    let (commands, error) = ShellParser.script(script)
+  mutating func parse(_ script: String) -> ExecutionFrame {
+    work += script.utf8.count * WorkBudget.perParsedByte
+    let (commands, error) = ShellParser.parseScript(script)
     return .script(commands, next: 0, error: error)
   }
 }

@@ -18,7 +18,7 @@ public struct UserIdentity: Sendable, Equatable {
   /// Resolves `user[:group]` against an image's `/etc/passwd` and `/etc/group`. Numeric IDs need not be listed there.
   ///
   /// Source: moby/sys `user/user.go` (`GetExecUser`).
-  public init(_ text: String, in files: FileTree) throws(Unknown) {
+  public init(_ text: String, in files: FileTree) throws(UnknownAccountError) {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     let name = parts.first ?? ""
     home = "/"
@@ -38,17 +38,17 @@ public struct UserIdentity: Sendable, Equatable {
   }
 
   /// Returns the name for a user ID from `/etc/passwd`, or the ID as text if it is not listed.
-  public static func name(of user: Int, in files: FileTree) -> String { AccountFile.users(files).label(user) }
+  public static func name(of user: Int, in files: FileTree) -> String { AccountFile.users(files).displayName(user) }
 
   /// Resolves a group name or number to a group ID.
-  public static func group(_ text: String, in files: FileTree) throws(Unknown) -> Int {
+  public static func group(_ text: String, in files: FileTree) throws(UnknownAccountError) -> Int {
     if let entry = AccountFile.groups(files).entry(text) { return entry.number(2) }
     guard let number = Int(text) else { throw .group(text) }
     return number
   }
 
   /// A user or group name that is not in `/etc/passwd` or `/etc/group`.
-  public enum Unknown: Error, Sendable, Equatable {
+  public enum UnknownAccountError: Error, Sendable, Equatable {
     /// The user name is unknown.
     case user(String)
     /// The group name is unknown.
@@ -85,7 +85,7 @@ struct AccountFile {
   }
 
   /// Returns the name for an ID, or the ID as text if it has no name.
-  func label(_ number: some BinaryInteger) -> String { name(of: Int(number))?.name ?? String(number) }
+  func displayName(_ number: some BinaryInteger) -> String { name(of: Int(number))?.name ?? String(number) }
 
   /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
   func number(of text: String) -> UInt32? {

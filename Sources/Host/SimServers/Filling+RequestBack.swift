@@ -5,7 +5,7 @@ import SimSockets
 
 extension Filling {
   /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
-  func writeRequestBack(to bytes: inout [UInt8]) {
+  func writeWhoami(to bytes: inout [UInt8]) {
     if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
       bytes.append(contentsOf: "Name: \(name)\n".utf8)
     }
@@ -25,7 +25,7 @@ extension Filling {
   }
 
   /// Writes the host name, the IP addresses and the request as JSON.
-  func writeRequestBackJSON(to bytes: inout [UInt8]) {
+  func writeWhoamiJSON(to bytes: inout [UInt8]) {
     func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
     var fields = ["\"hostname\":\(quoted(place.hostname))"]
     fields.append(
@@ -57,12 +57,12 @@ extension Filling {
 
   /// The request's headers with Go's canonical names, such as `X-Real-Ip`, sorted by name.
   private var goHeaders: [WebMessage.Header] {
-    let named = (request?.headers ?? []).map { WebMessage.Header(Filling.goName($0.name), $0.value) }
+    let named = (request?.headers ?? []).map { WebMessage.Header(Filling.canonicalHeaderName($0.name), $0.value) }
     return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)
   }
 
   /// Source: Go `net/textproto` (`CanonicalMIMEHeaderKey`).
-  private static func goName(_ name: String) -> String {
+  private static func canonicalHeaderName(_ name: String) -> String {
     name.split(separator: "-", omittingEmptySubsequences: false)
       .map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
   }

@@ -16,7 +16,7 @@ struct Filling {
   var size = 0
 
   /// Renders a template as bytes.
-  func bytes(_ template: Template) -> [UInt8] {
+  func render(_ template: Template) -> [UInt8] {
     if template.pieces.count == 1, case .text(let bytes) = template.pieces[0] { return bytes }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(128)
@@ -25,7 +25,7 @@ struct Filling {
   }
 
   /// Renders a template as a string.
-  func text(_ template: Template) -> String { String(decoding: bytes(template), as: UTF8.self) }
+  func renderString(_ template: Template) -> String { String(decoding: render(template), as: UTF8.self) }
 
   /// Renders a template and appends the result.
   func write(_ template: Template, to bytes: inout [UInt8]) {
@@ -37,7 +37,7 @@ struct Filling {
       case .value(let values, let otherwise, let escaping):
         var value: [UInt8] = []
         if !values.contains(where: { write($0, to: &value) }) { value = otherwise }
-        bytes.append(contentsOf: escaping == .json ? JSONText.quoted(value) : FormText.html(value))
+        bytes.append(contentsOf: escaping == .json ? JSONText.quoted(value) : FormText.htmlEscaped(value))
       }
     }
   }
@@ -58,7 +58,7 @@ struct Filling {
     case .remote: bytes.append(contentsOf: (remote?.description ?? "").utf8)
     case .remoteIP: if let remote { bytes.append(address: remote.ip) }
     case .number: bytes.append(decimal: number)
-    case .identity: bytes.append(contentsOf: identity.utf8)
+    case .identity: bytes.append(contentsOf: requestID.utf8)
     case .body: bytes.append(contentsOf: request?.body ?? [])
     case .requestLine: bytes.append(contentsOf: (request?.start ?? "").utf8)
     case .status: bytes.append(decimal: status)
@@ -67,8 +67,8 @@ struct Filling {
     case .plainTime: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: " "), zone: "")
     case .isoTime: bytes.append(contentsOf: Epoch.fixed.date(now).rfc3339.utf8)
     case .goTime: bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(" ").replacing("-", with: "/").utf8)
-    case .requestBack: writeRequestBack(to: &bytes)
-    case .requestBackJSON: writeRequestBackJSON(to: &bytes)
+    case .requestBack: writeWhoami(to: &bytes)
+    case .requestBackJSON: writeWhoamiJSON(to: &bytes)
     case .filler: writeFiller(to: &bytes)
     case .header(let name): return bytes.append(optional: request?.header(name)?.utf8)
     case .query(let name):
@@ -87,7 +87,7 @@ struct Filling {
   private func result(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
 
   /// A unique request ID of sixteen hexadecimal digits, in place of one that a real program would generate randomly.
-  private var identity: String {
+  private var requestID: String {
     var hash = FNV.hash(place.hostname)
     for word in [UInt64(number), UInt64(bitPattern: now.nanoseconds)] {
       hash = (hash ^ word) &* 0x9E37_79B9_7F4A_7C15

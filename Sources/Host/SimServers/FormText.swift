@@ -32,7 +32,7 @@ package enum FormText {
   }
 
   /// Escapes text for HTML.
-  package static func html(_ bytes: [UInt8]) -> [UInt8] {
+  package static func htmlEscaped(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { byte -> [UInt8] in
       switch byte {
       case UInt8(ascii: "<"): Array("&lt;".utf8)

@@ -4,17 +4,17 @@ import SimSockets
 // Services that well-known tutorials build.
 
 extension KnownServers {
-  static let tutorials: [([String], [Known])] = [
-    (["stackdemo"], [Known(8_000, .visits(in: "redis"))]),
-    (["get-started", "friendlyhello"], [Known(80, .site(friendlyHello))]),
-    (["accountservice"], [Known(6_767, .site(accounts))]),
-    (["quotes-service"], [Known(8_080, .site(quotes))]),
-    (["vipservice"], [Known(6_868, .site(vips))]),
-    (["eureka_server"], [Known(8_761, .site(eureka))]),
-    (["api-gateway"], [Known(4_000, .site(spring()))]),
-    (["alarm-service"], [Known(8_763, .site(spring()))]),
-    (["board-service"], [Known(3_000, .site(titled("Boards", .express)))]),
-    (["board-service-sidecar"], [Known(5_678, .site(spring())), Known(8_766, .site(spring()))]),
+  static let tutorials: [([String], [ImageServer])] = [
+    (["stackdemo"], [ImageServer(8_000, .visits(in: "redis"))]),
+    (["get-started", "friendlyhello"], [ImageServer(80, .site(friendlyHello))]),
+    (["accountservice"], [ImageServer(6_767, .site(accounts))]),
+    (["quotes-service"], [ImageServer(8_080, .site(quotes))]),
+    (["vipservice"], [ImageServer(6_868, .site(vips))]),
+    (["eureka_server"], [ImageServer(8_761, .site(eureka))]),
+    (["api-gateway"], [ImageServer(4_000, .site(spring()))]),
+    (["alarm-service"], [ImageServer(8_763, .site(spring()))]),
+    (["board-service"], [ImageServer(3_000, .site(titleOnlySite("Boards", .express)))]),
+    (["board-service-sidecar"], [ImageServer(5_678, .site(spring())), ImageServer(8_766, .site(spring()))]),
   ]
 
   /// The `friendlyhello` app of Docker's first tutorial. Without Redis, the page says that the counter is disabled.
@@ -32,7 +32,7 @@ extension KnownServers {
   /// Source: callistaenterprise/goblog.
   static let accounts: WebSite = {
     var quote = ServiceCall.web("quote", "GET", "http://quotes-service:8080/api/quote?strength=4", otherwise: "")
-    quote.shape = ",\"servedBy\":\"{address}\",\"quote\":{quote}"
+    quote.resultTemplate = ",\"servedBy\":\"{address}\",\"quote\":{quote}"
     let health = WebRoute("GET", "/health", WebReply(type: "application/json", "{\"result\":\"OK\"}"))
     let routes = (0..<100).map { number in
       let account = "\"id\":\"\(10_000 + number)\",\"name\":\"Person_\(number)\""
@@ -72,7 +72,7 @@ extension KnownServers {
     var site = spring()
     let apps: Template =
       "<applications>\n  <versions__delta>1</versions__delta>\n  <apps__hashcode></apps__hashcode>\n</applications>"
-    site.routes += titled("Eureka", .spring).routes
+    site.routes += titleOnlySite("Eureka", .spring).routes
     site.routes += ["/eureka/apps", "/eureka/apps/"].map {
       WebRoute("GET", WebPath($0), WebReply(type: "application/xml", apps))
     }

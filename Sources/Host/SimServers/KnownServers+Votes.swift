@@ -5,10 +5,10 @@ import SimSockets
 // the result page reads them. Source: dockersamples/example-voting-app.
 
 extension KnownServers {
-  static let votes: [([String], [Known])] = [
-    (["vote", "examplevotingapp_vote"], [Known(80, .site(vote))]),
-    (["result", "examplevotingapp_result"], [Known(80, .site(result))]),
-    (["worker", "examplevotingapp_worker"], [Known(nil, .worker(voteWorker))]),
+  static let votes: [([String], [ImageServer])] = [
+    (["vote", "examplevotingapp_vote"], [ImageServer(80, .site(vote))]),
+    (["result", "examplevotingapp_result"], [ImageServer(80, .site(result))]),
+    (["worker", "examplevotingapp_worker"], [ImageServer(nil, .worker(voteWorker))]),
   ]
 
   static let vote: WebSite = {
@@ -32,7 +32,7 @@ extension KnownServers {
     let reply = WebReply(type: "text/html; charset=utf-8", headers: [cookie], page)
     var push = ServiceCall.redis(
       "vote", "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
-    push.shape = "You have voted for {html:form:vote}. "
+    push.resultTemplate = "You have voted for {html:form:vote}. "
     var line = reply
     line.line = "Received vote for {form:vote}"
     var site = WebSite(.flask, routes: [WebRoute("GET", "/", reply), WebRoute("POST", "/", line, calls: [push])])

@@ -4,7 +4,7 @@ import SimSockets
 /// The simulated servers of well-known images, by image name.
 public enum KnownServers {
   /// One server of an image, with its default port.
-  public struct Known: Hashable, Sendable {
+  public struct ImageServer: Hashable, Sendable {
     /// The default port; nil for a program that does not listen.
     public var port: UInt16?
     /// The server that listens on the port.
@@ -20,7 +20,7 @@ public enum KnownServers {
   ///
   /// Tutorials copy images to their own registries, so only the last path component counts: `me/get-started` is
   /// `get-started`. The exception is `lab/whoami`, which differs from `traefik/whoami`.
-  public static func servers(of image: String) -> [Known] {
+  public static func servers(of image: String) -> [ImageServer] {
     let parts = image.split(separator: "/")
     guard let last = parts.last else { return [] }
     let isLab = parts.count == 2 && parts[0] == "lab"
@@ -30,17 +30,17 @@ public enum KnownServers {
   /// The known image names, sorted.
   public static var names: [String] { all.keys }
 
-  private static let all: Table<String, [Known]> = {
-    var all: Table<String, [Known]> = [
-      "nginx": [Known(80, .site(nginx))], "httpd": [Known(80, .site(httpd))],
-      "traefik": [Known(80, proxy(.traefik(major: 3)))],
-      "whoami": [Known(80, .requestBack)], "lab/whoami": [Known(80, .site(labWhoami))],
-      "http-echo": [Known(5678, .echoedText)], "redis": [Known(6379, .redis)], "registry": [Known(5000, .registry)],
-      "postgres": [Known(5432, .rows())],
-      "visualizer": [Known(8080, .site(titled("Visualizer", .express)))],
-      "portainer-ce": [Known(8000, .opaque), Known(9000, .site(portainer)), Known(9443, .opaque)],
+  private static let all: Table<String, [ImageServer]> = {
+    var all: Table<String, [ImageServer]> = [
+      "nginx": [ImageServer(80, .site(nginx))], "httpd": [ImageServer(80, .site(httpd))],
+      "traefik": [ImageServer(80, proxy(.traefik(major: 3)))],
+      "whoami": [ImageServer(80, .whoami)], "lab/whoami": [ImageServer(80, .site(labWhoami))],
+      "http-echo": [ImageServer(5678, .httpEcho)], "redis": [ImageServer(6379, .redis)], "registry": [ImageServer(5000, .registry)],
+      "postgres": [ImageServer(5432, .rows())],
+      "visualizer": [ImageServer(8080, .site(titleOnlySite("Visualizer", .express)))],
+      "portainer-ce": [ImageServer(8000, .opaque), ImageServer(9000, .site(portainer)), ImageServer(9443, .opaque)],
     ]
-    for (port, names) in opaque { for name in names { all[name] = [Known(port, .opaque)] } }
+    for (port, names) in opaque { for name in names { all[name] = [ImageServer(port, .opaque)] } }
     for (names, servers) in tutorials + votes { for name in names { all[name] = servers } }
     return all
   }()
@@ -84,13 +84,13 @@ public enum KnownServers {
     routes: [WebRoute(nil, "/cgi-bin/who", WebReply(type: "text/plain", "{hostname} sees [::ffff:{remote-ip}]\n"))])
 
   private static let portainer: WebSite = {
-    var site = titled("Portainer", .go)
+    var site = titleOnlySite("Portainer", .go)
     let status = WebReply.json("{\"Version\":\"2.33.3\",\"InstanceID\":\"299ab403-70a8-4c05-92f7-bf7a994d50df\"}\n")
     site.routes += ["/api/status", "/api/system/status"].map { WebRoute("GET", WebPath($0), status) }
     return site
   }()
 
-  static func titled(_ title: String, _ style: WebStyle) -> WebSite {
+  static func titleOnlySite(_ title: String, _ style: WebStyle) -> WebSite {
     let page = "<!DOCTYPE html>\n<html><head><title>\(title)</title></head><body><h1>\(title)</h1></body></html>\n"
     return WebSite(style, routes: [WebRoute("GET", "/", .html(Template(page)))])
   }

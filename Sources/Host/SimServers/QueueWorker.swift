@@ -9,7 +9,7 @@ import SimSockets
 /// is lost while a dependency is down.
 public struct QueueWorker: Hashable, Sendable {
   /// A dependency that must respond before the worker starts.
-  public struct Check: Hashable, Sendable {
+  public struct StartupCheck: Hashable, Sendable {
     /// The call that tests the dependency.
     public var call: ServiceCall
     /// The line written to standard output when the call succeeds.
@@ -25,7 +25,7 @@ public struct QueueWorker: Hashable, Sendable {
   }
 
   /// The dependencies to check at startup, in order.
-  public var checks: [Check]
+  public var checks: [StartupCheck]
   /// The call that fetches a job, such as `BLPOP votes 30`. Templates refer to the job by this call's name.
   public var job: ServiceCall
   /// The calls that process each job.
@@ -35,7 +35,7 @@ public struct QueueWorker: Hashable, Sendable {
   /// The delay after a failed call, or when there is no job.
   public var pause = Duration.seconds(1)
 
-  public init(checks: [Check] = [], job: ServiceCall, work: [ServiceCall], line: Template? = nil) {
+  public init(checks: [StartupCheck] = [], job: ServiceCall, work: [ServiceCall], line: Template? = nil) {
     self.checks = checks
     self.job = job
     self.work = work
@@ -64,24 +64,24 @@ struct WorkerProgram: Sendable {
   var nextDeadline: Instant? { earliest(pausesUntil, caller.nextDeadline) }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
-    if event == .started { proceed(in: place, at: now, into: &out) }
+    if event == .started { startNextCall(in: place, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil
-      take(outcome.result, in: place, at: now, into: &out)
-      proceed(in: place, at: now, into: &out)
+      handleResult(outcome.result, in: place, at: now, into: &out)
+      startNextCall(in: place, at: now, into: &out)
     }
     if event == .due, let until = pausesUntil, until <= now {
       pausesUntil = nil
-      proceed(in: place, at: now, into: &out)
+      startNextCall(in: place, at: now, into: &out)
     }
   }
 
-  private func filling(_ place: NetPlace, _ now: Instant) -> Filling {
+  private func templateContext(_ place: NetPlace, _ now: Instant) -> Filling {
     Filling(place: place, now: now, number: number, results: results)
   }
 
   /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
-  private mutating func proceed(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func startNextCall(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     if call != nil || pausesUntil != nil { return }
     if case .check(let index) = stage, index == worker.checks.count { stage = .job }
     let next: ServiceCall
@@ -90,19 +90,19 @@ struct WorkerProgram: Sendable {
     case .job: next = worker.job
     case .work(let index): next = worker.work[index]
     }
-    call = caller.begin(next, filling(place, now), into: &out)
+    call = caller.begin(next, templateContext(place, now), into: &out)
     // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }
 
-  private mutating func take(
+  private mutating func handleResult(
     _ result: [UInt8]?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     if result == nil { pausesUntil = now + worker.pause }
     switch stage {
     case .check(let index):
       let check = worker.checks[index]
-      let line = filling(place, now).bytes(result == nil ? check.failure : check.success)
+      let line = templateContext(place, now).render(result == nil ? check.failure : check.success)
       out.post(.write(result == nil ? .error : .output, line + [10]))
       if result != nil { stage = .check(index + 1) }
     case .job:
@@ -112,7 +112,7 @@ struct WorkerProgram: Sendable {
       }
       number += 1
       results = [NamedBytes(name: worker.job.name, bytes: result)]
-      if let line = worker.line { out.post(.write(.output, filling(place, now).bytes(line) + [10])) }
+      if let line = worker.line { out.post(.write(.output, templateContext(place, now).render(line) + [10])) }
       if !worker.work.isEmpty { stage = .work(0) }
     case .work(let index):
       guard let result else { return }

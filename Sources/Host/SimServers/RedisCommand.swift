@@ -10,14 +10,14 @@ struct RedisCommand: Sendable {
   /// Whether the command can add data, and so is rejected when memory is full (Redis's `denyoom` flag).
   var brings = false
 
-  func takes(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
+  func acceptsArgumentCount(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
 
   static let all: [String: RedisCommand] = {
     var all: [String: RedisCommand] = [:]
     for (arity, names) in plain {
       for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity) }
     }
-    for (arity, names) in bringing {
+    for (arity, names) in denyOOMCommands {
       for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity, brings: true) }
     }
     return all
@@ -40,7 +40,7 @@ struct RedisCommand: Sendable {
     (-4, "zrange zrevrange zrangebyscore zcount"),
   ]
 
-  private static let bringing: [(Int, String)] = [
+  private static let denyOOMCommands: [(Int, String)] = [
     (2, "incr decr"), (3, "incrby decrby append getset setnx incrbyfloat rpoplpush"),
     (4, "setex psetex hincrby hsetnx zincrby lset"),
     (-3, "set mset msetnx lpush rpush lpushx rpushx sadd"), (-4, "hset hmset zadd"),
@@ -75,14 +75,14 @@ struct RedisRequest {
     return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: span)) : now + .nanoseconds(span)
   }
 
-  static func float(_ bytes: [UInt8]) throws(RedisFault) -> Double {
+  static func parseFloat(_ bytes: [UInt8]) throws(RedisFault) -> Double {
     let text = String(decoding: bytes, as: UTF8.self)
     guard let number = Double(text), !number.isNaN else { throw .notFloat }
     return number
   }
 
   /// Formats a number as Redis does: `3`, `2.5`.
-  static func text(_ number: Double) -> [UInt8] {
+  static func formatNumber(_ number: Double) -> [UInt8] {
     // Avoid `rounded()`, which would link the C math library.
     if abs(number) < 1e17, Double(Int64(number)) == number { return Array(String(Int64(number)).utf8) }
     return Array((number.isInfinite ? number < 0 ? "-inf" : "inf" : "\(number)").utf8)
@@ -98,14 +98,14 @@ struct RedisRequest {
   /// Returns whether text matches a Redis glob pattern with `*`, `?`, `[a-c]`, `[^a]` and `\`.
   ///
   /// It backtracks only to the last `*`, so the time is bounded by the product of the two lengths.
-  static func fits(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
+  static func matchesGlob(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
     var (at, place) = (0, 0)
     var star: (pattern: Int, text: Int)?
     while at < text.count {
       if place < pattern.count, pattern[place] == UInt8(ascii: "*") {
         star = (place + 1, at)
         place += 1
-      } else if let next = step(text[at], pattern, place) {
+      } else if let next = matchElement(text[at], pattern, place) {
         at += 1
         place = next
       } else if let back = star {
@@ -119,7 +119,7 @@ struct RedisRequest {
   }
 
   /// Matches one byte against the pattern element at this index. Returns the index of the next element, or nil.
-  private static func step(_ byte: UInt8, _ pattern: [UInt8], _ place: Int) -> Int? {
+  private static func matchElement(_ byte: UInt8, _ pattern: [UInt8], _ place: Int) -> Int? {
     guard place < pattern.count else { return nil }
     switch pattern[place] {
     case UInt8(ascii: "?"): return place + 1

@@ -14,7 +14,7 @@ struct RedisPersistence: Sendable {
     let lines = place.redisValues("save")
     // An empty value drops the rules before it.
     let kept = lines.reversed().prefix { $0.first?.isEmpty == false }.reversed()
-    saveRules = lines.isEmpty ? [3_600, 1, 300, 100, 60, 10_000] : Self.rules(kept.flatMap { $0 }) ?? []
+    saveRules = lines.isEmpty ? [3_600, 1, 300, 100, 60, 10_000] : Self.parseSaveRules(kept.flatMap { $0 }) ?? []
     folder = place.redisSetting("dir").flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/data"
     dumpName = place.redisSetting("dbfilename") ?? "dump.rdb"
   }
@@ -23,7 +23,7 @@ struct RedisPersistence: Sendable {
   var logPath: String { folder + "/appendonly.aof" }
 
   /// Parses `save` rules. Returns nil unless the arguments are pairs of numbers.
-  static func rules(_ words: [String]) -> [Int64]? {
+  static func parseSaveRules(_ words: [String]) -> [Int64]? {
     let numbers = words.compactMap { UInt32($0) }.map(Int64.init)
     return numbers.count == words.count && numbers.count % 2 == 0 ? numbers : nil
   }
@@ -47,7 +47,7 @@ extension RedisServer {
       loggedChanges = -1
       persistence?.appendsOnly = value == "yes"
     case "save":
-      guard let rules = RedisPersistence.rules(value.split(separator: " ").map(String.init)) else { throw refusal }
+      guard let rules = RedisPersistence.parseSaveRules(value.split(separator: " ").map(String.init)) else { throw refusal }
       persistence?.saveRules = rules
     default:
       if ignoredSettings.count < 20, !ignoredSettings.contains(name) { ignoredSettings.append(String(name.prefix(40))) }

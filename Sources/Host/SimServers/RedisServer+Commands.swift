@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
-  mutating func hear(
+  mutating func handleReceived(
     _ bytes: [UInt8], _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     guard clients.contains(socket) else { return }
@@ -12,7 +12,7 @@ extension RedisServer {
       do {
         let commands = try clients[existing: socket].reader.take(piece)
         if commands.isEmpty { return }
-        clients[existing: socket].line += commands
+        clients[existing: socket].queuedCommands += commands
       } catch {
         out.post(.send(socket, RedisReply.error(error.sentence).bytes))
         out.post(.close(socket))
@@ -20,20 +20,20 @@ extension RedisServer {
         return
       }
       piece = []
-      proceed(socket, in: place, at: now, into: &out)
+      runQueuedCommands(socket, in: place, at: now, into: &out)
     }
   }
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
-  mutating func proceed(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
-    guard clients.contains(socket), !clients[existing: socket].line.isEmpty else { return }
-    let line = clients[existing: socket].line
-    clients[existing: socket].line = []
+  mutating func runQueuedCommands(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+    guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
+    let line = clients[existing: socket].queuedCommands
+    clients[existing: socket].queuedCommands = []
     var answers: [UInt8] = []
     for (index, command) in line.enumerated() {
       guard case .array(let parts) = command, !parts.isEmpty else { continue }
       if waiters.contains(where: { $0.socket == socket }) {
-        clients[existing: socket].line = Array(line[index...])
+        clients[existing: socket].queuedCommands = Array(line[index...])
         break
       }
       let words = parts.compactMap(\.text)
@@ -45,30 +45,30 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in answer(name, words, socket, in: place, at: now, into: &out) { reply.write(to: &answers) }
+      for reply in execute(name, words, socket, in: place, at: now, into: &out) { reply.write(to: &answers) }
     }
     if !answers.isEmpty { out.post(.send(socket, answers)) }
-    feedWaiters(in: place, at: now, into: &out)
+    serveBlockedClients(in: place, at: now, into: &out)
   }
 
-  private mutating func answer(
+  private mutating func execute(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) -> [RedisReply] {
     do throws(RedisFault) {
-      if place.redisSetting("requirepass") != nil, !clients[existing: socket].isKnown, name != "auth" {
+      if place.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
         throw RedisFault("NOAUTH Authentication required.")
       }
-      guard let command = RedisCommand.all[name] else { throw RedisServer.unknown(words) }
-      if !command.takes(words.count) { throw RedisFault("ERR wrong number of arguments for '\(name)' command") }
-      if clients[existing: socket].bundle != nil, !["multi", "exec", "discard", "watch"].contains(name) {
-        clients[existing: socket].bundle?.append(words)
+      guard let command = RedisCommand.all[name] else { throw RedisServer.unknownCommandError(words) }
+      if !command.acceptsArgumentCount(words.count) { throw RedisFault("ERR wrong number of arguments for '\(name)' command") }
+      if clients[existing: socket].transaction != nil, !["multi", "exec", "discard", "watch"].contains(name) {
+        clients[existing: socket].transaction?.append(words)
         return [.status("QUEUED")]
       }
-      if let replies = try talk(name, words, socket, in: place, at: now, into: &out) { return replies }
-      return [try run(name, words, socket, at: now)]
+      if let replies = try runServerCommand(name, words, socket, in: place, at: now, into: &out) { return replies }
+      return [try runDataCommand(name, words, socket, at: now)]
     } catch {
-      if clients[existing: socket].bundle != nil { clients[existing: socket].isBundleBroken = true }
+      if clients[existing: socket].transaction != nil { clients[existing: socket].isTransactionAborted = true }
       return [.error(error.sentence)]
     }
   }
@@ -79,19 +79,19 @@ extension RedisServer {
     return RedisFault("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
 
-  mutating func run(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant) throws(RedisFault)
+  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant) throws(RedisFault)
     -> RedisReply
   {
     if RedisCommand.all[name]?.brings == true {
-      try store.makeRoom(for: words.reduce(0) { $0 + $1.count }, at: now)
+      try store.reserveMemory(for: words.reduce(0) { $0 + $1.count }, at: now)
     }
     let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
-    guard let reply = try store.run(request) else { throw RedisServer.unknown(words) }
+    guard let reply = try store.run(request) else { throw RedisServer.unknownCommandError(words) }
     return reply
   }
 
   /// Source: redis `src/server.c` (`processCommand`).
-  private static func unknown(_ words: [[UInt8]]) -> RedisFault {
+  private static func unknownCommandError(_ words: [[UInt8]]) -> RedisFault {
     let texts = words.map { String(decoding: $0.prefix(128), as: UTF8.self) }
     let rest = texts.dropFirst().map { "'\($0)' " }.joined()
     return RedisFault("ERR unknown command '\(texts[0])', with args beginning with: \(rest)")
@@ -103,7 +103,7 @@ extension RedisServer {
   mutating func popOrWait(
     _ request: RedisRequest, _ socket: SocketNumber, mayWait: Bool
   ) throws(RedisFault) -> RedisReply? {
-    guard let last = request.words.last, let seconds = try? RedisRequest.float(last), seconds.isFinite, seconds < 1e9
+    guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite, seconds < 1e9
     else {
       throw RedisFault("ERR timeout is not a float or out of range")
     }
@@ -115,12 +115,12 @@ extension RedisServer {
     }
     if !mayWait { return .nullArray }
     let deadline = seconds == 0 ? nil : request.now + .nanoseconds(Int64(seconds * 1e9))
-    waiters.append(Waiter(socket: socket, keys: keys, isLeft: isLeft, deadline: deadline))
+    waiters.append(BlockedClient(socket: socket, keys: keys, isLeft: isLeft, deadline: deadline))
     return nil
   }
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
-  private mutating func feedWaiters(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func serveBlockedClients(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     var index = 0
     while index < waiters.count {
       let waiter = waiters[index]
@@ -132,7 +132,7 @@ extension RedisServer {
       waiters.remove(at: index)
       out.post(.send(waiter.socket, RedisReply.list([key.bytes, value]).bytes))
       // The client's queued commands may push entries for others; `runQueuedCommands` then searches again.
-      proceed(waiter.socket, in: place, at: now, into: &out)
+      runQueuedCommands(waiter.socket, in: place, at: now, into: &out)
     }
   }
 }

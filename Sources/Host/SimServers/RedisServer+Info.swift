@@ -39,7 +39,7 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func administer(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
+  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
     -> RedisReply
   {
     let word = request.words.count > 1 ? request.option(1) : ""
@@ -54,7 +54,7 @@ extension RedisServer {
         ("save", files.saveRules.map(String.init).joined(separator: " ")), ("timeout", "0"),
       ]
       let found = settings.filter { setting in
-        request.words.dropFirst(2).contains { RedisRequest.fits(Array(setting.0.utf8), $0) }
+        request.words.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), $0) }
       }
       return .list(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
     case ("config", "SET"):
@@ -75,11 +75,11 @@ extension RedisServer {
       let name = clients[existing: socket].name
       return name.isEmpty ? .null : .bulk(name)
     case ("client", "SETINFO"), ("client", "NO-EVICT"), ("client", "NO-TOUCH"), ("client", "REPLY"): return .ok
-    case ("client", "ID"): return .integer(RedisServer.number(socket))
+    case ("client", "ID"): return .integer(RedisServer.clientID(socket))
     case ("client", "LIST"), ("client", "INFO"):
       let shown = clients.filter { word == "LIST" || $0.key == socket }
       let lines = shown.map { socket, client in
-        "id=\(RedisServer.number(socket)) addr=\(client.remote) name=\(String(decoding: client.name, as: UTF8.self)) db=\(client.database)\n"
+        "id=\(RedisServer.clientID(socket)) addr=\(client.remote) name=\(String(decoding: client.name, as: UTF8.self)) db=\(client.database)\n"
       }
       return .bulk(Array(lines.joined().utf8))
     case ("object", "ENCODING"):
@@ -92,7 +92,7 @@ extension RedisServer {
     }
   }
 
-  private static func number(_ socket: SocketNumber) -> Int {
+  private static func clientID(_ socket: SocketNumber) -> Int {
     switch socket {
     case .own(let number), .accepted(let number): number
     }

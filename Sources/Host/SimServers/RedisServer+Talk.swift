@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
-  mutating func talk(
+  mutating func runServerCommand(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) throws(RedisFault) -> [RedisReply]? {
@@ -33,12 +33,12 @@ extension RedisServer {
     case "unsubscribe", "punsubscribe": return unsubscribe(words, socket, isPattern: name == "punsubscribe")
     case "publish": return [.integer(publish(words[1], words[2], into: &out))]
     case "multi":
-      if client.bundle != nil { throw RedisFault("ERR MULTI calls can not be nested") }
-      clients[existing: socket].bundle = []
+      if client.transaction != nil { throw RedisFault("ERR MULTI calls can not be nested") }
+      clients[existing: socket].transaction = []
     case "discard":
-      if client.bundle == nil { throw RedisFault("ERR DISCARD without MULTI") }
-      clients[existing: socket].bundle = nil
-    case "exec": return [try runBundle(socket, in: place, at: now, into: &out)]
+      if client.transaction == nil { throw RedisFault("ERR DISCARD without MULTI") }
+      clients[existing: socket].transaction = nil
+    case "exec": return [try runTransaction(socket, in: place, at: now, into: &out)]
     case "watch", "unwatch": break
     case "save": save(at: now, into: &out)
     case "bgsave":
@@ -47,7 +47,7 @@ extension RedisServer {
     case "lastsave": return [.integer(Int(Epoch.fixed.date(lastSave).unixNanoseconds / 1_000_000_000))]
     case "shutdown":
       let saves = words.count < 2 ? nil : request.option(1) != "NOSAVE"
-      stop(saying: false, saves: saves, at: now, into: &out)
+      shutDown(saying: false, saves: saves, at: now, into: &out)
       return []
     case "hello":
       if words.count > 1, words[1] != [UInt8(ascii: "2")] { throw RedisFault("NOPROTO unsupported protocol version") }
@@ -59,7 +59,7 @@ extension RedisServer {
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.list([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
-    case "config", "command", "client", "object", "debug", "memory": return [try administer(request, socket, in: place)]
+    case "config", "command", "client", "object", "debug", "memory": return [try runAdminCommand(request, socket, in: place)]
     default: return nil
     }
     return [.ok]
@@ -77,17 +77,17 @@ extension RedisServer {
     guard words.last == Array(password.utf8) else {
       throw RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
     }
-    clients[existing: socket].isKnown = true
+    clients[existing: socket].isAuthenticated = true
   }
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
-  private mutating func runBundle(
+  private mutating func runTransaction(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) throws(RedisFault) -> RedisReply {
-    guard let bundle = clients[existing: socket].bundle else { throw RedisFault("ERR EXEC without MULTI") }
-    clients[existing: socket].bundle = nil
-    if clients[existing: socket].isBundleBroken {
-      clients[existing: socket].isBundleBroken = false
+    guard let bundle = clients[existing: socket].transaction else { throw RedisFault("ERR EXEC without MULTI") }
+    clients[existing: socket].transaction = nil
+    if clients[existing: socket].isTransactionAborted {
+      clients[existing: socket].isTransactionAborted = false
       throw RedisFault("EXECABORT Transaction discarded because of previous errors.")
     }
     return .array(
@@ -98,8 +98,8 @@ extension RedisServer {
             let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
             return try popOrWait(request, socket, mayWait: false) ?? .nullArray
           }
-          if let replies = try talk(name, words, socket, in: place, at: now, into: &out) { return replies.first ?? .ok }
-          return try run(name, words, socket, at: now)
+          if let replies = try runServerCommand(name, words, socket, in: place, at: now, into: &out) { return replies.first ?? .ok }
+          return try runDataCommand(name, words, socket, at: now)
         } catch {
           return .error(error.sentence)
         }
@@ -115,7 +115,7 @@ extension RedisServer {
       } else {
         clients[existing: socket].channels[RedisKey(channel)] = true
       }
-      return notice(isPattern ? "psubscribe" : "subscribe", channel, socket)
+      return subscriptionReply(isPattern ? "psubscribe" : "subscribe", channel, socket)
     }
   }
 
@@ -131,11 +131,11 @@ extension RedisServer {
       } else {
         clients[existing: socket].channels[RedisKey(channel)] = nil
       }
-      return notice(name, channel, socket)
+      return subscriptionReply(name, channel, socket)
     }
   }
 
-  private func notice(_ name: String, _ channel: [UInt8], _ socket: SocketNumber) -> RedisReply {
+  private func subscriptionReply(_ name: String, _ channel: [UInt8], _ socket: SocketNumber) -> RedisReply {
     let client = clients[existing: socket]
     return .array([.bulk(Array(name.utf8)), .bulk(channel), .integer(client.channels.count + client.patterns.count)])
   }
@@ -147,7 +147,7 @@ extension RedisServer {
         out.post(.send(socket, RedisReply.list([Array("message".utf8), channel, message]).bytes))
         receivers += 1
       }
-      for pattern in client.patterns.keys where RedisRequest.fits(channel, pattern.bytes) {
+      for pattern in client.patterns.keys where RedisRequest.matchesGlob(channel, pattern.bytes) {
         out.post(.send(socket, RedisReply.list([Array("pmessage".utf8), pattern.bytes, channel, message]).bytes))
         receivers += 1
       }

@@ -15,18 +15,18 @@ struct RedisServer: Sendable {
     var reader = RedisReader(takesInline: true)
     var database: UInt8 = 0
     var name: [UInt8] = []
-    var isKnown = false
+    var isAuthenticated = false
     var channels: Table<RedisKey, Bool> = [:]
     var patterns: Table<RedisKey, Bool> = [:]
     /// Commands between MULTI and EXEC.
-    var bundle: [[[UInt8]]]?
-    var isBundleBroken = false
+    var transaction: [[[UInt8]]]?
+    var isTransactionAborted = false
     /// The commands that are queued behind a blocked command.
-    var line: [RedisReply] = []
+    var queuedCommands: [RedisReply] = []
   }
 
   /// A client that is blocked until one of these lists has an entry.
-  struct Waiter: Sendable {
+  struct BlockedClient: Sendable {
     var socket: SocketNumber
     var keys: [RedisKey]
     var isLeft: Bool
@@ -38,7 +38,7 @@ struct RedisServer: Sendable {
 
   var store = RedisStore()
   var clients: Table<SocketNumber, Client> = [:]
-  var waiters: [Waiter] = []
+  var waiters: [BlockedClient] = []
   /// The persistence settings; nil until the settings and the saved data have been loaded.
   var persistence: RedisPersistence?
   /// The value of `store.changes` when the append-only file was last written.
@@ -61,24 +61,24 @@ struct RedisServer: Sendable {
     load(from: place, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
-    case .received(let socket, let bytes): hear(bytes, socket, in: place, at: now, into: &out)
+    case .received(let socket, let bytes): handleReceived(bytes, socket, in: place, at: now, into: &out)
     case .finished(let socket):
-      if forget(socket) { out.post(.close(socket)) }
-    case .reset(let socket): _ = forget(socket)
+      if removeClient(socket) { out.post(.close(socket)) }
+    case .reset(let socket): _ = removeClient(socket)
     case .due:
       for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
         waiters.removeAll { $0.socket == waiter.socket }
         out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
-        proceed(waiter.socket, in: place, at: now, into: &out)
+        runQueuedCommands(waiter.socket, in: place, at: now, into: &out)
       }
-    case .signal(15), .signal(2): stop(saying: true, at: now, into: &out)
+    case .signal(15), .signal(2): shutDown(saying: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
     if let nextSave, nextSave <= now { save(at: now, into: &out) }
     if nextLog <= now { writeLog(at: now, into: &out) }
   }
 
-  private mutating func forget(_ socket: SocketNumber) -> Bool {
+  private mutating func removeClient(_ socket: SocketNumber) -> Bool {
     waiters.removeAll { $0.socket == socket }
     return clients.removeValue(socket) != nil
   }
@@ -98,7 +98,7 @@ struct RedisServer: Sendable {
       guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
       if name == "select", words.count == 2 {
         database = UInt8(RedisReader.number(words[1]) ?? 0)
-      } else if RedisCommand.all[name]?.takes(words.count) == true {
+      } else if RedisCommand.all[name]?.acceptsArgumentCount(words.count) == true {
         _ = try? store.run(RedisRequest(name: name, words: words, database: database, now: now))
       }
     }
@@ -121,7 +121,7 @@ struct RedisServer: Sendable {
   }
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
-  mutating func stop(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetOrder>) {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
@@ -146,12 +146,12 @@ struct RedisServer: Sendable {
 extension RedisStore {
   /// Runs a data command. Returns nil if there is no such command.
   mutating func run(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
-    if let reply = try runTexts(request) { return reply }
-    if let reply = try runLists(request) { return reply }
-    if let reply = try runKeys(request) { return reply }
-    if let reply = try runHashes(request) { return reply }
-    if let reply = try runSets(request) { return reply }
-    return try runScores(request)
+    if let reply = try runStringCommand(request) { return reply }
+    if let reply = try runListCommand(request) { return reply }
+    if let reply = try runKeyCommand(request) { return reply }
+    if let reply = try runHashCommand(request) { return reply }
+    if let reply = try runSetCommand(request) { return reply }
+    return try runSortedSetCommand(request)
   }
 
   /// Serializes all data as the RESP commands that recreate it.
@@ -164,7 +164,7 @@ extension RedisStore {
         database = key.database
         add("select", [Array(String(database).utf8)])
       }
-      let (name, words) = RedisStore.making(entry.value)
+      let (name, words) = RedisStore.restoreCommand(entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: words.count, by: 1_000) {
         add(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
@@ -176,13 +176,13 @@ extension RedisStore {
     return bytes
   }
 
-  private static func making(_ value: RedisValue) -> (String, [[UInt8]]) {
+  private static func restoreCommand(_ value: RedisValue) -> (String, [[UInt8]]) {
     switch value {
     case .text(let text): ("set", [text])
     case .list(let list): ("rpush", list.slice(0..<list.count))
     case .hash(let fields): ("hset", fields.flatMap { [$0.key.bytes, $0.value] })
     case .set(let members): ("sadd", members.keys.map(\.bytes))
-    case .scores(let members): ("zadd", members.flatMap { [RedisRequest.text($0.value), $0.key.bytes] })
+    case .scores(let members): ("zadd", members.flatMap { [RedisRequest.formatNumber($0.value), $0.key.bytes] })
     }
   }
 }

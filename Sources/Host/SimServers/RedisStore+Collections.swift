@@ -3,13 +3,13 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
-  mutating func runLists(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runListCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
       if request.name.hasSuffix("x"), entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
           for word in words.dropFirst(2) { list.push(word, left: request.name.hasPrefix("l")) }
           return list.count
         })
@@ -20,12 +20,12 @@ extension RedisStore {
       if wanted < 0 { throw RedisFault("ERR value is out of range, must be positive") }
       if entry(request.key(), at: now) == nil { return .nullArray }
       return .list(
-        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
           (0..<min(wanted, list.count)).compactMap { _ in list.pop(left: isLeft) }
         })
     case "rpoplpush":
       guard let moved = try pop(request.key(), left: false, at: now) else { return .null }
-      try change(.list, request.key(2), at: now) { list throws(RedisFault) in list.push(moved, left: true) }
+      try updateCollection(.list, request.key(2), at: now) { list throws(RedisFault) in list.push(moved, left: true) }
       return .bulk(moved)
     case "llen": return .integer(try read(.list, request.key(), at: now).count)
     case "lindex":
@@ -36,7 +36,7 @@ extension RedisStore {
     case "lset":
       let index = try request.integer(2)
       if entry(request.key(), at: now) == nil { throw RedisFault("ERR no such key") }
-      try change(.list, request.key(), at: now) { list throws(RedisFault) in
+      try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
         let place = index < 0 ? index + list.count : index
         guard (0..<list.count).contains(place) else { throw RedisFault("ERR index out of range") }
         list[place] = words[3]
@@ -47,7 +47,7 @@ extension RedisStore {
       return .list(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
     case "ltrim":
       let (first, last) = (try request.integer(2), try request.integer(3))
-      try change(.list, request.key(), at: now) { list throws(RedisFault) in
+      try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
         let kept = list.slice(RedisRequest.range(first, last, of: list.count))
         list = RedisList()
         for value in kept { list.push(value, left: false) }
@@ -56,7 +56,7 @@ extension RedisStore {
     case "lrem":
       let count = try request.integer(2)
       return .integer(
-        try change(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
           var hits = (0..<list.count).filter { list[$0] == words[3] }
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var (next, place) = (hits[...], -1)
@@ -75,16 +75,16 @@ extension RedisStore {
   /// Removes and returns an entry from one end of a list, or returns nil if the list does not exist.
   mutating func pop(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisFault) -> [UInt8]? {
     if entry(key, at: now) == nil { return nil }
-    return try change(.list, key, at: now) { list throws(RedisFault) in list.pop(left: left) }
+    return try updateCollection(.list, key, at: now) { list throws(RedisFault) in list.pop(left: left) }
   }
 
   /// Runs a hash command, or returns nil for any other command.
-  mutating func runHashes(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runHashCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "hset", "hmset":
       if words.count % 2 == 1 { throw RedisFault("ERR wrong number of arguments for '\(request.name)' command") }
-      let added = try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+      let added = try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
         let old = fields.count
         for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
         return fields.count - old
@@ -92,7 +92,7 @@ extension RedisStore {
       return request.name == "hset" ? .integer(added) : .ok
     case "hsetnx":
       return .integer(
-        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
           if fields.contains(RedisKey(words[2])) { return 0 }
           fields[RedisKey(words[2])] = words[3]
           return 1
@@ -100,7 +100,7 @@ extension RedisStore {
     case "hincrby":
       let number = try request.integer(3)
       return .integer(
-        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
           let old = fields[RedisKey(words[2])].map { RedisReader.number($0) } ?? 0
           guard let old else { throw RedisFault("ERR hash value is not an integer") }
           let (sum, overflow) = old.addingReportingOverflow(number)
@@ -111,7 +111,7 @@ extension RedisStore {
     case "hdel":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try change(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
           words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
     case "hget": return .optional(try read(.hash, request.key(), at: now)[RedisKey(words[2])])
@@ -130,12 +130,12 @@ extension RedisStore {
   }
 
   /// Runs a set command, or returns nil for any other command.
-  mutating func runSets(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runSetCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "sadd":
       return .integer(
-        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
           let old = members.count
           for word in words.dropFirst(2) { members[RedisKey(word)] = true }
           return members.count - old
@@ -143,13 +143,13 @@ extension RedisStore {
     case "srem":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "spop":
       if entry(request.key(), at: now) == nil { return .null }
       return .optional(
-        try change(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
           let first = members.first?.key
           if let first { members[first] = nil }
           return first?.bytes

@@ -3,15 +3,15 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a sorted set command, or returns nil for any other command.
-  mutating func runScores(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "zadd": return try addScores(request)
     case "zincrby":
-      let number = try RedisRequest.float(words[2])
+      let number = try RedisRequest.parseFloat(words[2])
       return .bulk(
-        RedisRequest.text(
-          try change(.scores, request.key(), at: now) { members throws(RedisFault) in
+        RedisRequest.formatNumber(
+          try updateCollection(.scores, request.key(), at: now) { members throws(RedisFault) in
             let sum = (members[RedisKey(words[3])] ?? 0) + number
             members[RedisKey(words[3])] = sum
             return sum
@@ -19,18 +19,18 @@ extension RedisStore {
     case "zrem":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try change(.scores, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.scores, request.key(), at: now) { members throws(RedisFault) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "zcard": return .integer(try read(.scores, request.key(), at: now).count)
     case "zscore":
-      return .optional(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.text))
+      return .optional(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
     case "zrank", "zrevrank":
       let order = try ranking(request.key(), at: now, backwards: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
     case "zrange", "zrevrange": return try range(request)
     case "zrangebyscore", "zcount":
-      let (low, high) = (try RedisStore.bound(words[2]), try RedisStore.bound(words[3]))
+      let (low, high) = (try RedisStore.parseScoreBound(words[2]), try RedisStore.parseScoreBound(words[3]))
       let found = try ranking(request.key(), at: now, backwards: false).filter {
         (low.isOpen ? $0.score > low.score : $0.score >= low.score)
           && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
@@ -67,13 +67,13 @@ extension RedisStore {
   }
 
   private static func reply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
-    .list(ranked.flatMap { withScores ? [$0.member, RedisRequest.text($0.score)] : [$0.member] })
+    .list(ranked.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
   }
 
   /// Parses a score bound such as `5`, `(5` or `-inf`.
-  private static func bound(_ word: [UInt8]) throws(RedisFault) -> (score: Double, isOpen: Bool) {
+  private static func parseScoreBound(_ word: [UInt8]) throws(RedisFault) -> (score: Double, isOpen: Bool) {
     let isOpen = word.first == UInt8(ascii: "(")
-    guard let score = try? RedisRequest.float(isOpen ? Array(word.dropFirst()) : word) else {
+    guard let score = try? RedisRequest.parseFloat(isOpen ? Array(word.dropFirst()) : word) else {
       throw RedisFault("ERR min or max is not a float")
     }
     return (score, isOpen)
@@ -90,10 +90,10 @@ extension RedisStore {
     if pairs.isEmpty || pairs.count % 2 == 1 || options.contains("INCR") { throw .syntax }
     var scores: [(RedisKey, Double)] = []
     for index in stride(from: place, to: request.words.count, by: 2) {
-      scores.append((RedisKey(request.words[index + 1]), try RedisRequest.float(request.words[index])))
+      scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(
-      try change(.scores, request.key(), at: request.now) { members throws(RedisFault) in
+      try updateCollection(.scores, request.key(), at: request.now) { members throws(RedisFault) in
         var (added, changed) = (0, 0)
         for (member, score) in scores {
           let old = members[member]

@@ -3,11 +3,11 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a string command, or returns nil for any other command.
-  mutating func runTexts(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runStringCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "get": return .optional(try text(request.key(), at: now))
-    case "set": return try runSet(request)
+    case "set": return try setString(request)
     case "setnx":
       if entry(request.key(), at: now) != nil { return .integer(0) }
       set(request.key(), .text(words[2]))
@@ -21,13 +21,13 @@ extension RedisStore {
       let old = try text(request.key(), at: now)
       if request.name == "getset" { set(request.key(), .text(words[2])) } else { _ = remove(request.key(), at: now) }
       return .optional(old)
-    case "incr": return try add(1, request)
-    case "decr": return try add(-1, request)
-    case "incrby": return try add(try request.integer(2), request)
-    case "decrby": return try add(-(try request.integer(2)), request)
+    case "incr": return try increment(1, request)
+    case "decr": return try increment(-1, request)
+    case "incrby": return try increment(try request.integer(2), request)
+    case "decrby": return try increment(-(try request.integer(2)), request)
     case "incrbyfloat":
       let old = try text(request.key(), at: now)
-      let sum = RedisRequest.text((try old.map(RedisRequest.float) ?? 0) + (try RedisRequest.float(words[2])))
+      let sum = RedisRequest.formatNumber((try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(words[2])))
       set(request.key(), .text(sum), expiry: entries[request.key()]?.expiry)
       return .bulk(sum)
     case "append":
@@ -50,7 +50,7 @@ extension RedisStore {
     }
   }
 
-  private mutating func add(_ number: Int, _ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func increment(_ number: Int, _ request: RedisRequest) throws(RedisFault) -> RedisReply {
     let old = try text(request.key(), at: request.now)
     guard let value = old.map({ RedisReader.number($0) }) ?? 0 else { throw .notInteger }
     let (sum, overflow) = value.addingReportingOverflow(number)
@@ -59,7 +59,7 @@ extension RedisStore {
     return .integer(sum)
   }
 
-  private mutating func runSet(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func setString(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
     var place = 3
     var expiry: Instant?
     var (mustBe, mustNotBe, givesOld, keepsTime) = (false, false, false, false)
@@ -89,7 +89,7 @@ extension RedisStore {
   }
 
   /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
-  mutating func runKeys(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runKeyCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "del", "unlink":
@@ -119,7 +119,7 @@ extension RedisStore {
       set(request.key(2), old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
-      return .list(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.fits($0, words[1]) })
+      return .list(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
     case "scan": return try scan(request)
     case "randomkey": return .optional(keys(in: request.database, at: now).first?.bytes)
     case "dbsize": return .integer(keys(in: request.database, at: now).count)
@@ -148,7 +148,7 @@ extension RedisStore {
     let all = keys(in: request.database, at: request.now)
     let some = all.dropFirst(cursor).prefix(count)
     let next = some.endIndex < all.endIndex && !some.isEmpty ? some.endIndex : 0
-    let found = some.filter { RedisRequest.fits($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind) }
+    let found = some.filter { RedisRequest.matchesGlob($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind) }
     return .array([.bulk(Array(String(next).utf8)), .list(found.map(\.bytes))])
   }
 }

@@ -28,7 +28,7 @@ struct RedisStore: Sendable {
   /// The memory limit in bytes.
   static let limit = 64 << 20
   /// An upper bound on memory use. Writes add to it, and it is recomputed only when it exceeds the limit.
-  private var weight = 0
+  private var estimatedMemory = 0
   /// When memory was last found full. It is not recomputed until a key is removed or a second has passed.
   private var isFullSince: Instant?
 
@@ -70,7 +70,7 @@ struct RedisStore: Sendable {
     } else {
       entries = [:]
     }
-    (weight, isFullSince) = (0, nil)
+    (estimatedMemory, isFullSince) = (0, nil)
     changes += 1
   }
 
@@ -92,15 +92,15 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func read<C>(_ kind: RedisKind<C>, _ key: RedisKey, at now: Instant) throws(RedisFault) -> C {
+  mutating func read<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisFault) -> C {
     guard var value = entry(key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection
   }
 
   /// Mutates the collection at a key in place, creating it if needed and removing it if it ends up empty.
-  mutating func change<C, Result>(
-    _ kind: RedisKind<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisFault) -> Result
+  mutating func updateCollection<C, Result>(
+    _ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisFault) -> Result
   ) throws(RedisFault) -> Result {
     if entry(key, at: now) == nil { entries[key] = Entry(value: kind.value(kind.empty)) }
     guard var collection = kind.take(&entries[existing: key].value) else { throw .wrongType }
@@ -118,19 +118,19 @@ struct RedisStore: Sendable {
   }
 
   /// Reserves memory for a write, evicting expired keys if needed. Throws if the limit would be exceeded.
-  mutating func makeRoom(for bytes: Int, at now: Instant) throws(RedisFault) {
-    weight += bytes + 64
-    if weight <= RedisStore.limit { return }
+  mutating func reserveMemory(for bytes: Int, at now: Instant) throws(RedisFault) {
+    estimatedMemory += bytes + 64
+    if estimatedMemory <= RedisStore.limit { return }
     if let since = isFullSince, now - since < .seconds(1) { throw .outOfMemory }
     for (key, entry) in entries { if let expiry = entry.expiry, expiry <= now { entries[key] = nil } }
     let held = entries.reduce(0) { $0 + $1.key.bytes.count + $1.value.value.size + 64 }
-    weight = held + bytes + 64
-    if weight <= RedisStore.limit { return }
-    weight = max(held, RedisStore.limit)
+    estimatedMemory = held + bytes + 64
+    if estimatedMemory <= RedisStore.limit { return }
+    estimatedMemory = max(held, RedisStore.limit)
     isFullSince = now
     throw .outOfMemory
   }
 
   /// The approximate memory use in bytes.
-  var usedMemory: Int { min(weight, RedisStore.limit) + 1_000_000 }
+  var usedMemory: Int { min(estimatedMemory, RedisStore.limit) + 1_000_000 }
 }

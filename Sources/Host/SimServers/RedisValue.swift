@@ -107,14 +107,14 @@ enum RedisValue: Sendable {
 /// A Redis collection type, with functions that move it out of a `RedisValue` and wrap it again.
 ///
 /// A collection is moved out before it is mutated, so that it is uniquely referenced and not copied.
-struct RedisKind<Collection: Sendable>: Sendable {
+struct RedisCollectionType<Collection: Sendable>: Sendable {
   var empty: Collection
   var take: @Sendable (inout RedisValue) -> Collection?
   var value: @Sendable (Collection) -> RedisValue
 }
 
-extension RedisKind<RedisList> {
-  static let list = RedisKind(
+extension RedisCollectionType<RedisList> {
+  static let list = RedisCollectionType(
     empty: RedisList(),
     take: {
       guard case .list(let list) = $0 else { return nil }
@@ -123,8 +123,8 @@ extension RedisKind<RedisList> {
     }, value: { .list($0) })
 }
 
-extension RedisKind<Table<RedisKey, [UInt8]>> {
-  static let hash = RedisKind(
+extension RedisCollectionType<Table<RedisKey, [UInt8]>> {
+  static let hash = RedisCollectionType(
     empty: [:],
     take: {
       guard case .hash(let fields) = $0 else { return nil }
@@ -133,8 +133,8 @@ extension RedisKind<Table<RedisKey, [UInt8]>> {
     }, value: { .hash($0) })
 }
 
-extension RedisKind<Table<RedisKey, Bool>> {
-  static let set = RedisKind(
+extension RedisCollectionType<Table<RedisKey, Bool>> {
+  static let set = RedisCollectionType(
     empty: [:],
     take: {
       guard case .set(let members) = $0 else { return nil }
@@ -143,8 +143,8 @@ extension RedisKind<Table<RedisKey, Bool>> {
     }, value: { .set($0) })
 }
 
-extension RedisKind<Table<RedisKey, Double>> {
-  static let scores = RedisKind(
+extension RedisCollectionType<Table<RedisKey, Double>> {
+  static let scores = RedisCollectionType(
     empty: [:],
     take: {
       guard case .scores(let members) = $0 else { return nil }

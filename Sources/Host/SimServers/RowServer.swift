@@ -8,7 +8,7 @@ import SimSockets
 /// and `ERROR …` for anything else. Simulated services can store data in it, but `psql` gets no response.
 ///
 /// Rows are saved one second after a change, and when the server is stopped.
-struct RowServer: Sendable {
+struct DatabaseServer: Sendable {
   static let limit = 64 << 20
 
   /// The path of the file in which the rows are saved.
@@ -24,7 +24,7 @@ struct RowServer: Sendable {
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     if !hasLoaded {
       hasLoaded = true
-      for line in (place.read(file) ?? []).split(separator: 10) { _ = answer(line) }
+      for line in (place.read(file) ?? []).split(separator: 10) { _ = execute(line) }
     }
     switch event {
     case .accepted(let socket, _, _): clients[socket] = []
@@ -33,7 +33,7 @@ struct RowServer: Sendable {
       var buffer = (clients[socket] ?? []) + bytes
       var answers: [UInt8] = []
       while let end = buffer.firstIndex(of: 10) {
-        let (answer, isChange) = answer(buffer[..<end])
+        let (answer, isChange) = execute(buffer[..<end])
         answers += answer + [10]
         if isChange, nextDeadline == nil { nextDeadline = now + .seconds(1) }
         buffer.removeFirst(end + 1)
@@ -57,14 +57,14 @@ struct RowServer: Sendable {
     }
   }
 
-  private mutating func answer(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
+  private mutating func execute(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
     let words = line.filter { $0 != 13 }.split(separator: 32, maxSplits: 3).map(Array.init)
     let ok = Array("OK".utf8)
     guard words.count > 1 else { return (Array("ERROR a line is COMMAND TABLE …".utf8), false) }
     let table = RedisKey(words[1])
     switch (String(decoding: words[0], as: UTF8.self), words.count) {
     case ("PUT", 4):
-      if size + line.count > RowServer.limit { return (Array("ERROR no space left".utf8), false) }
+      if size + line.count > DatabaseServer.limit { return (Array("ERROR no space left".utf8), false) }
       let old = tables[table, default: [:]][RedisKey(words[2])]
       tables[table, default: [:]][RedisKey(words[2])] = words[3]
       size += words[3].count - (old?.count ?? -words[2].count)

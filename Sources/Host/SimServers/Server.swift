@@ -13,7 +13,7 @@ public struct Server: NetProgram {
   // At most one of these is set. They are not enum cases, so that each can be mutated in place.
   private var web: WebServer?
   private var redis: RedisServer?
-  private var rows: RowServer?
+  private var rows: DatabaseServer?
   private var worker: WorkerProgram?
 
   /// Creates a server in its initial state.
@@ -22,7 +22,7 @@ public struct Server: NetProgram {
     switch description {
     case .site(let site): web = WebServer(site)
     case .redis: redis = RedisServer()
-    case .rows(let file): rows = RowServer(file: file)
+    case .rows(let file): rows = DatabaseServer(file: file)
     case .worker(let queue): worker = WorkerProgram(queue)
     case .opaque: break
     }
@@ -34,9 +34,9 @@ public struct Server: NetProgram {
   }
 
   /// Returns descriptions of the configured features that are not modelled.
-  public func gaps(in place: NetPlace) -> [String] {
+  public func unmodelledFeatures(in place: NetPlace) -> [String] {
     switch description {
-    case .site: return (web?.proxy?.config.gaps ?? []).map { "the proxy answers 501 for \($0)" }
+    case .site: return (web?.proxy?.config.unmodelledFeatures ?? []).map { "the proxy answers 501 for \($0)" }
     case .redis:
       let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
         .filter { !place.redisValues($0).isEmpty }

@@ -14,11 +14,11 @@ extension ServerDescription {
     case (.redis, _): configured = place.redisSetting("port")
     case (.rows, _):
       // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
-      let setting = place.words.first { $0.hasPrefix("port=") }?.dropFirst(5)
-      configured = setting.map(String.init) ?? place.spelled(["p", "port"]) ?? place.variable("PGPORT")
-    case (.opaque, 3_306): configured = place.spelled(["port", "P"])
-    case (.opaque, 27_017): configured = place.spelled(["port"])
-    case (.opaque, 11_211): configured = place.spelled(["p", "port"])
+      let setting = place.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
+      configured = setting.map(String.init) ?? place.optionValue(["p", "port"]) ?? place.variable("PGPORT")
+    case (.opaque, 3_306): configured = place.optionValue(["port", "P"])
+    case (.opaque, 27_017): configured = place.optionValue(["port"])
+    case (.opaque, 11_211): configured = place.optionValue(["p", "port"])
     case (.opaque, 5_672): configured = place.variable("RABBITMQ_NODE_PORT")
     case (.worker, _), (.opaque, _): configured = nil
     }
@@ -28,13 +28,13 @@ extension ServerDescription {
 
 extension NetPlace {
   /// The container's command line, with arguments that contain spaces (such as `sh -c` scripts) split into words.
-  fileprivate var words: [String] {
+  fileprivate var commandWords: [String] {
     arguments.flatMap { $0.includes(" ") ? $0.split(separator: " ").map(String.init) : [$0] }
   }
 
   /// Returns the value of the first of these options that is present. A short option may be joined to it: `-p7000`.
-  fileprivate func spelled(_ names: [String]) -> String? {
-    let words = words
+  fileprivate func optionValue(_ names: [String]) -> String? {
+    let words = commandWords
     for name in names {
       if let value = NetPlace.option(name, in: words) { return value }
       guard name.count == 1 else { continue }
@@ -47,18 +47,18 @@ extension NetPlace {
 
   /// Returns a Redis setting from the command line, or else from the configuration file that the command line names.
   func redisSetting(_ name: String) -> String? {
-    if let value = spelled([name]) { return value }
+    if let value = optionValue([name]) { return value }
     return redisValues(name).last?.first
   }
 
   /// Returns the values of each occurrence of a Redis setting: first in the configuration file, then on the command
   /// line.
   func redisValues(_ name: String) -> [[String]] {
-    let file = words.first { $0.hasSuffix(".conf") }.flatMap(read).map { SavedText($0).text } ?? ""
+    let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map { SavedText($0).text } ?? ""
     var lines = file.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace).map(String.init)
     }
-    for word in words.drop(while: { !$0.hasPrefix("--") }) {
+    for word in commandWords.drop(while: { !$0.hasPrefix("--") }) {
       if word.hasPrefix("--") { lines.append([String(word.dropFirst(2))]) } else { lines[lines.count - 1].append(word) }
     }
     return lines.filter { $0.first?.lowercased() == name }.map {

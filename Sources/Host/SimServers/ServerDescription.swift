@@ -32,7 +32,7 @@ public enum ServerDescription: Hashable, Sendable {
   }
 
   /// Simulates hashicorp/http-echo, which responds on every path with the value of its `-text` option.
-  public static let echoedText: ServerDescription = {
+  public static let httpEcho: ServerDescription = {
     let reply = WebReply(
       headers: [.init("X-App-Name", "http-echo"), .init("X-App-Version", "1.0.0")],
       "{argument:text?env:ECHO_TEXT|hello-world}\n")
@@ -43,7 +43,7 @@ public enum ServerDescription: Hashable, Sendable {
   }()
 
   /// Simulates traefik/whoami, which responds with its host name, its addresses and the request.
-  public static let requestBack: ServerDescription = {
+  public static let whoami: ServerDescription = {
     var any = WebRoute(nil, "/*", WebReply("{request-back}"))
     any.delayedBy = "wait"
     var echo = WebRoute(nil, "/echo", WebReply(400, "Bad Request\n"))

@@ -5,7 +5,7 @@ import SimSockets
 
 extension ServiceCall {
   /// An invalid service call in a user's file.
-  public enum Fault: Error, Hashable, Sendable {
+  public enum ParseError: Error, Hashable, Sendable {
     /// The call is empty.
     case empty
     /// A quote is not closed.
@@ -33,7 +33,7 @@ extension ServiceCall {
 
   /// Parses an HTTP request (`GET http://quotes:8080/api/quote`), a Redis command (`INCR hits`) or a `DatabaseServer`
   /// command (`COUNT votes`). Only `GET` is both a Redis and a database command; the latter takes a table and a key.
-  public init(_ name: String, _ text: String, at host: Template? = nil, otherwise: Template? = nil) throws(Fault) {
+  public init(_ name: String, _ text: String, at host: Template? = nil, otherwise: Template? = nil) throws(ParseError) {
     let parts = text.split(separator: " ", maxSplits: 2).map(String.init)
     guard let first = parts.first else { throw .empty }
     if parts.count == 1, first.hasPrefix("http://") {
@@ -57,7 +57,7 @@ extension ServiceCall {
       return
     }
     guard let command = RedisCommand.all[first.lowercased()] else { throw .unknownCommand(first) }
-    if !command.takes(words.count) { throw .wrongCount(first) }
+    if !command.acceptsArgumentCount(words.count) { throw .wrongCount(first) }
     self = .redis(name, text, at: host ?? "redis:6379", otherwise: otherwise)
     if ["blpop", "brpop"].contains(first.lowercased()), let last = words.last {
       // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped

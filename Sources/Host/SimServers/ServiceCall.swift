@@ -4,7 +4,7 @@ import SimSockets
 /// A request that a simulated service makes to another before it responds. Templates refer to the result by name.
 public struct ServiceCall: Hashable, Sendable {
   /// The protocol and content of the request.
-  enum Question: Hashable, Sendable {
+  enum Request: Hashable, Sendable {
     case web(method: String, url: Template, body: Template?)
     case redis(host: Template, words: [Template])
     /// One line to a `DatabaseServer`, which replies with one line.
@@ -16,12 +16,12 @@ public struct ServiceCall: Hashable, Sendable {
   /// The fallback result if the call fails; nil if the whole request should fail instead.
   public var otherwise: Template?
   /// A template that wraps a non-empty result, and refers to the raw result by the call's name: `, "quote": {quote}`.
-  public var shape: Template?
+  public var resultTemplate: Template?
   /// The time after which the call fails.
   public var patience = Duration.seconds(5)
-  let question: Question
+  let question: Request
 
-  private init(_ name: String, _ question: Question, otherwise: Template?) {
+  private init(_ name: String, _ question: Request, otherwise: Template?) {
     self.name = name
     self.question = question
     self.otherwise = otherwise

@@ -43,24 +43,24 @@ struct ServiceCaller: Sendable {
     var usualPort: UInt16 = 80
     switch call.question {
     case .web(let method, let url, let body):
-      let text = filling.text(url)
+      let text = filling.renderString(url)
       guard text.hasPrefix("http://") else { return nil }
       let rest = text.dropFirst(7)
       host = String(rest.prefix { $0 != "/" && $0 != "?" })
       let path = String(rest.dropFirst(host.count))
-      question = ServiceCaller.request(method, path, host, body.map { filling.bytes($0) })
+      question = ServiceCaller.request(method, path, host, body.map { filling.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
     case .redis(let address, let words):
-      host = filling.text(address)
+      host = filling.renderString(address)
       usualPort = 6379
-      question = RedisReply.array(words.map { .bulk(filling.bytes($0)) }).bytes
-      let name = words.first.map { filling.text($0).uppercased() }
+      question = RedisReply.array(words.map { .bulk(filling.render($0)) }).bytes
+      let name = words.first.map { filling.renderString($0).uppercased() }
       reader = .redis(RedisReader(), takesLast: name == "BLPOP" || name == "BRPOP")
     case .rows(let address, let line):
-      host = filling.text(address)
+      host = filling.renderString(address)
       usualPort = 5432
       // Strip control characters, so that a client's value cannot inject another line.
-      question = filling.bytes(line).filter { $0 >= 32 } + [10]
+      question = filling.render(line).filter { $0 >= 32 } + [10]
       reader = .line([])
     }
     let parts = host.split(separator: ":")

@@ -15,7 +15,7 @@ extension Template {
   }
 
   /// A placeholder that will never get a value, usually a typo such as `{hostnam}`.
-  public struct Slip: Hashable, Sendable {
+  public struct UnknownPlaceholder: Hashable, Sendable {
     /// The placeholder's name as it was written.
     public var word: String
     /// A similar known name, if there is one.
@@ -23,35 +23,35 @@ extension Template {
   }
 
   /// Returns the first placeholder that has no value in this scope, or nil if there is none.
-  public func slip(in scope: Scope) -> Slip? {
+  public func firstUnknownPlaceholder(in scope: Scope) -> UnknownPlaceholder? {
     for piece in pieces {
       switch piece {
       case .value(let values, _, _):
-        for value in values { if let slip = Template.slip(value, in: scope) { return slip } }
-      case .text(let text): if let slip = Template.slip(in: text) { return slip }
+        for value in values { if let slip = Template.unknownPlaceholder(value, in: scope) { return slip } }
+      case .text(let text): if let slip = Template.misspelledPlaceholder(in: text) { return slip }
       }
     }
     return nil
   }
 
-  private static func slip(_ value: Value, in scope: Scope) -> Slip? {
+  private static func unknownPlaceholder(_ value: Value, in scope: Scope) -> UnknownPlaceholder? {
     switch value {
     case .named(let name), .field(of: let name, _):
       if scope.names.contains(name) { return nil }
       // Make no suggestion for a short name, because it is similar to too many others.
-      return Slip(word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + words) : nil)
-    case .header(let name): return scope.hasRequest ? nil : Slip(word: "header:\(name)")
-    case .query(let name): return scope.hasRequest ? nil : Slip(word: "query:\(name)")
-    case .form(let name): return scope.hasRequest ? nil : Slip(word: "form:\(name)")
-    case .cookie(let name): return scope.hasRequest ? nil : Slip(word: "cookie:\(name)")
+      return UnknownPlaceholder(word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + builtInNames) : nil)
+    case .header(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "header:\(name)")
+    case .query(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "query:\(name)")
+    case .form(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "form:\(name)")
+    case .cookie(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "cookie:\(name)")
     default:
       guard !scope.hasRequest, let word = value.word, requestWords.contains(word) else { return nil }
-      return scope.names.contains(word) ? nil : Slip(word: word)
+      return scope.names.contains(word) ? nil : UnknownPlaceholder(word: word)
     }
   }
 
   /// Finds a placeholder with a misspelled prefix, such as `{hedaer:Host}`, but not CSS such as `{color:red}`.
-  private static func slip(in text: [UInt8]) -> Slip? {
+  private static func misspelledPlaceholder(in text: [UInt8]) -> UnknownPlaceholder? {
     for part in text.split(separator: UInt8(ascii: "{")).dropFirst(text.first == UInt8(ascii: "{") ? 0 : 1) {
       guard let end = part.firstIndex(of: UInt8(ascii: "}")), let colon = part[..<end].firstIndex(of: UInt8(ascii: ":"))
       else { continue }
@@ -60,7 +60,7 @@ extension Template {
       guard word.utf8.count > 3, let near = isShuffled ?? nearest(to: word, among: prefixes, within: 1), near != word
       else { continue }
       let name = String(decoding: part[colon..<end], as: UTF8.self)
-      return Slip(word: word + name, suggestion: near + name)
+      return UnknownPlaceholder(word: word + name, suggestion: near + name)
     }
     return nil
   }

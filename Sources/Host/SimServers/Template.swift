@@ -28,13 +28,13 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   }
 
   /// The escaping that is applied to a placeholder's value.
-  enum Manner: Hashable, Sendable {
+  enum Escaping: Hashable, Sendable {
     case plain, json, html
   }
 
   enum Piece: Hashable, Sendable {
     case text([UInt8])
-    case value([Value], otherwise: [UInt8], Manner)
+    case value([Value], otherwise: [UInt8], Escaping)
   }
 
   let pieces: [Piece]
@@ -48,7 +48,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
       plain += rest[..<open]
       rest = rest[open...]
       guard let close = rest.firstIndex(where: { $0 == UInt8(ascii: "}") || $0 == 10 }),
-        let piece = Template.piece(rest[(open + 1)..<close])
+        let piece = Template.parsePlaceholder(rest[(open + 1)..<close])
       else {
         plain.append(UInt8(ascii: "{"))
         rest = rest.dropFirst()
@@ -70,15 +70,15 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   public init(stringLiteral text: String) { self.init(text) }
 
   /// Parses the text between two braces. Returns nil if it is not a placeholder.
-  private static func piece(_ bytes: ArraySlice<UInt8>) -> Piece? {
-    var (rest, escaping) = (bytes, Manner.plain)
-    for (prefix, other) in [("json:", Manner.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
+  private static func parsePlaceholder(_ bytes: ArraySlice<UInt8>) -> Piece? {
+    var (rest, escaping) = (bytes, Escaping.plain)
+    for (prefix, other) in [("json:", Escaping.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
       (rest, escaping) = (bytes.dropFirst(5), other)
     }
     let halves = rest.split(separator: UInt8(ascii: "|"), maxSplits: 1, omittingEmptySubsequences: false)
     var values: [Value] = []
     for word in halves[0].split(separator: UInt8(ascii: "?"), omittingEmptySubsequences: false) {
-      guard let value = value(String(decoding: word, as: UTF8.self)) else { return nil }
+      guard let value = parseValue(String(decoding: word, as: UTF8.self)) else { return nil }
       values.append(value)
     }
     if halves.count > 1 { return .value(values, otherwise: Array(halves[1]), escaping) }
@@ -89,7 +89,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
     return .value(values, otherwise: [], escaping)
   }
 
-  private static func value(_ word: String) -> Value? {
+  private static func parseValue(_ word: String) -> Value? {
     if let plain = plainValues[word] { return plain }
     if let colon = word.firstIndex(of: ":") {
       let name = String(word[word.index(after: colon)...])
@@ -113,7 +113,7 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
   }
 
   /// The names of the built-in placeholders.
-  static var words: [String] { plain.map(\.word) }
+  static var builtInNames: [String] { plain.map(\.word) }
   private static let plainValues = Dictionary(uniqueKeysWithValues: plain.map { ($0.word, $0.value) })
   private static let plainWords = Dictionary(uniqueKeysWithValues: plain.map { ($0.value, $0.word) })
   private static let plain: [(word: String, value: Value)] = [

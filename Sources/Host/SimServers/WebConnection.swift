@@ -5,7 +5,7 @@ extension WebServer {
   /// A client connection with its received but unanswered requests. An idle one uses almost no memory.
   struct Connection: Sendable {
     /// The next thing that the server must handle on a connection.
-    enum Next {
+    enum PendingWork {
       case request(WebMessage)
       case trouble(WebTrouble)
       case end
@@ -29,7 +29,7 @@ extension WebServer {
     }
 
     /// Parses received bytes. Returns whether the client is waiting for `100 Continue`.
-    mutating func hear(_ bytes: [UInt8], at now: Instant) -> Bool {
+    mutating func receive(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
       read(bytes)
       return reader.takeExpectation()
@@ -47,7 +47,7 @@ extension WebServer {
 
     /// Returns the next request, or after all requests any parse error. An incomplete request at end of input is an
     /// error.
-    mutating func next() -> Next {
+    mutating func next() -> PendingWork {
       if waiting.isEmpty { read([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }
       if let trouble { return .trouble(trouble) }
@@ -56,7 +56,7 @@ extension WebServer {
     }
 
     /// Returns whether the pipelined requests exceed 1,000 in number or `limit` bytes of bodies.
-    func holdsTooMuch(_ limit: Int) -> Bool {
+    func exceedsBacklog(_ limit: Int) -> Bool {
       !waiting.isEmpty && (waiting.count > 1_000 || waiting.reduce(0) { $0 + $1.body.count } > limit)
     }
   }

@@ -8,17 +8,17 @@ struct WebFile: Sendable {
   /// The file's path in the container.
   var name: String
   var body: [UInt8]
-  var head: WebHead
+  var head: WebResponseHead
 }
 
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
-  mutating func answerFile(
+  mutating func serveFile(
     _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
   ) {
     let method = filling.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {
-      fail(site.style == .python ? 501 : 405, filling, socket, into: &out)
+      sendErrorPage(site.style == .python ? 501 : 405, filling, socket, into: &out)
       return
     }
     // Comparing an unchanged body is cheap, because both usually share the same storage.
@@ -26,17 +26,17 @@ extension WebServer {
       send(file, filling, socket, into: &out)
       return
     }
-    guard let name = WebServer.resolved(path) else {
-      fail(400, filling, socket, into: &out)
+    guard let name = WebServer.normalizedPath(path) else {
+      sendErrorPage(400, filling, socket, into: &out)
       return
     }
     let isFolder = name.hasSuffix("/")
     let place = folder.path + name + (isFolder ? folder.index : "")
     if let body = filling.place.read(place) {
-      let date = folder.date + .seconds(Int64(WebServer.mark(of: body) % 1_000_000))
-      var head = WebHead(status: 200, type: WebServer.type(of: place, style: site.style))
+      let date = folder.date + .seconds(Int64(WebServer.contentHash(of: body) % 1_000_000))
+      var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, style: site.style))
       head.modified = Array(date.rfc1123("GMT").utf8)
-      head.tag = WebServer.tag(size: body.count, date: date, style: site.style)
+      head.tag = WebServer.entityTag(size: body.count, date: date, style: site.style)
       let file = WebFile(path: path, name: place, body: body, head: head)
       lastFile = file
       send(file, filling, socket, into: &out)
@@ -46,7 +46,7 @@ extension WebServer {
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
       reply(page, filling, socket, into: &out)
     } else {
-      fail(name == "/" && site.style == .nginx ? 403 : 404, filling, socket, into: &out)
+      sendErrorPage(name == "/" && site.style == .nginx ? 403 : 404, filling, socket, into: &out)
     }
   }
 
@@ -58,7 +58,7 @@ extension WebServer {
     if let known = filling.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
       head.status = 304
       send(head, [], filling, socket, into: &out)
-    } else if let range = WebServer.range(filling.request?.header("Range"), of: file.body.count) {
+    } else if let range = WebServer.parseRange(filling.request?.header("Range"), of: file.body.count) {
       head.status = 206
       let span = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
       head.own.append(("Content-Range", Array(span.utf8)))
@@ -69,7 +69,7 @@ extension WebServer {
   }
 
   /// Normalizes a request path. Returns nil if it is invalid or would escape the document root.
-  private static func resolved(_ path: [UInt8]) -> String? {
+  private static func normalizedPath(_ path: [UInt8]) -> String? {
     guard path.first == UInt8(ascii: "/"), !path.contains(0) else { return nil }
     if path.count == 1 { return "/" }
     var parts: [ArraySlice<UInt8>] = []
@@ -86,7 +86,7 @@ extension WebServer {
   }
 
   /// Hashes a file's contents, eight bytes at a time because pages are requested often.
-  private static func mark(of bytes: [UInt8]) -> UInt64 {
+  private static func contentHash(of bytes: [UInt8]) -> UInt64 {
     bytes.withUnsafeBytes { raw in
       var hash = UInt64(raw.count)
       var offset = 0
@@ -104,7 +104,7 @@ extension WebServer {
   }
 
   /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
-  private static func tag(size: Int, date: Timestamp, style: WebStyle) -> [UInt8] {
+  private static func entityTag(size: Int, date: Timestamp, style: WebStyle) -> [UInt8] {
     let text =
       style == .apache
       ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""
@@ -113,7 +113,7 @@ extension WebServer {
   }
 
   /// Parses one range such as `bytes=0-99`, `bytes=100-` or `bytes=-10`. Returns nil if the whole file should be sent.
-  private static func range(_ header: String?, of size: Int) -> Range<Int>? {
+  private static func parseRange(_ header: String?, of size: Int) -> Range<Int>? {
     guard let header, header.hasPrefix("bytes="), size > 0 else { return nil }
     let ends = header.dropFirst(6).split(separator: "-", omittingEmptySubsequences: false)
     guard ends.count == 2 else { return nil }
@@ -123,7 +123,7 @@ extension WebServer {
     return Int(ends[1]).flatMap { $0 >= first ? first..<min($0, size - 1) + 1 : nil }
   }
 
-  private static func type(of file: String, style: WebStyle) -> String {
+  private static func contentType(of file: String, style: WebStyle) -> String {
     let ending = file.utf8.reversed().prefix { $0 != UInt8(ascii: ".") && $0 != UInt8(ascii: "/") }
     let name = String(decoding: ending.reversed(), as: UTF8.self).lowercased()
     return types[name] ?? (style == .apache ? "" : "application/octet-stream")

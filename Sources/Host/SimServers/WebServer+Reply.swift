@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// Caches the `Date` header for the current second, which most responses of a busy server share.
-struct WebClock: Sendable {
+struct DateHeaderCache: Sendable {
   private var second: Int64 = -1
   private var text: [UInt8] = []
 
@@ -18,7 +18,7 @@ struct WebClock: Sendable {
 }
 
 /// The status and headers of an HTTP response.
-struct WebHead: Sendable {
+struct WebResponseHead: Sendable {
   var status: Int
   var type: String
   /// Additional headers that the route sets.
@@ -30,14 +30,14 @@ struct WebHead: Sendable {
 extension WebServer {
   /// Renders a reply's templates and sends the response.
   mutating func reply(_ reply: WebReply, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
-    var head = WebHead(status: reply.status, type: reply.type)
-    for header in reply.headers { head.own.append((header.name, filling.bytes(header.value))) }
-    if let line = reply.line { out.post(.write(.output, filling.bytes(line) + [10])) }
-    send(head, filling.bytes(reply.body), filling, socket, into: &out)
+    var head = WebResponseHead(status: reply.status, type: reply.type)
+    for header in reply.headers { head.own.append((header.name, filling.render(header.value))) }
+    if let line = reply.line { out.post(.write(.output, filling.render(line) + [10])) }
+    send(head, filling.render(reply.body), filling, socket, into: &out)
   }
 
   /// Sends the server's default error page for a status.
-  mutating func fail(
+  mutating func sendErrorPage(
     _ status: Int, allowing methods: [String] = [], _ filling: Filling, _ socket: SocketNumber,
     into out: inout Outbox<NetOrder>
   ) {
@@ -47,19 +47,19 @@ extension WebServer {
   }
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
-  mutating func refuse(
+  mutating func rejectMalformedRequest(
     _ trouble: WebTrouble, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
     let filling = Filling(
       place: place, now: now, request: broken, remote: connections[existing: socket].remote, number: served)
-    fail(trouble.status, filling, socket, into: &out)
+    sendErrorPage(trouble.status, filling, socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
   mutating func send(
-    _ head: WebHead, _ body: [UInt8], _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+    _ head: WebResponseHead, _ body: [UInt8], _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
   ) {
     guard let request = filling.request else { return }
     let isHead = request.start.utf8.starts(with: "HEAD ".utf8)
@@ -78,14 +78,14 @@ extension WebServer {
       var line = filling
       line.status = head.status
       line.size = hasBody ? body.count : 0
-      out.post(.write(log.output, line.bytes(log.line) + [10]))
+      out.post(.write(log.output, line.render(log.line) + [10]))
     }
-    if !keepsAlive, forget(socket, into: &out) { out.post(.close(socket)) }
+    if !keepsAlive, removeConnection(socket, into: &out) { out.post(.close(socket)) }
     if isCrash, let crash = site.crash { out.post(.exit(crash.code)) }
   }
 
   private mutating func write(
-    _ head: WebHead, length: Int, _ request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
+    _ head: WebResponseHead, length: Int, _ request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
   ) {
     let style = site.style
     bytes.append(static: style.version)

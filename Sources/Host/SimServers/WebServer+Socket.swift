@@ -22,14 +22,14 @@ extension WebServer {
     guard let frames = sockets[existing: socket].take(bytes) else {
       // 1002: a protocol error.
       out.post(.send(socket, WebSocketReader.bytes(0x88, [3, 234])))
-      if forget(socket, into: &out) { out.post(.close(socket)) }
+      if removeConnection(socket, into: &out) { out.post(.close(socket)) }
       return
     }
     for frame in frames {
       switch frame.kind {
       case 8:
         out.post(.send(socket, WebSocketReader.bytes(0x88, Array(frame.payload.prefix(2)))))
-        if forget(socket, into: &out) { out.post(.close(socket)) }
+        if removeConnection(socket, into: &out) { out.post(.close(socket)) }
         return
       case 9: out.post(.send(socket, WebSocketReader.bytes(0x8A, frame.payload)))
       case 10: break

@@ -33,7 +33,7 @@ struct WebServer: Sendable {
   private var deadlines = DeadlineHeap<SocketNumber>()
   /// The number of requests received so far.
   var served = 0
-  var clock = WebClock()
+  var clock = DateHeaderCache()
   var proxy: ProxyState?
   /// The most recently served file, cached because most sites get repeated requests for it.
   var lastFile: WebFile?
@@ -48,32 +48,32 @@ struct WebServer: Sendable {
     case .accepted(let socket, let port, let remote):
       connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
       connections[existing: socket].port = port
-      if let limit = site.style.idleLimit { arm(socket, now + limit) }
+      if let limit = site.style.idleLimit { scheduleTimer(socket, now + limit) }
     case .received(.accepted(let number), let bytes):
       let socket = SocketNumber.accepted(number)
       if sockets.contains(socket) {
         echo(bytes, socket, into: &out)
       } else if connections.contains(socket) {
-        let waits = connections.update(socket) { $0.hear(bytes, at: now) }
+        let waits = connections.update(socket) { $0.receive(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
         serve(socket, in: place, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
-      if sockets.contains(socket), forget(socket, into: &out) { out.post(.close(socket)) }
+      if sockets.contains(socket), removeConnection(socket, into: &out) { out.post(.close(socket)) }
       serve(socket, in: place, at: now, into: &out)
-    case .reset(.accepted(let number)): _ = forget(.accepted(number), into: &out)
+    case .reset(.accepted(let number)): _ = removeConnection(.accepted(number), into: &out)
     case .due:
-      wake(in: place, at: now, into: &out)
-      hear(event, in: place, at: now, into: &out)
-    case .resolved, .connected, .failed, .received, .finished, .reset: hear(event, in: place, at: now, into: &out)
+      handleTimers(in: place, at: now, into: &out)
+      handleServiceCallEvent(event, in: place, at: now, into: &out)
+    case .resolved, .connected, .failed, .received, .finished, .reset: handleServiceCallEvent(event, in: place, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .echoed, .answered: break
     }
   }
 
   /// Removes all state of a connection. Returns false if the connection is unknown.
-  mutating func forget(_ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
+  mutating func removeConnection(_ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancel(call, into: &out)
       callers[call] = nil
@@ -84,17 +84,17 @@ struct WebServer: Sendable {
   }
 
   /// Sets a connection's timer, unless an earlier one is set. A timer that fires early sets the next one.
-  private mutating func arm(_ socket: SocketNumber, _ instant: Instant) {
+  private mutating func scheduleTimer(_ socket: SocketNumber, _ instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
   }
 
-  private mutating func wake(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func handleTimers(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
       if let wake = exchanges[socket]?.wake {
         if wake > now {
-          arm(socket, wake)
+          scheduleTimer(socket, wake)
         } else {
           exchanges[existing: socket].wake = nil
           resume(socket, in: place, at: now, into: &out)
@@ -102,8 +102,8 @@ struct WebServer: Sendable {
       }
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
       if exchanges.contains(socket) || connection.isIdleSince + limit > now {
-        arm(socket, max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
-      } else if forget(socket, into: &out) {
+        scheduleTimer(socket, max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
+      } else if removeConnection(socket, into: &out) {
         out.post(.close(socket))
       }
     }
@@ -117,24 +117,24 @@ struct WebServer: Sendable {
       switch next {
       case .request(let request):
         served += 1
-        begin(request, socket, in: place, at: now, into: &out)
+        handleRequest(request, socket, in: place, at: now, into: &out)
       case .trouble(let trouble):
-        refuse(trouble, socket, in: place, at: now, into: &out)
+        rejectMalformedRequest(trouble, socket, in: place, at: now, into: &out)
         return
       case .end:
-        if forget(socket, into: &out) { out.post(.close(socket)) }
+        if removeConnection(socket, into: &out) { out.post(.close(socket)) }
         return
       case .nothing: return
       }
     }
     // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
-    if connections.update(socket, { $0.holdsTooMuch(limit) }) == true, forget(socket, into: &out) {
+    if connections.update(socket, { $0.exceedsBacklog(limit) }) == true, removeConnection(socket, into: &out) {
       out.post(.reset(socket))
     }
   }
 
-  private mutating func begin(
+  private mutating func handleRequest(
     _ request: WebMessage, _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     var filling = Filling(
@@ -145,7 +145,7 @@ struct WebServer: Sendable {
     var allowed: [String] = []
     for route in site.routes {
       guard let parts = route.path.match(path) else { continue }
-      if !route.takes(method) {
+      if !route.accepts(method) {
         allowed += route.methods
         continue
       }
@@ -158,15 +158,15 @@ struct WebServer: Sendable {
       }
       exchanges[socket] = Exchange(
         request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
-      if pause > .zero { arm(socket, now + pause) } else { proceed(socket, in: place, at: now, into: &out) }
+      if pause > .zero { scheduleTimer(socket, now + pause) } else { advanceExchange(socket, in: place, at: now, into: &out) }
       return
     }
     if site.isRegistry {
-      reply(ImageCatalog.answer(method: method, path, in: place), filling, socket, into: &out)
+      reply(ImageCatalog.response(method: method, path, in: place), filling, socket, into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
-      answerFile(path, folder, filling, socket, into: &out)
+      serveFile(path, folder, filling, socket, into: &out)
     } else {
-      fail(allowed.isEmpty ? 404 : 405, allowing: allowed, filling, socket, into: &out)
+      sendErrorPage(allowed.isEmpty ? 404 : 405, allowing: allowed, filling, socket, into: &out)
     }
   }
 
@@ -189,7 +189,7 @@ struct WebServer: Sendable {
   // MARK: Exchanges
 
   /// Starts the next service call of an exchange, or sends its response if none is left.
-  private mutating func proceed(
+  private mutating func advanceExchange(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     guard let connection = connections[socket] else { return }
@@ -207,7 +207,7 @@ struct WebServer: Sendable {
         callers[call] = socket
         return
       }
-      take(nil, socket, filling, into: &out)
+      recordCallResult(nil, socket, filling, into: &out)
     }
   }
 
@@ -215,22 +215,22 @@ struct WebServer: Sendable {
   private mutating func resume(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
-    proceed(socket, in: place, at: now, into: &out)
+    advanceExchange(socket, in: place, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
     serve(socket, in: place, at: now, into: &out)
   }
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
-  private mutating func take(
+  private mutating func recordCallResult(
     _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetOrder>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]
-    if var result = result ?? call.otherwise.map({ filling.bytes($0) }) {
-      if let shape = call.shape, !result.isEmpty {
+    if var result = result ?? call.otherwise.map({ filling.render($0) }) {
+      if let shape = call.resultTemplate, !result.isEmpty {
         var inner = filling
         inner.results.append(NamedBytes(name: call.name, bytes: result))
-        result = inner.bytes(shape)
+        result = inner.render(shape)
       }
       exchanges[existing: socket].results.append(NamedBytes(name: call.name, bytes: result))
       exchanges[existing: socket].nextCall += 1
@@ -241,11 +241,11 @@ struct WebServer: Sendable {
     if let failure = exchange.route.failure {
       reply(failure, filling, socket, into: &out)
     } else {
-      fail(500, filling, socket, into: &out)
+      sendErrorPage(500, filling, socket, into: &out)
     }
   }
 
-  private mutating func hear(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func handleServiceCallEvent(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
@@ -253,7 +253,7 @@ struct WebServer: Sendable {
       let filling = Filling(
         place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
-      take(outcome.result, socket, filling, into: &out)
+      recordCallResult(outcome.result, socket, filling, into: &out)
       resume(socket, in: place, at: now, into: &out)
     }
   }

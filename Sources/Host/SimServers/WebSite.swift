@@ -86,7 +86,7 @@ public struct WebRoute: Hashable, Sendable {
     self.delay = delay
   }
 
-  func takes(_ method: some StringProtocol) -> Bool {
+  func accepts(_ method: some StringProtocol) -> Bool {
     methods.isEmpty || methods.contains { $0 == method || ($0 == "GET" && method == "HEAD") }
   }
 }

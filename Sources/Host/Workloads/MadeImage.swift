@@ -103,7 +103,7 @@ extension Persona {
     }
     run(stranger.value, for: words)
     answersPlainly = true
-    serve(image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, PlainServer.page) })
+    serve(image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })
     return .generic
   }
 

@@ -177,9 +177,9 @@ public struct Process: Sendable {
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
   /// The memory usage in bytes, as measured at its last large increase. A persona's program uses none.
-  public var heldMemory: Int { commands.first?.shell.heldMemory ?? 0 }
+  public var heldMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
   /// The current memory usage in bytes, measured on each access.
-  public var countedMemory: Int { commands.first?.shell.countedMemory ?? 0 }
+  public var countedMemory: Int { commands.first?.shell.currentMemory ?? 0 }
 
   /// Whether the persona's main program, run directly or by the shell, has started and is listening.
   public var isServing: Bool {
@@ -228,7 +228,7 @@ public struct Process: Sendable {
       return
     }
     var inputs = [input.forShell]
-    if case .signal(let signal) = input, signalsSuccessor, let id = commands[0].shell.successor(for: Int(signal.number))
+    if case .signal(let signal) = input, signalsSuccessor, let id = commands[0].shell.signalRecipient(for: Int(signal.number))
     {
       inputs = self.signal(signal, to: id, isInit: isInit, at: now) ?? inputs
     }

@@ -49,7 +49,7 @@ struct CallReader {
     let text = try line.text()
     try line.check(Template(text), in: scope)
     let host = try place?.template(scope)
-    do throws(ServiceCall.Fault) {
+    do throws(ServiceCall.ParseError) {
       var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
       if let patience { call.patience = patience }
       return call

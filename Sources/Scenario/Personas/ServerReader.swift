@@ -8,7 +8,7 @@ struct ServerReader {
   init(_ field: YAMLField) { self.field = field }
 
   private static let known: [(word: String, value: ServerDescription)] = [
-    ("echoed-text", .echoedText), ("request-back", .requestBack), ("redis", .redis), ("registry", .registry),
+    ("echoed-text", .httpEcho), ("request-back", .whoami), ("redis", .redis), ("registry", .registry),
     ("rows", .rows()), ("opaque", .opaque),
   ]
   private static let keys = ["page", "type", "paths", "folder", "like", "log", "crash", "visits-in"]

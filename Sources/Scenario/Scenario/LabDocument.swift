@@ -132,7 +132,7 @@ public struct LabCommand: Sendable, Equatable {
       return script
     }
     let plain = script[..<mark].trimmed()
-    return ShellText.isWhole(plain) ? plain : script
+    return ShellLanguage.isComplete(plain) ? plain : script
   }
 }
 

@@ -281,7 +281,7 @@ struct LabParser {
       let first = place
       var script = prompt.command
       place += 1
-      while place < range.upperBound, !ShellText.isWhole(script) {
+      while place < range.upperBound, !ShellLanguage.isComplete(script) {
         script += "\n" + Prompt.continuation(lines[place])
         place += 1
       }
@@ -358,7 +358,7 @@ struct Prompt: Equatable {
 
   private static func isCommand(_ word: String) -> Bool {
     ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(word)
-      || ShellText.ownCommands.contains(word)
+      || ShellLanguage.ownCommands.contains(word)
   }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.

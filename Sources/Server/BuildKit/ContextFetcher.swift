@@ -98,7 +98,7 @@ final class ContextFetcher {
 }
 
 /// Normalises a relative path by removing `.`, `..` and redundant slashes.
-private func tidied(_ path: String) -> String { String(FileTree.normal("/" + path).dropFirst()) }
+private func tidied(_ path: String) -> String { String(FileTree.normalized("/" + path).dropFirst()) }
 
 extension TarArchive {
   /// Returns a file's content, following symbolic links.

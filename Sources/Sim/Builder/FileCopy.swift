@@ -73,7 +73,7 @@ public struct FileCopy: Sendable {
     guard source.exists(path) else {
       throw SolveFault("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
-    let place = FileTree.normal(target)
+    let place = FileTree.normalized(target)
     let archive: TarArchive?
     do { archive = try self.archive(at: path) } catch { throw SolveFault("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
@@ -88,7 +88,7 @@ public struct FileCopy: Sendable {
 
   /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
   public func matches(of pattern: String) -> [String] {
-    let path = FileTree.normal("/" + pattern)
+    let path = FileTree.normalized("/" + pattern)
     return PathPattern.isPattern(pattern) ? source.everything.filter(PathPattern(path).matches) : [path]
   }
 
@@ -98,7 +98,7 @@ public struct FileCopy: Sendable {
       if FileCopy.leadsOut(pattern), isFromContext {
         throw Fault("\(name) failed: forbidden path outside the build context: \(pattern) ()")
       }
-      let path = FileTree.normal("/" + pattern)
+      let path = FileTree.normalized("/" + pattern)
       if PathPattern.isPattern(pattern) {
         paths += matches(of: pattern)
       } else if source.exists(path) {
@@ -134,7 +134,7 @@ public struct FileCopy: Sendable {
       for below in source.everything where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
-        try write(source.linkEntry(below), at: FileTree.normal(place + rest), &tree, now)
+        try write(source.linkEntry(below), at: FileTree.normalized(place + rest), &tree, now)
       }
     case .file:
       if let archive {
@@ -142,14 +142,14 @@ public struct FileCopy: Sendable {
         var unpacking = self
         unpacking.keepsOwners = true
         for item in archive.items {
-          let target = FileTree.normal(place + item.path)
+          let target = FileTree.normalized(place + item.path)
           if target != "/" { try unpacking.write(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
         }
         return
       }
       let last = path.split(separator: "/").last.map(String.init) ?? ""
       if excluded.excludes(last) { return }
-      let target = isDirectory ? FileTree.normal(place + "/" + last) : place
+      let target = isDirectory ? FileTree.normalized(place + "/" + last) : place
       try write(entry, at: target, &tree, now)
     case .link: break
     }
@@ -245,7 +245,7 @@ extension FileEntry {
       case .file(let bytes): .file(bytes)
       case .directory: .directory
       case .link(let target): .link(target)
-      case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normal(root + target))
+      case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normalized(root + target))
       }
     let date = Timestamp(unixNanoseconds: Duration.seconds(item.seconds).nanoseconds)
     self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))

@@ -70,10 +70,10 @@ extension World {
   }
 
   private mutating func folder(of share: NetworkShare, at server: ServerPlace) throws(ServerFailure) -> String {
-    let asked = FileTree.normal(share.path)
+    let asked = FileTree.normalized(share.path)
     var paths: [String]
     switch server {
-    case .outside: return FileTree.normal("/\(share.server.host)\(asked)")
+    case .outside: return FileTree.normalized("/\(share.server.host)\(asked)")
     case .node(let host):
       let exports = self[host].engine.exportedFolders
       paths = exports.filter(\.isRoot).map { $0.path + asked }
@@ -85,7 +85,7 @@ extension World {
       paths = targets.map { $0 + asked } + [asked]
     }
     let files = files(at: server)
-    guard let path = paths.map(FileTree.normal).first(where: { $0 != "/" && files.isDirectory($0) }) else {
+    guard let path = paths.map(FileTree.normalized).first(where: { $0 != "/" && files.isDirectory($0) }) else {
       throw ServerFailure(reason: "no such file or directory")
     }
     return path

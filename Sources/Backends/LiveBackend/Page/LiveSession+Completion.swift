@@ -24,7 +24,7 @@ extension LiveSession {
   private func choices(for word: String, after words: [String], at place: LabPlace) -> [String] {
     let rest = Array(words.dropFirst())
     switch words.first {
-    case nil where !word.contains("/"): return place.programs + LabPlace.pagePrograms + ShellText.ownCommands
+    case nil where !word.contains("/"): return place.programs + LabPlace.pagePrograms + ShellLanguage.ownCommands
     case "swarmlab" where rest.first != "chaos": return PromptVerbs.choices(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":

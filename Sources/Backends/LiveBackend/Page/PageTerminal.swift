@@ -126,7 +126,7 @@ final class PageTerminal {
     show(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
-    if !ShellText.isWhole(script) { return }
+    if !ShellLanguage.isComplete(script) { return }
     begun = []
     occupy(script, isScripted: false) {
       let command = session.nextCommand(typedAs: script, at: promptSession.place)

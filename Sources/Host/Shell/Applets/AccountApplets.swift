@@ -4,7 +4,7 @@ import SimBase
 /// Applets that create users and groups. They accept busybox, Debian and shadow options, since Dockerfiles use all.
 enum AccountApplets {
   /// A command's parsed options, keyed by letter or long name, and its operands.
-  private struct Words {
+  private struct ParsedArguments {
     private var options = Table<String, String>()
     let operands: [String]
 
@@ -17,7 +17,7 @@ enum AccountApplets {
       var reader = OptionReader(arguments)
       while let option = reader.next() {
         let (name, value) = splitAssignment(option)
-        options[name] = value ?? (Words.withValue.contains(name) ? reader.value() : "")
+        options[name] = value ?? (ParsedArguments.withValue.contains(name) ? reader.value() : "")
       }
       operands = reader.operands
     }
@@ -25,33 +25,33 @@ enum AccountApplets {
     subscript(names: String...) -> String? { names.compactMap { options[$0] }.first }
 
     /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
-    func freeNumber(in file: AccountFile) -> UInt32 {
+    func firstUnusedID(in file: AccountFile) -> UInt32 {
       var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
       while file.name(of: Int(number)) != nil { number += 1 }
       return number
     }
   }
 
-  static func addGroup(_ call: inout Applet.Call) -> Applet.Start {
-    let (words, groups) = (Words(call.arguments), AccountFile.groups(call.files))
+  static func addGroup(_ call: inout Applet.Call) -> Applet.StartResult {
+    let (words, groups) = (ParsedArguments(call.arguments), AccountFile.groups(call.files))
     guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1 { return join(name, to: [words.operands[1]], &call) }
+    if words.operands.count > 1 { return addToGroups(name, to: [words.operands[1]], &call) }
     if groups.entry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
-    let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.freeNumber(in: groups)
+    let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: groups)
     return rewrite("/etc/group", &call) { $0 + ["\(name):x:\(number):"] }
   }
 
-  static func addUser(_ call: inout Applet.Call) -> Applet.Start {
-    let (words, isShadows) = (Words(call.arguments), call.name == "useradd")
+  static func addUser(_ call: inout Applet.Call) -> Applet.StartResult {
+    let (words, isShadows) = (ParsedArguments(call.arguments), call.name == "useradd")
     let (users, groups) = (AccountFile.users(call.files), AccountFile.groups(call.files))
     guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1, users.entry(name) != nil { return join(name, to: [words.operands[1]], &call) }
+    if words.operands.count > 1, users.entry(name) != nil { return addToGroups(name, to: [words.operands[1]], &call) }
     if users.entry(name) != nil { return call.fail("user '\(name)' in use") }
-    let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.freeNumber(in: users)
+    let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: users)
     let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
     let known = groups.number(of: asked ?? name)
     if let asked, known == nil { return call.fail("unknown group \(asked)") }
-    let group = known ?? (groups.name(of: Int(number)) == nil ? number : words.freeNumber(in: groups))
+    let group = known ?? (groups.name(of: Int(number)) == nil ? number : words.firstUnusedID(in: groups))
     let home = words["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
     do throws(FileError) {
       let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
@@ -65,10 +65,10 @@ enum AccountApplets {
       return call.fail("/etc/passwd: \(error.sentence)")
     }
     let others = isShadows ? words["G", "--groups"] ?? "" : ""
-    return join(name, to: others.split(separator: ",").map(String.init), &call)
+    return addToGroups(name, to: others.split(separator: ",").map(String.init), &call)
   }
 
-  private static func join(_ user: String, to names: [String], _ call: inout Applet.Call) -> Applet.Start {
+  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.Call) -> Applet.StartResult {
     let groups = AccountFile.groups(call.files)
     if let unknown = names.first(where: { groups.entry($0) == nil }) { return call.fail("unknown group \(unknown)") }
     return rewrite("/etc/group", &call) { lines in
@@ -82,7 +82,7 @@ enum AccountApplets {
   /// Runs Apache's `htpasswd`, with the password given as an argument.
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
-  static func setPassword(_ call: inout Applet.Call) -> Applet.Start {
+  static func setPassword(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
     while let letter = reader.next() { if letter == "C" { _ = reader.value() } else { letters.append(letter) } }
@@ -92,7 +92,7 @@ enum AccountApplets {
     }
     let user = words[words.count - 2]
     let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"
-    if letters.contains("n") { return Texts.constant(line + "\n", &call) }
+    if letters.contains("n") { return PrintApplets.printConstant(line + "\n", &call) }
     call.sink.complain("Adding password for user \(user)")
     return rewrite(call.absolute(words[0]), &call) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
@@ -101,7 +101,7 @@ enum AccountApplets {
 
   private static func rewrite(
     _ path: String, _ call: inout Applet.Call, _ change: ([String]) -> [String]
-  ) -> Applet.Start {
+  ) -> Applet.StartResult {
     let lines = change((call.files.text(path) ?? "").split(separator: "\n").map(String.init))
     do throws(FileError) {
       try call.files.write(path, lines.flatMap { ($0 + "\n").utf8 }, at: call.now)

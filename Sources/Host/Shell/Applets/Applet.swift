@@ -27,31 +27,31 @@ enum Applet: String, CaseIterable, Sendable {
     var files: FileTree
     /// The file descriptors that are connected to a terminal.
     var terminals: Set<Int> = []
-    var sink = Sink()
+    var sink = AppletOutput()
 
     func absolute(_ path: String) -> String { FileTree.absolute(path, from: directory) }
 
     /// Writes `name: message` to standard error and returns a result with the exit status.
-    mutating func fail(_ message: String, _ status: Int = 1) -> Start {
+    mutating func fail(_ message: String, _ status: Int = 1) -> StartResult {
       sink.complain("\(name): \(message)")
       return .done(status)
     }
   }
 
   /// The result of starting an applet: an exit status, or the work that the shell still has to run.
-  enum Start {
+  enum StartResult {
     /// The applet has finished with this exit status.
     case done(Int)
     case filter(any Filter, [String])
     /// The applet opens its own input and output files, as `dd` does.
-    case copy(CopyFilter, from: CopyFilter.Place?, to: CopyFilter.Place?)
+    case copy(CopyFilter, from: CopyFilter.FileLocation?, to: CopyFilter.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])
     /// Another command runs in the applet's place, optionally with different variables, as with `env`.
     case run([String], Variables?)
   }
 
-  func start(_ call: inout Call) -> Start {
+  func start(_ call: inout Call) -> StartResult {
     switch self {
     case .addgroup, .groupadd: AccountApplets.addGroup(&call)
     case .adduser, .useradd: AccountApplets.addUser(&call)
@@ -62,8 +62,8 @@ enum Applet: String, CaseIterable, Sendable {
     case .watch: SystemApplets.watch(&call)
     case .awk: Awk.start(&call)
     case .base64: Base64Filter.start(&call)
-    case .basename: Names.basename(&call)
-    case .bracket, .test: Test.start(&call)
+    case .basename: PathApplets.basename(&call)
+    case .bracket, .test: TestApplet.start(&call)
     case .cat: CatFilter.start(&call)
     case .chmod: FileApplets.chmod(&call)
     case .chown: FileApplets.chown(&call)
@@ -73,27 +73,27 @@ enum Applet: String, CaseIterable, Sendable {
     case .cut: CutFilter.start(&call)
     case .date: DateApplet.start(&call)
     case .dd: CopyFilter.start(&call)
-    case .dirname: Names.dirname(&call)
-    case .echo: Texts.echo(&call)
+    case .dirname: PathApplets.dirname(&call)
+    case .echo: PrintApplets.echo(&call)
     case .egrep, .fgrep, .grep: GrepFilter.start(&call)
-    case .env: Texts.env(&call)
-    case .envsubst: .filter(VariableFilter(call), [])
-    case .expr: Expr.start(&call)
+    case .env: PrintApplets.env(&call)
+    case .envsubst: .filter(EnvsubstFilter(call), [])
+    case .expr: ExprApplet.start(&call)
     case .find: FindApplet.start(&call)
     case .head: HeadFilter.start(&call)
-    case .id: Texts.id(&call)
+    case .id: PrintApplets.id(&call)
     case .ln: FileApplets.link(&call)
     case .ls: ListApplet.start(&call)
     case .md5sum: call.fail("not simulated; use sha256sum")
     case .mkdir: FileApplets.makeDirectory(&call)
     case .mktemp: FileApplets.makeTemporary(&call)
     case .mv: FileApplets.move(&call)
-    case .nl: NumberFilter.start(&call)
-    case .nproc: Texts.constant("2", &call)
+    case .nl: LineNumberFilter.start(&call)
+    case .nproc: PrintApplets.printConstant("2", &call)
     case .paste: PasteFilter.start(&call)
-    case .printenv: Texts.printenv(&call)
+    case .printenv: PrintApplets.printenv(&call)
     case .printf: Printf.start(&call)
-    case .readlink, .realpath: Names.realpath(&call)
+    case .readlink, .realpath: PathApplets.realpath(&call)
     case .rev: .filter(ReverseFilter(), call.arguments)
     case .rm: FileApplets.remove(&call)
     case .rmdir: FileApplets.removeDirectory(&call)
@@ -110,18 +110,18 @@ enum Applet: String, CaseIterable, Sendable {
     case .tr: TranslateFilter.start(&call)
     case .tty:
       call.terminals.contains(0)
-        ? Texts.constant("/dev/pts/0", &call) : Texts.constant("not a tty", &call, status: 1)
-    case .uname: Texts.uname(&call)
+        ? PrintApplets.printConstant("/dev/pts/0", &call) : PrintApplets.printConstant("not a tty", &call, status: 1)
+    case .uname: PrintApplets.uname(&call)
     case .uniq: UniqFilter.start(&call)
     case .usleep: Applet.microsleep(&call)
-    case .wc: CountFilter.start(&call)
-    case .whoami: Texts.whoami(&call)
+    case .wc: WordCountFilter.start(&call)
+    case .whoami: PrintApplets.whoami(&call)
     case .xargs: XargsFilter.start(&call)
     case .yes: .yes(Array(((call.arguments.isEmpty ? "y" : call.arguments.joined(separator: " ")) + "\n").utf8))
     }
   }
 
-  private static func sleep(_ call: inout Call) -> Start {
+  private static func sleep(_ call: inout Call) -> StartResult {
     if call.arguments.isEmpty { return call.fail("missing operand") }
     var total = Duration.zero
     for word in call.arguments {
@@ -132,7 +132,7 @@ enum Applet: String, CaseIterable, Sendable {
     return .sleep(total)
   }
 
-  private static func microsleep(_ call: inout Call) -> Start {
+  private static func microsleep(_ call: inout Call) -> StartResult {
     guard let word = call.arguments.first else { return .sleep(.zero) }
     guard let count = Int64(word), count >= 0, count < 4_294_967_296 else {
       return call.fail("invalid number '\(word)'")

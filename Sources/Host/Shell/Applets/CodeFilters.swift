@@ -6,17 +6,17 @@ struct DigestFilter: Filter {
   private var digest = SHA256()
   private var source = "-"
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     self.source = source
     digest = SHA256()
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     sink.work += bytes.count * 8
     digest.update(bytes)
   }
 
-  mutating func endSource(_ sink: inout Sink) {
+  mutating func endSource(_ sink: inout AppletOutput) {
     let whole = digest
     sink.print("\(hexText(whole.finalize()))  \(source)")
   }
@@ -37,7 +37,7 @@ struct Base64Filter: Filter {
 
   private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = Base64Filter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -50,28 +50,28 @@ struct Base64Filter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  var isSatisfied: Bool { hasFailed }
-  var held: Int { bytes.count }
+  var needsNoMoreInput: Bool { hasFailed }
+  var bufferedByteCount: Int { bytes.count }
 
-  mutating func take(_ more: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
     bytes += more
-    if bytes.count >= Ending.block { code(bytes.count - bytes.count % 3, &sink) }
+    if bytes.count >= TailBuffer.block { convertBuffered(bytes.count - bytes.count % 3, &sink) }
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
-    code(bytes.count, &sink)
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+    convertBuffered(bytes.count, &sink)
     if !decodes && width > 0 && column > 0 { sink.out.append(newlineByte) }
     return hasFailed ? 1 : 0
   }
 
   /// Encodes or decodes the first `count` buffered bytes and removes them from the buffer.
-  private mutating func code(_ count: Int, _ sink: inout Sink) {
+  private mutating func convertBuffered(_ count: Int, _ sink: inout AppletOutput) {
     sink.work += count * 8
     if decodes { decode(bytes[..<count], &sink) } else { encode(bytes[..<count], &sink) }
     bytes.removeSubrange(..<count)
   }
 
-  private mutating func encode(_ bytes: ArraySlice<UInt8>, _ sink: inout Sink) {
+  private mutating func encode(_ bytes: ArraySlice<UInt8>, _ sink: inout AppletOutput) {
     for start in stride(from: 0, to: bytes.count, by: 3) {
       let group = bytes[start..<min(start + 3, bytes.count)]
       var word: UInt32 = 0
@@ -88,7 +88,7 @@ struct Base64Filter: Filter {
     }
   }
 
-  private mutating func decode(_ text: ArraySlice<UInt8>, _ sink: inout Sink) {
+  private mutating func decode(_ text: ArraySlice<UInt8>, _ sink: inout AppletOutput) {
     for byte in text where byte != newlineByte && !hasEnded && !hasFailed {
       if byte == UInt8(ascii: "=") {
         hasEnded = true

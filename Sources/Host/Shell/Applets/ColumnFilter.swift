@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: util-linux `column(1)`.
 struct ColumnFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var isTable = false
   /// The field separator characters; nil means any run of blanks.
   private var separators: [UInt8]?
@@ -14,7 +14,7 @@ struct ColumnFilter: LineFilter {
   private var printed = 0
   private var heldInRows = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = ColumnFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -28,9 +28,9 @@ struct ColumnFilter: LineFilter {
     return .filter(filter, reader.operands)
   }
 
-  var held: Int { rest.count + heldInRows }
+  var bufferedByteCount: Int { pendingInput.count + heldInRows }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     guard isTable else { return sink.print(line) }
     if line.isEmpty { return }
     let fields =
@@ -42,13 +42,13 @@ struct ColumnFilter: LineFilter {
     }
     rows.append(fields)
     heldInRows += line.count + fields.count * MemoryLayout<ArraySlice<UInt8>>.size
-    sink.work += fields.count * Bounds.perLine
+    sink.work += fields.count * WorkBudget.perLine
   }
 
   private func width(_ field: ArraySlice<UInt8>) -> Int { String(decoding: field, as: UTF8.self).count }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
-    while printed < rows.count, !sink.isTired {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+    while printed < rows.count, !sink.isOverBudget {
       let row = rows[printed]
       for (column, field) in row.enumerated() {
         sink.out += field
@@ -56,7 +56,7 @@ struct ColumnFilter: LineFilter {
         sink.out += [UInt8](repeating: 32, count: widths[column] - width(field)) + gap
       }
       sink.out.append(newlineByte)
-      sink.work += row.count * Bounds.perLine
+      sink.work += row.count * WorkBudget.perLine
       printed += 1
     }
     return printed == rows.count ? 0 : nil

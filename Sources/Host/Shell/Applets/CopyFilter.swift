@@ -7,7 +7,7 @@ import SimBase
 /// Source: busybox `coreutils/dd.c`.
 struct CopyFilter: Filter {
   /// A file and offset that `dd` uses instead of standard input or output.
-  struct Place: Sendable {
+  struct FileLocation: Sendable {
     var path: String
     var offset: Int
   }
@@ -22,7 +22,7 @@ struct CopyFilter: Filter {
 
   private enum Report { case all, records, none }
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = CopyFilter()
     var (source, target) = (String?.none, String?.none)
     var (count, skips, seeks) = (Int?.none, 0, 0)
@@ -65,8 +65,8 @@ struct CopyFilter: Filter {
     }
     if let count { filter.left = bytes(count) }
     filter.skips = bytes(skips)
-    let from = source.map { Place(path: call.absolute($0), offset: 0) }
-    let to = target.map { Place(path: call.absolute($0), offset: bytes(seeks)) }
+    let from = source.map { FileLocation(path: call.absolute($0), offset: 0) }
+    let to = target.map { FileLocation(path: call.absolute($0), offset: bytes(seeks)) }
     do throws(FileError) {
       if let from, !from.path.hasPrefix("/dev/") { _ = try call.files.read(from.path) }
     } catch {
@@ -80,16 +80,16 @@ struct CopyFilter: Filter {
     return .copy(filter, from: from, to: to)
   }
 
-  private static func open(_ target: Place, truncates: Bool, _ call: inout Applet.Call) throws(FileError) {
+  private static func open(_ target: FileLocation, truncates: Bool, _ call: inout Applet.Call) throws(FileError) {
     let before = call.files.exists(target.path) ? try call.files.read(target.path) : []
     if truncates || !call.files.exists(target.path) {
       try call.files.write(target.path, Array(before.prefix(target.offset)), at: call.now)
     }
   }
 
-  var isSatisfied: Bool { left == 0 }
+  var needsNoMoreInput: Bool { left == 0 }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     let passed = min(skips, bytes.count)
     skips -= passed
     let count = min(left, bytes.count - passed)
@@ -98,20 +98,20 @@ struct CopyFilter: Filter {
     total += count
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if report == .none { return 0 }
     let records = "\(total / blockSize)+\(total % blockSize == 0 ? 0 : 1) records"
     sink.complain("\(records) in\n\(records) out")
     if report == .records { return 0 }
     let seconds = Double(total) / 1_000_000_000
     sink.complain(
-      "\(total) bytes (\(CopyFilter.short(total))B) copied, \(Decimals.fixed(seconds, 6)) seconds, "
-        + "\(CopyFilter.short(total == 0 ? 0 : 1_000_000_000))B/s")
+      "\(total) bytes (\(CopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.fixed(seconds, 6)) seconds, "
+        + "\(CopyFilter.humanReadableSize(total == 0 ? 0 : 1_000_000_000))B/s")
     return 0
   }
 
   /// Formats a byte count like `10.0M`. Source: busybox `libbb/human_readable.c`.
-  private static func short(_ size: Int) -> String {
+  private static func humanReadableSize(_ size: Int) -> String {
     var tenths = size * 10
     var unit = ""
     for next in ["K", "M", "G", "T"] where tenths >= 10_240 {

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The `wc` applet.
-struct CountFilter: Filter {
+struct WordCountFilter: Filter {
   private struct Counts: Sendable {
     var lines = 0
     var words = 0
@@ -18,8 +18,8 @@ struct CountFilter: Filter {
   private var isInWord = false
   private var width = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
-    var filter = CountFilter()
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+    var filter = WordCountFilter()
     var letters: [String] = []
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -30,13 +30,13 @@ struct CountFilter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     self.source = source
     current = Counts()
     isInWord = false
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     sink.work += bytes.count
     current.bytes += bytes.count
     for byte in bytes {
@@ -48,7 +48,7 @@ struct CountFilter: Filter {
     }
   }
 
-  mutating func endSource(_ sink: inout Sink) {
+  mutating func endSource(_ sink: inout AppletOutput) {
     rows.append((current, source))
     total.lines += current.lines
     total.words += current.words
@@ -57,7 +57,7 @@ struct CountFilter: Filter {
   }
 
   /// Prints the counts as GNU `wc` does: columns fit the largest number, or are 7 wide if standard input is a source.
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if rows.count > 1 { rows.append((total, "total")) }
     let isBare = columns.count == 1 && rows.count == 1
     let widest = rows.contains { $0.name == "-" } ? 7 : String(total.bytes).count

@@ -4,14 +4,14 @@ import SimBase
 struct CutFilter: LineFilter {
   private enum Unit { case bytes, fields }
 
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var unit = Unit.fields
   private var ranges: [ClosedRange<Int>] = []
   private var delimiter = UInt8(ascii: "\t")
   private var outputDelimiter: [UInt8]?
   private var onlyDelimited = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = CutFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -45,18 +45,18 @@ struct CutFilter: LineFilter {
     return ranges.isEmpty ? nil : ranges
   }
 
-  private func takes(_ place: Int) -> Bool { ranges.contains { $0.contains(place) } }
+  private func isSelected(_ place: Int) -> Bool { ranges.contains { $0.contains(place) } }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     switch unit {
-    case .bytes: sink.print(line.enumerated().filter { takes($0.offset + 1) }.map(\.element))
+    case .bytes: sink.print(line.enumerated().filter { isSelected($0.offset + 1) }.map(\.element))
     case .fields:
       let fields = line.split(separator: delimiter, omittingEmptySubsequences: false)
       if fields.count < 2 {
         if !onlyDelimited { sink.print(line) }
         return
       }
-      let chosen = fields.enumerated().filter { takes($0.offset + 1) }.map(\.element)
+      let chosen = fields.enumerated().filter { isSelected($0.offset + 1) }.map(\.element)
       sink.print(chosen.joined(separator: outputDelimiter ?? [delimiter]))
     }
   }

@@ -1,19 +1,19 @@
 import SimBase
 
 /// The `expr` applet, which evaluates arithmetic and comparisons given as arguments.
-struct Expr {
-  private struct Failure: Error { var message: String }
+struct ExprApplet {
+  private struct EvaluationError: Error { var message: String }
 
   private let words: [String]
   private var at = 0
   /// The number of open parentheses.
   private var depth = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
-    var expr = Expr(words: call.arguments)
-    do throws(Failure) {
-      let value = try expr.level(0)
-      if expr.at < expr.words.count { throw Failure(message: "syntax error") }
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+    var expr = ExprApplet(words: call.arguments)
+    do throws(EvaluationError) {
+      let value = try expr.evaluateLevel(0)
+      if expr.at < expr.words.count { throw EvaluationError(message: "syntax error") }
       call.sink.print(value)
       return .done(value.isEmpty || value == "0" ? 1 : 0)
     } catch {
@@ -27,19 +27,19 @@ struct Expr {
     ["|"], ["&"], ["=", "==", "!=", "<", "<=", ">", ">="], ["+", "-"], ["*", "/", "%"], [":"],
   ]
 
-  private mutating func level(_ number: Int) throws(Failure) -> String {
-    if number == Expr.levels.count { return try primary() }
-    var left = try level(number + 1)
-    while at < words.count, Expr.levels[number].contains(words[at]) {
+  private mutating func evaluateLevel(_ number: Int) throws(EvaluationError) -> String {
+    if number == ExprApplet.levels.count { return try evaluatePrimary() }
+    var left = try evaluateLevel(number + 1)
+    while at < words.count, ExprApplet.levels[number].contains(words[at]) {
       let sign = words[at]
       at += 1
-      left = try apply(sign, left, try level(number + 1))
+      left = try apply(sign, left, try evaluateLevel(number + 1))
     }
     return left
   }
 
-  private mutating func primary() throws(Failure) -> String {
-    guard at < words.count else { throw Failure(message: "syntax error") }
+  private mutating func evaluatePrimary() throws(EvaluationError) -> String {
+    guard at < words.count else { throw EvaluationError(message: "syntax error") }
     let word = words[at]
     at += 1
     if word == "length", at < words.count {
@@ -49,20 +49,20 @@ struct Expr {
     guard word == "(" else { return word }
     depth += 1
     defer { depth -= 1 }
-    if depth > 100 { throw Failure(message: "expression nested too deeply") }
-    let value = try level(0)
-    guard at < words.count, words[at] == ")" else { throw Failure(message: "syntax error") }
+    if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
+    let value = try evaluateLevel(0)
+    guard at < words.count, words[at] == ")" else { throw EvaluationError(message: "syntax error") }
     at += 1
     return value
   }
 
-  private func apply(_ sign: String, _ a: String, _ b: String) throws(Failure) -> String {
+  private func apply(_ sign: String, _ a: String, _ b: String) throws(EvaluationError) -> String {
     func truth(_ text: String) -> Bool { !text.isEmpty && text != "0" }
     switch sign {
     case "|": return truth(a) ? a : b
     case "&": return truth(a) && truth(b) ? a : "0"
     case ":":
-      guard let regex = try? PosixRegex(b, isExtended: false) else { throw Failure(message: "bad regex") }
+      guard let regex = try? PosixRegex(b, isExtended: false) else { throw EvaluationError(message: "bad regex") }
       let match = regex.firstMatch(in: Array(a.utf8)).flatMap { $0.range.lowerBound == 0 ? $0 : nil }
       if regex.groupCount > 0 {
         let group = match.flatMap { $0.group(1) }
@@ -70,11 +70,11 @@ struct Expr {
       }
       return String(match.map { $0.range.count } ?? 0)
     case "+", "-", "*", "/", "%":
-      guard let left = Int64(a), let right = Int64(b) else { throw Failure(message: "non-numeric argument") }
+      guard let left = Int64(a), let right = Int64(b) else { throw EvaluationError(message: "non-numeric argument") }
       if sign == "+" { return String(left &+ right) }
       if sign == "-" { return String(left &- right) }
       if sign == "*" { return String(left &* right) }
-      if right == 0 { throw Failure(message: "division by zero") }
+      if right == 0 { throw EvaluationError(message: "division by zero") }
       // Dividing `Int64.min` by -1 would overflow.
       if right == -1 { return String(sign == "/" ? 0 &- left : 0) }
       return String(sign == "/" ? left / right : left % right)

@@ -2,7 +2,7 @@ import SimBase
 
 /// Applets that work on files and directories: `mkdir`, `rm`, `cp`, `mv`, `chmod` and others.
 enum FileApplets {
-  static func makeDirectory(_ call: inout Applet.Call) -> Applet.Start {
+  static func makeDirectory(_ call: inout Applet.Call) -> Applet.StartResult {
     var parents = false
     var mode: UInt16 = 0o755
     var reader = OptionReader(call.arguments)
@@ -15,14 +15,14 @@ enum FileApplets {
       }
     }
     if reader.operands.isEmpty { return call.fail("missing operand") }
-    return each(reader.operands, &call) { call, word throws(FileError) in
+    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
       try call.files.makeDirectory(call.absolute(word), parents: parents, mode: mode, at: call.now)
     } complaint: {
       "can't create directory '\($0)'"
     }
   }
 
-  static func remove(_ call: inout Applet.Call) -> Applet.Start {
+  static func remove(_ call: inout Applet.Call) -> Applet.StartResult {
     var (isRecursive, isForced) = (false, false)
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -34,7 +34,7 @@ enum FileApplets {
       }
     }
     if reader.operands.isEmpty { return isForced ? .done(0) : call.fail("missing operand") }
-    return each(reader.operands, &call) { call, word throws(FileError) in
+    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       if isForced && call.files.linkEntry(path) == nil { return }
       if call.files.linkEntry(path)?.isDirectory == true && !isRecursive { throw .isDirectory }
@@ -44,8 +44,8 @@ enum FileApplets {
     }
   }
 
-  static func removeDirectory(_ call: inout Applet.Call) -> Applet.Start {
-    each(call.arguments.filter { $0 != "-p" }, &call) { call, word throws(FileError) in
+  static func removeDirectory(_ call: inout Applet.Call) -> Applet.StartResult {
+    forEachOperand(call.arguments.filter { $0 != "-p" }, &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       if call.files.linkEntry(path)?.isDirectory == false { throw .notDirectory }
       try call.files.remove(path)
@@ -54,11 +54,11 @@ enum FileApplets {
     }
   }
 
-  static func touch(_ call: inout Applet.Call) -> Applet.Start {
+  static func touch(_ call: inout Applet.Call) -> Applet.StartResult {
     var creates = true
     var reader = OptionReader(call.arguments)
     while let option = reader.next() { if option == "c" { creates = false } }
-    return each(reader.operands, &call) { call, word throws(FileError) in
+    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       if creates || call.files.exists(path) { try call.files.touch(path, at: call.now) }
     } complaint: {
@@ -66,7 +66,7 @@ enum FileApplets {
     }
   }
 
-  static func copy(_ call: inout Applet.Call) -> Applet.Start {
+  static func copy(_ call: inout Applet.Call) -> Applet.StartResult {
     var isRecursive = false
     var reader = OptionReader(call.arguments)
     while let option = reader.next() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
@@ -92,7 +92,7 @@ enum FileApplets {
     }
   }
 
-  static func move(_ call: inout Applet.Call) -> Applet.Start {
+  static func move(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     while reader.next() != nil {}
     return transfer(reader.operands, &call) { call, source, target throws(FileError) in
@@ -102,7 +102,7 @@ enum FileApplets {
     }
   }
 
-  static func link(_ call: inout Applet.Call) -> Applet.Start {
+  static func link(_ call: inout Applet.Call) -> Applet.StartResult {
     var (isSymbolic, isForced) = (false, false)
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -124,21 +124,21 @@ enum FileApplets {
     }
   }
 
-  static func chmod(_ call: inout Applet.Call) -> Applet.Start {
+  static func chmod(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments.filter { !recursionFlags.contains($0) }
     guard words.count > 1 else { return call.fail("missing operand") }
     let mode = words.removeFirst()
-    if changed(0, mode) == nil { return call.fail("invalid mode '\(mode)'") }
-    return each(withAllBelow(words, call), &call) { call, word throws(FileError) in
+    if applyingMode(0, mode) == nil { return call.fail("invalid mode '\(mode)'") }
+    return forEachOperand(includingDescendants(words, call), &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       guard let entry = call.files.entry(path) else { throw .notFound }
-      try call.files.setMode(path, changed(entry.mode, mode) ?? entry.mode)
+      try call.files.setMode(path, applyingMode(entry.mode, mode) ?? entry.mode)
     } complaint: {
       $0
     }
   }
 
-  static func chown(_ call: inout Applet.Call) -> Applet.Start {
+  static func chown(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments.filter { !recursionFlags.contains($0) }
     guard words.count > 1 else { return call.fail("missing operand") }
     let names = words.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
@@ -153,7 +153,7 @@ enum FileApplets {
       group = AccountFile.groups(call.files).number(of: names[1])
       if group == nil { return call.fail("unknown group \(names[1])") }
     }
-    return each(withAllBelow(words, call), &call) { call, word throws(FileError) in
+    return forEachOperand(includingDescendants(words, call), &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       guard let entry = call.files.linkEntry(path) else { throw .notFound }
       try call.files.setOwner(path, user: user ?? entry.user, group: group ?? entry.group)
@@ -165,16 +165,16 @@ enum FileApplets {
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
-  private static func withAllBelow(_ words: [String], _ call: Applet.Call) -> [String] {
+  private static func includingDescendants(_ words: [String], _ call: Applet.Call) -> [String] {
     guard call.arguments.contains(where: { recursionFlags.contains($0) }) else { return words }
     return words.flatMap { word in
       let inside = ((try? call.files.list(call.absolute(word))) ?? []).map { "\(word)/\($0)" }
-      return [word] + withAllBelow(inside.filter { call.files.linkEntry(call.absolute($0))?.isLink == false }, call)
+      return [word] + includingDescendants(inside.filter { call.files.linkEntry(call.absolute($0))?.isLink == false }, call)
     }
   }
 
   /// Applies a `chmod` mode such as `644`, `+x` or `u+rw,go-w` to permission bits. Returns nil for an invalid mode.
-  fileprivate static func changed(_ mode: UInt16, _ text: String) -> UInt16? {
+  fileprivate static func applyingMode(_ mode: UInt16, _ text: String) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
     for clause in text.split(separator: ",") {
@@ -199,7 +199,7 @@ enum FileApplets {
     return result
   }
 
-  static func makeTemporary(_ call: inout Applet.Call) -> Applet.Start {
+  static func makeTemporary(_ call: inout Applet.Call) -> Applet.StartResult {
     var isDirectory = false
     var reader = OptionReader(call.arguments)
     while let option = reader.next() { if option == "d" { isDirectory = true } }
@@ -227,7 +227,7 @@ enum FileApplets {
     return call.fail("\(template): File exists")
   }
 
-  static func stat(_ call: inout Applet.Call) -> Applet.Start {
+  static func stat(_ call: inout Applet.Call) -> Applet.StartResult {
     var format = "%n: %F, %s bytes, mode %a"
     var follows = false
     var reader = OptionReader(call.arguments)
@@ -235,7 +235,7 @@ enum FileApplets {
       if option == "c" { format = reader.value() ?? format }
       if option == "L" { follows = true }
     }
-    return each(reader.operands, &call) { call, word throws(FileError) in
+    return forEachOperand(reader.operands, &call) { call, word throws(FileError) in
       let path = call.absolute(word)
       guard let entry = follows ? call.files.entry(path) : call.files.linkEntry(path) else { throw .notFound }
       let kind: String
@@ -249,8 +249,8 @@ enum FileApplets {
       var line = format
       for (mark, text) in [
         ("%n", word), ("%s", String(entry.size)), ("%a", String(entry.mode, radix: 8)), ("%F", kind),
-        ("%U", AccountFile.users(call.files).label(entry.user)),
-        ("%G", AccountFile.groups(call.files).label(entry.group)), ("%u", String(entry.user)),
+        ("%U", AccountFile.users(call.files).displayName(entry.user)),
+        ("%G", AccountFile.groups(call.files).displayName(entry.group)), ("%u", String(entry.user)),
         ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted),
       ] { line = line.replacing(mark, with: text) }
       call.sink.print(line)
@@ -263,9 +263,9 @@ enum FileApplets {
 
   private typealias Action = (inout Applet.Call, String) throws(FileError) -> Void
 
-  private static func each(
+  private static func forEachOperand(
     _ words: [String], _ call: inout Applet.Call, _ action: Action, complaint: (String) -> String
-  ) -> Applet.Start {
+  ) -> Applet.StartResult {
     var status = 0
     for word in words {
       do throws(FileError) { try action(&call, word) } catch {
@@ -282,7 +282,7 @@ enum FileApplets {
   private static func transfer(
     _ words: [String], _ call: inout Applet.Call, sourceIsText: Bool = false, _ action: Transfer,
     complaint: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
-  ) -> Applet.Start {
+  ) -> Applet.StartResult {
     guard words.count > 1, let last = words.last else { return call.fail("missing operand") }
     let target = call.absolute(last)
     let goesInside = call.files.isDirectory(target)
@@ -303,5 +303,5 @@ enum FileApplets {
 
 extension FileEntry {
   /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
-  public static func mode(_ text: String, from mode: UInt16) -> UInt16? { FileApplets.changed(mode, text) }
+  public static func mode(_ text: String, from mode: UInt16) -> UInt16? { FileApplets.applyingMode(mode, text) }
 }

@@ -30,19 +30,19 @@ struct FilterRun: Sendable {
   }
 
   /// Feeds buffered input to the filter until it exhausts its work budget or needs more input.
-  fileprivate mutating func work(_ sink: inout Sink) {
-    while !filter.isSatisfied, !sink.isTired {
-      if filter.isBehind {
+  fileprivate mutating func feedFilter(_ sink: inout AppletOutput) {
+    while !filter.needsNoMoreInput, !sink.isOverBudget {
+      if filter.hasPendingInput {
         filter.goOn(&sink)
       } else if !unread.isEmpty {
-        let piece = unread.take(atMost: Bounds.share)
-        sink.work += Bounds.copying(piece.count)
-        filter.take(piece, &sink)
+        let piece = unread.take(atMost: WorkBudget.timeSlice)
+        sink.work += WorkBudget.copyCost(piece.count)
+        filter.processInput(piece, &sink)
       } else {
         break
       }
     }
-    guard isAtEnd, filter.isSatisfied || unread.isEmpty && !filter.isBehind else { return }
+    guard isAtEnd, filter.needsNoMoreInput || unread.isEmpty && !filter.hasPendingInput else { return }
     filter.endSource(&sink)
     unread = ByteQueue()
     (hasBegun, isAtEnd) = (false, false)
@@ -74,7 +74,7 @@ extension ShellProcess {
         guard let place else { continue }
         let file =
           openDevice(place.path, strand)
-          ?? plumbing.add(.file(path: place.path, offset: place.offset, appends: false))
+          ?? openFiles.add(.file(path: place.path, offset: place.offset, appends: false))
         replace(descriptor, file, &strand, &saved)
       }
       strand.frames.append(.restoreDescriptors(saved))
@@ -102,14 +102,14 @@ extension ShellProcess {
 
   /// Returns the task's standard file descriptors that are connected to the shell's terminal.
   private func terminals(of strand: Strand) -> Set<Int> {
-    Set((0...2).filter { strand.descriptors[$0].map(plumbing.isStandard) ?? false })
+    Set((0...2).filter { strand.descriptors[$0].map(openFiles.isStandard) ?? false })
   }
 
   /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
   mutating func continueFilter(_ strand: inout Strand, _ turn: inout Turn) {
     guard var run = strand.filter else { return }
     strand.filter = nil
-    var sink = Sink()
+    var sink = AppletOutput()
     var wait: Strand.Wait?
     var status: Int?
     let hasReadAll = run.next == run.sources.count
@@ -117,7 +117,7 @@ extension ShellProcess {
       follow(&run, strand, turn, &sink)
       let hasFiles = run.lengths.contains { $0 != nil }
       wait = .until(hasFiles ? turn.now + .seconds(1) : .distantFuture)
-    } else if run.filter.isSatisfied || hasReadAll {
+    } else if run.filter.needsNoMoreInput || hasReadAll {
       closeDevice(&run)
       if run.opened == 0, run.name == "tail" { sink.complain("tail: no files") }
       status = run.filter.finish(&sink).map { max($0, run.status) }
@@ -146,11 +146,11 @@ extension ShellProcess {
 
   /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
   private mutating func read(
-    _ run: inout FilterRun, _ strand: Strand, _ turn: inout Turn, _ sink: inout Sink
+    _ run: inout FilterRun, _ strand: Strand, _ turn: inout Turn, _ sink: inout AppletOutput
   ) -> Int? {
     let source = run.sources[run.next]
-    if run.filter.isBehind || !run.unread.isEmpty || run.isAtEnd {
-      run.work(&sink)
+    if run.filter.hasPendingInput || !run.unread.isEmpty || run.isAtEnd {
+      run.feedFilter(&sink)
       return nil
     }
     if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, strand) }
@@ -164,26 +164,26 @@ extension ShellProcess {
     }
     run.hasBegun = true
     let file = run.device ?? strand.descriptors[0]
-    switch file.map({ plumbing.read($0, files: turn.files, dice: &turn.dice) }) ?? .end {
+    switch file.map({ openFiles.read($0, files: turn.files, dice: &turn.dice) }) ?? .end {
     case .bytes(let bytes):
       run.unread = ByteQueue(bytes)
-      run.work(&sink)
+      run.feedFilter(&sink)
     case .nothingYet: return file
     case .end:
       run.isAtEnd = true
-      run.work(&sink)
+      run.feedFilter(&sink)
       closeDevice(&run)
     }
     return nil
   }
 
   private mutating func closeDevice(_ run: inout FilterRun) {
-    if let device = run.device { plumbing.release(device) }
+    if let device = run.device { openFiles.release(device) }
     run.device = nil
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
-  private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout Sink) {
+  private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout AppletOutput) {
     do throws(FileError) {
       let bytes = try turn.files.read(strand.absolute(source))
       run.filter.begin(source, &sink)
@@ -191,7 +191,7 @@ extension ShellProcess {
       run.last = source
       run.unread = ByteQueue(bytes)
       (run.hasBegun, run.isAtEnd) = (true, true)
-      run.work(&sink)
+      run.feedFilter(&sink)
     } catch {
       let opens = run.name == "cat" || run.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
@@ -202,7 +202,7 @@ extension ShellProcess {
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
-  private func follow(_ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout Sink) {
+  private func follow(_ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout AppletOutput) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
     for (place, source) in run.sources.enumerated() {
@@ -211,17 +211,17 @@ extension ShellProcess {
       run.lengths[place] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
-      run.filter.more(added, of: source, isNext: run.last != source, &sink)
+      run.filter.handleAppended(added, of: source, isNext: run.last != source, &sink)
       run.last = source
     }
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
-  private mutating func flush(_ sink: Sink, of name: String, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
+  private mutating func flush(_ sink: AppletOutput, of name: String, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
     turn.work += sink.work
     var isWritten = true
     for addition in sink.additions {
-      turn.work += Bounds.copying(addition.bytes.count)
+      turn.work += WorkBudget.copyCost(addition.bytes.count)
       do throws(FileError) {
         if addition.empties {
           try turn.files.write(addition.path, addition.bytes, at: turn.now)
@@ -234,7 +234,7 @@ extension ShellProcess {
     }
     write(sink.err, to: 2, &strand, &turn)
     if !write(sink.out, to: 1, &strand, &turn) { isWritten = false }
-    if !isWritten { complainOfFullDisk(name, &strand, &turn) }
+    if !isWritten { reportDiskFull(name, &strand, &turn) }
     return isWritten
   }
 

@@ -2,7 +2,7 @@ import SimBase
 
 /// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments[...]
     var roots: [String] = []
     while let word = words.first, !word.hasPrefix("-") { _ = (words.removeFirst(), roots.append(word)) }

@@ -2,7 +2,7 @@ import SimBase
 
 /// The `grep`, `egrep` and `fgrep` applets.
 struct GrepFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var patterns: [PosixRegex] = []
   private var inverts = false
   private var counts = false
@@ -25,7 +25,7 @@ struct GrepFilter: LineFilter {
   private var trailing = 0
   private var lastShown = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = GrepFilter()
     var texts: [String] = []
     var isExtended = call.name == "egrep"
@@ -69,7 +69,7 @@ struct GrepFilter: LineFilter {
       if operands.isEmpty { return call.fail("missing pattern", 2) }
       texts = operands.removeFirst().split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     }
-    do throws(PosixRegex.Failure) {
+    do throws(PosixRegex.CompileError) {
       for text in texts {
         filter.patterns.append(
           isFixed
@@ -87,11 +87,11 @@ struct GrepFilter: LineFilter {
     return .filter(filter, operands)
   }
 
-  var isSatisfied: Bool {
+  var needsNoMoreInput: Bool {
     (isQuiet && hasMatched) || (most.map { hits >= $0 } ?? false && trailing == 0 && !counts && !listsNames)
   }
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     self.source = source == "-" ? "(standard input)" : source
     number = 0
     hits = 0
@@ -100,16 +100,16 @@ struct GrepFilter: LineFilter {
     lastShown = 0
   }
 
-  var held: Int { waiting.reduce(rest.count) { $0 + $1.bytes.count } }
+  var bufferedByteCount: Int { waiting.reduce(pendingInput.count) { $0 + $1.bytes.count } }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     number += 1
     let bytes = Array(line)
     let found = matches(bytes)
     guard found.isEmpty == inverts, most.map({ hits < $0 }) ?? true else {
       if trailing > 0 {
         trailing -= 1
-        show(number, bytes, "-", &sink)
+        printLine(number, bytes, "-", &sink)
       } else if before > 0 {
         waiting.append((number, bytes))
         if waiting.count > before { waiting.removeFirst() }
@@ -120,13 +120,13 @@ struct GrepFilter: LineFilter {
     hasMatched = true
     if isQuiet || counts || listsNames { return }
     if onlyMatches {
-      if !inverts { for range in found where !range.isEmpty { show(number, Array(bytes[range]), ":", &sink) } }
+      if !inverts { for range in found where !range.isEmpty { printLine(number, Array(bytes[range]), ":", &sink) } }
       return
     }
-    for (number, bytes) in waiting { show(number, bytes, "-", &sink) }
+    for (number, bytes) in waiting { printLine(number, bytes, "-", &sink) }
     waiting = []
     trailing = after
-    show(number, bytes, ":", &sink)
+    printLine(number, bytes, ":", &sink)
   }
 
   /// Returns the ranges that match in a line. If the options need no positions, a match is one empty range.
@@ -150,7 +150,7 @@ struct GrepFilter: LineFilter {
 
   private func isWord(_ bytes: [UInt8], _ at: Int) -> Bool { bytes.indices.contains(at) && isNameByte(bytes[at]) }
 
-  private mutating func show(_ number: Int, _ bytes: [UInt8], _ sign: String, _ sink: inout Sink) {
+  private mutating func printLine(_ number: Int, _ bytes: [UInt8], _ sign: String, _ sink: inout AppletOutput) {
     if before > 0 || after > 0, lastShown > 0, number > lastShown + 1 { sink.print("--") }
     lastShown = number
     let head = (showsName ? source + sign : "") + (numbers ? "\(number)\(sign)" : "")
@@ -158,8 +158,8 @@ struct GrepFilter: LineFilter {
     sink.print(bytes)
   }
 
-  mutating func endSource(_ sink: inout Sink) {
-    if !rest.isEmpty { line(rest.takeAll()[...], hasEnd: false, &sink) }
+  mutating func endSource(_ sink: inout AppletOutput) {
+    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasEnd: false, &sink) }
     if isQuiet { return }
     if listsNames {
       if hits > 0 { sink.print(source) }
@@ -168,5 +168,5 @@ struct GrepFilter: LineFilter {
     }
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? { hasMatched ? 0 : 1 }
+  mutating func finish(_ sink: inout AppletOutput) -> Int? { hasMatched ? 0 : 1 }
 }

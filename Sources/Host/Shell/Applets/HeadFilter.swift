@@ -8,7 +8,7 @@ struct HeadFilter: Filter {
   private var showsNames = false
   private var hasShown = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = HeadFilter()
     var reader = OptionReader(call.arguments)
     var isQuiet = false
@@ -20,7 +20,7 @@ struct HeadFilter: Filter {
         guard let text = reader.value(), let count = Applet.size(text) else { return call.fail("invalid number") }
         if count < 0 {
           return .filter(
-            AllButFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"), reader.operandsLeft())
+            DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"), reader.remainingOperands())
         }
         filter.count = count
       case "q": isQuiet = true
@@ -36,10 +36,10 @@ struct HeadFilter: Filter {
   }
 
   // With several files, each file's first lines are printed, so reading stops early only for a single source.
-  var isSatisfied: Bool { left <= 0 && !showsNames && !hasSeveral }
+  var needsNoMoreInput: Bool { left <= 0 && !showsNames && !hasSeveral }
   private var hasSeveral = false
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     left = count
     if showsNames {
       sink.print((hasShown ? "\n" : "") + "==> \(source == "-" ? "standard input" : source) <==")
@@ -47,7 +47,7 @@ struct HeadFilter: Filter {
     }
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     var start = 0
     if countsBytes {
       sink.out += bytes.prefix(left)
@@ -65,23 +65,23 @@ struct HeadFilter: Filter {
 
 extension OptionReader {
   /// Skips the remaining options and returns the operands.
-  mutating func operandsLeft() -> [String] {
+  mutating func remainingOperands() -> [String] {
     while next() != nil {}
     return operands
   }
 }
 
 /// Implements `head` with a negative count (`head -n -3`), which prints all but the last lines.
-struct AllButFilter: Filter {
-  private var ending: Ending
+struct DropLastFilter: Filter {
+  private var ending: TailBuffer
 
-  init(count: Int, countsBytes: Bool) { ending = Ending(count: count, countsBytes: countsBytes) }
+  init(count: Int, countsBytes: Bool) { ending = TailBuffer(count: count, countsBytes: countsBytes) }
 
-  var held: Int { ending.bytes.count }
+  var bufferedByteCount: Int { ending.bytes.count }
 
-  mutating func take(_ more: [UInt8], _ sink: inout Sink) { sink.out += ending.append(more) }
+  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) { sink.out += ending.append(more) }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     sink.out += ending.bytes[..<ending.start]
     return 0
   }

@@ -1,19 +1,19 @@
 /// Lines that a filter buffers until it can print them, with their memory use.
-struct KeptLines: Sendable {
+struct BufferedLines: Sendable {
   private(set) var lines: [ArraySlice<UInt8>] = []
   /// The memory use in bytes, including the overhead of each slice.
-  private(set) var held = 0
+  private(set) var bufferedByteCount = 0
 
   private static func size(_ line: ArraySlice<UInt8>) -> Int { line.count + MemoryLayout<ArraySlice<UInt8>>.size }
 
   mutating func append(_ line: ArraySlice<UInt8>) {
     lines.append(line)
-    held += KeptLines.size(line)
+    bufferedByteCount += BufferedLines.size(line)
   }
 
   mutating func takeLast() -> ArraySlice<UInt8>? {
     guard let line = lines.popLast() else { return nil }
-    held -= KeptLines.size(line)
+    bufferedByteCount -= BufferedLines.size(line)
     return line
   }
 }
@@ -21,13 +21,13 @@ struct KeptLines: Sendable {
 /// Buffers the last lines or bytes of a stream, for `tail` and for `head -n -3`.
 ///
 /// Older data is dropped in blocks, so an endless stream needs little memory. An unterminated line is kept whole.
-struct Ending: Sendable {
+struct TailBuffer: Sendable {
   /// The number of lines or bytes to retain.
   let count: Int
   let countsBytes: Bool
   private(set) var bytes: [UInt8] = []
   /// The size of `bytes` at which older data is next dropped.
-  private var limit = Ending.block
+  private var limit = TailBuffer.block
 
   /// The block size in bytes. Smaller inputs are buffered whole, like a real program's block-buffered output.
   static var block: Int { 65_536 }
@@ -44,7 +44,7 @@ struct Ending: Sendable {
     let cut = start
     let gone = bytes[..<cut]
     bytes = Array(bytes[cut...])
-    limit = bytes.count * 2 + Ending.block
+    limit = bytes.count * 2 + TailBuffer.block
     return gone
   }
 

@@ -1,15 +1,15 @@
 /// Compares lines according to the options of `sort`.
-struct LineOrder: Sendable {
+struct LineComparator: Sendable {
   typealias Line = ArraySlice<UInt8>
 
   struct Key: Sendable {
     var first = 1
     var firstCharacter = 1
     var last: Int?
-    var order = Order()
+    var order = SortOptions()
   }
 
-  struct Order: Sendable {
+  struct SortOptions: Sendable {
     var isNumeric = false
     var isHuman = false
     var isVersion = false
@@ -19,7 +19,7 @@ struct LineOrder: Sendable {
     var isSet = false
 
     /// Applies an ordering option such as `n` or `r`. Returns false for any other letter.
-    mutating func take(_ letter: String) -> Bool {
+    mutating func applyOption(_ letter: String) -> Bool {
       switch letter {
       case "n", "g": isNumeric = true
       case "h": isHuman = true
@@ -36,13 +36,13 @@ struct LineOrder: Sendable {
   }
 
   var keys: [Key] = []
-  var order = Order()
+  var order = SortOptions()
   var separator: UInt8?
   /// Whether lines with equal keys compare equal, with no fallback to comparing the whole lines.
   var onlyKeysCount = false
 
   /// Parses a sort key such as `2,3nr`. Returns nil for invalid text.
-  static func key(_ text: String) -> Key? {
+  static func parseKey(_ text: String) -> Key? {
     var key = Key()
     let ends = text.split(separator: ",", maxSplits: 1)
     for (place, end) in ends.enumerated() {
@@ -55,7 +55,7 @@ struct LineOrder: Sendable {
       } else {
         key.last = field
       }
-      for letter in end.dropFirst(digits.count) where !key.order.take(String(letter)) { return nil }
+      for letter in end.dropFirst(digits.count) where !key.order.applyOption(String(letter)) { return nil }
     }
     return ends.isEmpty ? nil : key
   }
@@ -65,7 +65,7 @@ struct LineOrder: Sendable {
     let order = compareKeys(a, b)
     // Like `sort`, break ties by comparing the whole lines, unless only the keys count.
     if order != 0 || onlyKeysCount { return order }
-    let whole = bytewise(a, b)
+    let whole = compareBytes(a, b)
     return self.order.isReversed ? -whole : whole
   }
 
@@ -78,32 +78,32 @@ struct LineOrder: Sendable {
     return 0
   }
 
-  private func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ order: Order) -> Int {
+  private func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ order: SortOptions) -> Int {
     var result: Int
     if order.isNumeric || order.isHuman {
       let one = number(a, order)
       let other = number(b, order)
       result = one < other ? -1 : one == other ? 0 : 1
     } else if order.isVersion {
-      result = versionwise(a, b)
+      result = compareVersions(a, b)
     } else {
       let blanks = order.skipsBlanks
       func tidy(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let cut = blanks ? text.drop { $0 == 32 || $0 == 9 } : text
         return order.ignoresCase ? cut.map { (97...122).contains($0) ? $0 - 32 : $0 }[...] : cut
       }
-      result = bytewise(tidy(a), tidy(b))
+      result = compareBytes(tidy(a), tidy(b))
     }
     if order.isReversed { result = -result }
     return result
   }
 
-  private func bytewise(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
+  private func compareBytes(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
     a.elementsEqual(b) ? 0 : a.lexicographicallyPrecedes(b) ? -1 : 1
   }
 
   /// Compares as `sort -V` does: runs of digits by value, the rest byte by byte.
-  private func versionwise(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
+  private func compareVersions(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>) -> Int {
     var one = a
     var other = b
     while !one.isEmpty && !other.isEmpty {
@@ -111,12 +111,12 @@ struct LineOrder: Sendable {
       if !x.isEmpty && !y.isEmpty {
         let (m, n) = (x.drop { $0 == 48 }, y.drop { $0 == 48 })
         if m.count != n.count { return m.count < n.count ? -1 : 1 }
-        let order = bytewise(m, n)
+        let order = compareBytes(m, n)
         if order != 0 { return order }
         one = one.dropFirst(x.count)
         other = other.dropFirst(y.count)
       } else {
-        if one.first != other.first { return bytewise(one.prefix(1), other.prefix(1)) }
+        if one.first != other.first { return compareBytes(one.prefix(1), other.prefix(1)) }
         one = one.dropFirst()
         other = other.dropFirst()
       }
@@ -124,7 +124,7 @@ struct LineOrder: Sendable {
     return one.isEmpty ? (other.isEmpty ? 0 : -1) : 1
   }
 
-  private func number(_ text: ArraySlice<UInt8>, _ order: Order) -> Double {
+  private func number(_ text: ArraySlice<UInt8>, _ order: SortOptions) -> Double {
     let bare = text.drop { $0 == 32 || $0 == 9 }
     let digits = bare.prefix { isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") }
     var value = Double(String(decoding: digits, as: UTF8.self)) ?? 0

@@ -16,7 +16,7 @@ enum ListApplet {
     var showsNumbers = false
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var options = Options()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -58,7 +58,7 @@ enum ListApplet {
         status = 1
       }
     }
-    show(files.map { ($0, call.absolute($0)) }, options, &call)
+    printEntries(files.map { ($0, call.absolute($0)) }, options, &call)
     let showsNames = words.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
     for word in directories { list(word, options, showsNames: showsNames, &isFirst, &call) }
@@ -80,7 +80,7 @@ enum ListApplet {
         "total \(names.reduce(0) { $0 + blocks(call.files.linkEntry(FileTree.absolute($1, from: path))) })")
     }
     if options.showsDots { rows = [(".", path), ("..", FileTree.absolute("..", from: path))] + rows }
-    show(rows, options, &call)
+    printEntries(rows, options, &call)
     guard options.isRecursive else { return }
     for name in names where call.files.linkEntry(FileTree.absolute(name, from: path))?.isDirectory == true {
       list(word + "/" + name, options, showsNames: true, &isFirst, &call)
@@ -92,12 +92,12 @@ enum ListApplet {
     return (entry.size + 4095) / 4096 * 4
   }
 
-  private static func show(_ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.Call) {
+  private static func printEntries(_ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.Call) {
     var sorted = rows.compactMap { row in call.files.linkEntry(row.path).map { (row.name, $0) } }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
     if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }
     if options.isReversed { sorted.reverse() }
-    let sizes = sorted.map { options.isHuman ? human($0.1.size) : String($0.1.size) }
+    let sizes = sorted.map { options.isHuman ? humanReadableSize($0.1.size) : String($0.1.size) }
     let width = max(9, sizes.map(\.count).max() ?? 0)
     for (place, (name, entry)) in sorted.enumerated() {
       let shown = name + (options.marks && entry.isDirectory ? "/" : "")
@@ -111,7 +111,7 @@ enum ListApplet {
       let links = entry.isDirectory ? 2 : 1
       let owners = [(entry.user, AccountFile.users(call.files)), (entry.group, .groups(call.files))].map {
         number, file in
-        (options.showsNumbers ? String(number) : file.label(number)).padded(to: 8)
+        (options.showsNumbers ? String(number) : file.displayName(number)).padded(to: 8)
       }.joined(separator: " ")
       call.sink.print(
         "\(permissions(entry))   \(padded(links, 2)) \(owners) \(size) \(date(entry, call)) \(shown)\(target)")
@@ -122,7 +122,7 @@ enum ListApplet {
   private static func date(_ entry: FileEntry, _ call: Applet.Call) -> String {
     let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
     let age = (call.now - entry.modified).seconds
-    let moment = Calendar(unixSeconds: seconds, nanosecond: 0)
+    let moment = UTCDateTime(unixSeconds: seconds, nanosecond: 0)
     return moment.formatted(age > 15_552_000 ? "%b %e  %Y" : "%b %e %H:%M")
   }
 
@@ -135,7 +135,7 @@ enum ListApplet {
     return text
   }
 
-  private static func human(_ size: Int) -> String {
+  private static func humanReadableSize(_ size: Int) -> String {
     var value = Double(size)
     var unit = ""
     for next in ["K", "M", "G"] where value >= 1024 {

@@ -2,16 +2,16 @@ import SimBase
 
 /// The `paste` applet, including `paste -s`.
 struct PasteFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var isSerial = false
   private var delimiters: [UInt8] = [9]
-  private var columns: [KeptLines] = []
+  private var columns: [BufferedLines] = []
   /// How many rows were printed.
   private var printed = 0
   /// The number of columns that the lines of standard input are distributed over, as in `paste - -`.
   private var dealt = 1
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = PasteFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -29,11 +29,11 @@ struct PasteFilter: LineFilter {
     return .filter(filter, sources)
   }
 
-  var held: Int { columns.reduce(rest.count) { $0 + $1.held } }
+  var bufferedByteCount: Int { columns.reduce(pendingInput.count) { $0 + $1.bufferedByteCount } }
 
-  mutating func begin(_ source: String, _ sink: inout Sink) { columns.append(KeptLines()) }
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) { columns.append(BufferedLines()) }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     columns[columns.count - 1].append(line)
   }
 
@@ -51,13 +51,13 @@ struct PasteFilter: LineFilter {
     return columns.map { number < $0.lines.count ? $0.lines[number] : [] }
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     let count = rowCount
-    while printed < count, !sink.isTired {
+    while printed < count, !sink.isOverBudget {
       for (place, field) in row(printed).enumerated() {
         if place > 0 && !delimiters.isEmpty { sink.out.append(delimiters[(place - 1) % delimiters.count]) }
         sink.out += field
-        sink.work += Bounds.perLine
+        sink.work += WorkBudget.perLine
       }
       sink.out.append(newlineByte)
       printed += 1

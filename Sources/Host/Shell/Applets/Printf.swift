@@ -2,7 +2,7 @@ import SimBase
 
 /// The `printf` applet. The format is reused until all arguments are consumed.
 enum Printf {
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments[...]
     if words.first == "--" { words.removeFirst() }
     guard let format = words.popFirst() else {
@@ -10,7 +10,7 @@ enum Printf {
       return .done(2)
     }
     var status = 0
-    let pieces = Format(format)
+    let pieces = PrintfFormat(format)
     repeat {
       let before = words.count
       for piece in pieces.pieces {
@@ -18,7 +18,7 @@ enum Printf {
         case .text(let bytes): call.sink.out += bytes
         case .cut: return .done(status)
         case .conversion(let conversion):
-          guard show(conversion, &words, &call, &status) else { return .done(status) }
+          guard writeConversion(conversion, &words, &call, &status) else { return .done(status) }
         }
       }
       // A format that consumes no arguments is written once.
@@ -28,8 +28,8 @@ enum Printf {
   }
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
-  private static func show(
-    _ conversion: Format.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call, _ status: inout Int
+  private static func writeConversion(
+    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call, _ status: inout Int
   ) -> Bool {
     var spec = conversion
     if spec.widthIsWord { spec.setWidth(words.popFirst().flatMap { Int($0) } ?? 0) }
@@ -39,8 +39,8 @@ enum Printf {
       let resolved = Escapes.resolved(Array((words.popFirst() ?? "").utf8), octalNeedsZero: true)
       call.sink.out += spec.padded(resolved.bytes)
       return !resolved.isCut
-    case "s": call.sink.out += spec.text(words.popFirst() ?? "")
-    case "q": call.sink.out += spec.text(shellQuoted(words.popFirst() ?? ""))
+    case "s": call.sink.out += spec.formatString(words.popFirst() ?? "")
+    case "q": call.sink.out += spec.formatString(shellQuoted(words.popFirst() ?? ""))
     case "c": call.sink.out += spec.padded(Array(String((words.popFirst() ?? "").prefix(1)).utf8))
     case "d", "i", "u", "o", "x", "X":
       let word = words.popFirst() ?? "0"
@@ -50,14 +50,14 @@ enum Printf {
         status = 1
         value = 0
       }
-      call.sink.out += spec.integer(value ?? 0)
+      call.sink.out += spec.formatInteger(value ?? 0)
     default:
       let word = words.popFirst() ?? "0"
       if Double(word) == nil && !word.isEmpty {
         call.sink.complain("sh: \(word): invalid number")
         status = 1
       }
-      call.sink.out += spec.fraction(Double(word) ?? 0)
+      call.sink.out += spec.formatFloat(Double(word) ?? 0)
     }
     return true
   }
@@ -68,7 +68,7 @@ enum Printf {
     if let quote = text.first, quote == "'" || quote == "\"" {
       return text.dropFirst().unicodeScalars.first.map { Int64($0.value) } ?? 0
     }
-    if text.hasPrefix("-") { return Arithmetic.literal(String(text.dropFirst())).map { -$0 } }
-    return Arithmetic.literal(text.hasPrefix("+") ? String(text.dropFirst()) : text)
+    if text.hasPrefix("-") { return ArithmeticEvaluator.parseLiteral(String(text.dropFirst())).map { -$0 } }
+    return ArithmeticEvaluator.parseLiteral(text.hasPrefix("+") ? String(text.dropFirst()) : text)
   }
 }

@@ -53,7 +53,7 @@ struct Sed: LineFilter {
     var rangeEnd = 0
   }
 
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var commands: [Command]
   private let isQuiet: Bool
   private var number = 0
@@ -69,7 +69,7 @@ struct Sed: LineFilter {
   /// The command at which the script resumes on the next line after `n` or `N`; for `N`, also the pattern space.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
-  private var working: Working?
+  private var working: LineState?
   /// With `-i`, the initial state of the commands, which is restored for each file.
   private var fresh: [Command]?
   private let directory: String
@@ -79,7 +79,7 @@ struct Sed: LineFilter {
   /// The cost of the regular expression searches that has not yet been charged to the work budget.
   private var searched = 0
 
-  private struct Working: Sendable {
+  private struct LineState: Sendable {
     var space: [UInt8]
     var at: Int
     var hasEnd: Bool
@@ -93,7 +93,7 @@ struct Sed: LineFilter {
     if isInPlace { fresh = commands }
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var scripts: [String] = []
     var (isQuiet, isExtended, isInPlace) = (false, false, false)
     var reader = OptionReader(call.arguments)
@@ -118,10 +118,10 @@ struct Sed: LineFilter {
       if operands.isEmpty { return call.fail("no script given") }
       scripts.append(operands.removeFirst())
     }
-    do throws(SedReader.Failure) {
-      var script = SedReader(scripts.joined(separator: "\n"), isExtended: isExtended, directory: call.directory)
+    do throws(SedParser.ParseError) {
+      var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: call.directory)
       if isInPlace && operands.isEmpty { return call.fail("no input files") }
-      let commands = try script.commands()
+      let commands = try script.parseCommands()
       let sed = Sed(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: call.directory)
       return .filter(sed, operands)
     } catch {
@@ -131,75 +131,75 @@ struct Sed: LineFilter {
 
   // MARK: Lines
 
-  var isSatisfied: Bool { hasQuit && fresh == nil }
-  var isBehind: Bool { working != nil || rest.mayHaveLine }
-  var held: Int {
-    rest.count + hold.count + edited.count + (working?.space.count ?? 0) + (resumption?.space?.count ?? 0)
+  var needsNoMoreInput: Bool { hasQuit && fresh == nil }
+  var hasPendingInput: Bool { working != nil || pendingInput.mayHaveLine }
+  var bufferedByteCount: Int {
+    pendingInput.count + hold.count + edited.count + (working?.space.count ?? 0) + (resumption?.space?.count ?? 0)
   }
 
   /// With `-i`, resets the script's state, so that each file is edited independently.
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     guard let fresh else { return }
     commands = fresh
     file = FileTree.absolute(source, from: directory)
     (number, hold, lastRegex, hasQuit, resumption, edited) = (0, [], nil, false, nil, [])
   }
 
-  mutating func goOn(_ sink: inout Sink) {
-    while !isSatisfied, !sink.isTired {
+  mutating func goOn(_ sink: inout AppletOutput) {
+    while !needsNoMoreInput, !sink.isOverBudget {
       if working != nil {
         run(&sink)
-      } else if let next = rest.takeLine() {
-        sink.work += Bounds.perLine + next.count
-        line(next, hasEnd: true, &sink)
+      } else if let next = pendingInput.takeLine() {
+        sink.work += WorkBudget.perLine + next.count
+        processLine(next, hasEnd: true, &sink)
       } else {
         break
       }
     }
-    if isSatisfied { rest = ByteQueue() }
+    if needsNoMoreInput { pendingInput = ByteQueue() }
   }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
-    if let (bytes, hadEnd) = waiting { work(bytes, hasEnd: hadEnd, isLast: false, &sink) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+    if let (bytes, hadEnd) = waiting { startCycle(bytes, hasEnd: hadEnd, isLast: false, &sink) }
     waiting = (Array(line), hasEnd)
   }
 
-  mutating func endSource(_ sink: inout Sink) {
-    if !rest.isEmpty { line(rest.takeAll()[...], hasEnd: false, &sink) }
+  mutating func endSource(_ sink: inout AppletOutput) {
+    if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasEnd: false, &sink) }
     if fresh == nil { return }
     // The file is written now, so a script that never ends its last line is cut off.
     for _ in 0..<8 {
-      var more = Sink()
+      var more = AppletOutput()
       let status = finish(&more)
       sink.additions += more.additions
       if status != nil { break }
     }
     (working, waiting) = (nil, nil)
-    sink.additions.append(FileAddition(path: file, bytes: edited, empties: true))
+    sink.additions.append(FileWrite(path: file, bytes: edited, empties: true))
     edited = []
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if working != nil { run(&sink) }
     if working != nil { return nil }
     if let (bytes, hadEnd) = waiting {
       waiting = nil
-      work(bytes, hasEnd: hadEnd, isLast: true, &sink)
+      startCycle(bytes, hasEnd: hadEnd, isLast: true, &sink)
     }
     return working == nil ? status : nil
   }
 
-  private mutating func work(_ bytes: [UInt8], hasEnd: Bool, isLast: Bool, _ sink: inout Sink) {
+  private mutating func startCycle(_ bytes: [UInt8], hasEnd: Bool, isLast: Bool, _ sink: inout AppletOutput) {
     if hasQuit { return }
     number += 1
-    var next = Working(space: bytes, at: 0, hasEnd: hasEnd, isLast: isLast)
+    var next = LineState(space: bytes, at: 0, hasEnd: hasEnd, isLast: isLast)
     if let at = resumption?.at {
       // Append to the pattern space in place, because scripts that accumulate all lines are common.
       var before = resumption?.space
       resumption = nil
       before?.append(newlineByte)
       before?.append(contentsOf: bytes)
-      next = Working(space: before ?? bytes, at: at, hasEnd: hasEnd, isLast: isLast)
+      next = LineState(space: before ?? bytes, at: at, hasEnd: hasEnd, isLast: isLast)
     } else {
       hasChanged = false
     }
@@ -208,21 +208,21 @@ struct Sed: LineFilter {
   }
 
   /// Runs the script on the current line until the script ends or the work budget is exhausted.
-  private mutating func run(_ sink: inout Sink) {
+  private mutating func run(_ sink: inout AppletOutput) {
     guard var line = working else { return }
     working = nil
-    var printed = Sink()
+    var printed = AppletOutput()
     if fresh != nil { swap(&printed.out, &sink.out) }
     defer {
       if fresh != nil {
         swap(&printed.out, &sink.out)
         edited += printed.out
-        sink.work += Bounds.copying(printed.out.count)
+        sink.work += WorkBudget.copyCost(printed.out.count)
       }
     }
     var shows = !isQuiet
     script: while line.at < commands.count {
-      if sink.isTired {
+      if sink.isOverBudget {
         working = line
         return
       }
@@ -230,7 +230,7 @@ struct Sed: LineFilter {
       searched = 0
       let place = line.at
       line.at += 1
-      let isChosen = chooses(place, line.space, isLast: line.isLast)
+      let isChosen = commandApplies(place, line.space, isLast: line.isLast)
       let action = commands[place].action
       guard isChosen else {
         if case .open = action { line.at = end(of: place) }
@@ -242,7 +242,7 @@ struct Sed: LineFilter {
           hasChanged = true
           if substitution.prints { sink.print(line.space) }
           if let file = substitution.file {
-            sink.additions.append(FileAddition(path: file, bytes: line.space + [newlineByte]))
+            sink.additions.append(FileWrite(path: file, bytes: line.space + [newlineByte]))
           }
         }
       case .delete:
@@ -290,7 +290,7 @@ struct Sed: LineFilter {
       case .branchIfChanged(let label):
         if hasChanged { line.at = target(label) }
         hasChanged = false
-      case .write(let path): sink.additions.append(FileAddition(path: path, bytes: line.space + [newlineByte]))
+      case .write(let path): sink.additions.append(FileWrite(path: path, bytes: line.space + [newlineByte]))
       }
     }
     if shows {
@@ -300,7 +300,7 @@ struct Sed: LineFilter {
     flushAppended(&sink)
   }
 
-  private mutating func flushAppended(_ sink: inout Sink) {
+  private mutating func flushAppended(_ sink: inout AppletOutput) {
     for text in appended { sink.print(text) }
     appended = []
   }
@@ -327,18 +327,18 @@ struct Sed: LineFilter {
 
   // MARK: Addresses
 
-  private mutating func chooses(_ place: Int, _ space: [UInt8], isLast: Bool) -> Bool {
+  private mutating func commandApplies(_ place: Int, _ space: [UInt8], isLast: Bool) -> Bool {
     guard let first = commands[place].first else { return true }
     let isIn: Bool
     if let second = commands[place].second {
-      isIn = range(place, first, second, space, isLast: isLast)
+      isIn = updateRange(place, first, second, space, isLast: isLast)
     } else {
       isIn = matches(first, space, isLast: isLast)
     }
     return isIn != commands[place].isNegated
   }
 
-  private mutating func range(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool) -> Bool
+  private mutating func updateRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool) -> Bool
   {
     if commands[place].isInRange {
       switch second {
@@ -369,7 +369,7 @@ struct Sed: LineFilter {
     case .following: return false
     case .regex(let regex):
       if let regex { lastRegex = regex }
-      searched += Bounds.perLine + space.count * 8
+      searched += WorkBudget.perLine + space.count * 8
       return lastRegex?.matches(space) ?? false
     }
   }
@@ -379,7 +379,7 @@ struct Sed: LineFilter {
   private mutating func substitute(_ substitution: Substitution, _ space: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
-    searched += Bounds.perLine + space.count * 8
+    searched += WorkBudget.perLine + space.count * 8
     var matches = regex.allMatches(in: space)
     matches.removeFirst(min(substitution.occurrence - 1, matches.count))
     if !substitution.isGlobal { matches = Array(matches.prefix(1)) }
@@ -388,14 +388,14 @@ struct Sed: LineFilter {
     var at = 0
     for match in matches {
       result += space[at..<match.range.lowerBound]
-      result += filled(substitution.replacement, match, space)
+      result += expandReplacement(substitution.replacement, match, space)
       at = match.range.upperBound
     }
     space = result + space[at...]
     return true
   }
 
-  private func filled(_ pieces: [ReplacementPiece], _ match: PosixRegex.Match, _ space: [UInt8]) -> [UInt8] {
+  private func expandReplacement(_ pieces: [ReplacementPiece], _ match: PosixRegex.Match, _ space: [UInt8]) -> [UInt8] {
     var result: [UInt8] = []
     var lasting = CaseChange.end
     var once = CaseChange.end

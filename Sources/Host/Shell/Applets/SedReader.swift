@@ -1,8 +1,8 @@
 import SimBase
 
 /// Parses a `sed` script.
-struct SedReader {
-  struct Failure: Error { var message: String }
+struct SedParser {
+  struct ParseError: Error { var message: String }
 
   private let bytes: [UInt8]
   private var at = 0
@@ -15,7 +15,7 @@ struct SedReader {
     self.directory = directory
   }
 
-  mutating func commands() throws(Failure) -> [Sed.Command] {
+  mutating func parseCommands() throws(ParseError) -> [Sed.Command] {
     var commands: [Sed.Command] = []
     var depth = 0
     while true {
@@ -25,18 +25,18 @@ struct SedReader {
         skip { $0 != newlineByte }
         continue
       }
-      let command = try command()
+      let command = try parseCommand()
       if case .open = command.action { depth += 1 }
       if case .close = command.action { depth -= 1 }
-      if depth < 0 { throw Failure(message: "unexpected '}'") }
+      if depth < 0 { throw ParseError(message: "unexpected '}'") }
       commands.append(command)
     }
-    if depth > 0 { throw Failure(message: "unmatched '{'") }
+    if depth > 0 { throw ParseError(message: "unmatched '{'") }
     return commands
   }
 
-  private mutating func command() throws(Failure) -> Sed.Command {
-    var first = try address()
+  private mutating func parseCommand() throws(ParseError) -> Sed.Command {
+    var first = try parseAddress()
     var second: Sed.Address?
     // `0,/re/` is the range that may end on the first line; starting at line 1 differs only if that line matches.
     if case .line(0)? = first { first = .line(1) }
@@ -47,8 +47,8 @@ struct SedReader {
         at += 1
         second = .following(number() ?? 0)
       } else {
-        second = try address()
-        if second == nil { throw Failure(message: "unexpected ','") }
+        second = try parseAddress()
+        if second == nil { throw ParseError(message: "unexpected ','") }
       }
     }
     skipBlanks()
@@ -58,12 +58,12 @@ struct SedReader {
       at += 1
       skipBlanks()
     }
-    guard let letter = peek else { throw Failure(message: "missing command") }
+    guard let letter = peek else { throw ParseError(message: "missing command") }
     at += 1
-    return Sed.Command(first: first, second: second, isNegated: isNegated, action: try action(letter))
+    return Sed.Command(first: first, second: second, isNegated: isNegated, action: try parseAction(letter))
   }
 
-  private mutating func address() throws(Failure) -> Sed.Address? {
+  private mutating func parseAddress() throws(ParseError) -> Sed.Address? {
     skipBlanks()
     switch peek {
     case UInt8(ascii: "$"):
@@ -73,7 +73,7 @@ struct SedReader {
       if peek == UInt8(ascii: "\\") { at += 1 }
       let delimiter = bytes[min(at, bytes.count - 1)]
       at += 1
-      let text = try delimited(delimiter, isRegex: true)
+      let text = try readDelimited(delimiter, isRegex: true)
       let ignoresCase = peek == UInt8(ascii: "I")
       if ignoresCase { at += 1 }
       return .regex(text.isEmpty ? nil : try regex(text, ignoresCase: ignoresCase))
@@ -87,12 +87,12 @@ struct SedReader {
     }
   }
 
-  private mutating func action(_ letter: UInt8) throws(Failure) -> Sed.Action {
+  private mutating func parseAction(_ letter: UInt8) throws(ParseError) -> Sed.Action {
     switch Character(UnicodeScalar(letter)) {
     case "{": return .open
     case "}": return .close
-    case "s": return .substitute(try substitution())
-    case "y": return .translate(try translation())
+    case "s": return .substitute(try parseSubstitution())
+    case "y": return .translate(try parseTranslation())
     case "d": return .delete
     case "D": return .deleteFirst
     case "p": return .print
@@ -101,9 +101,9 @@ struct SedReader {
     case "q", "Q":
       skipBlanks()
       return .quit(number() ?? 0, prints: letter == UInt8(ascii: "q"))
-    case "a": return .append(text())
-    case "i": return .insert(text())
-    case "c": return .change(text())
+    case "a": return .append(parseTextArgument())
+    case "i": return .insert(parseTextArgument())
+    case "c": return .change(parseTextArgument())
     case "n": return .next
     case "N": return .appendNext
     case "h": return .hold
@@ -115,7 +115,7 @@ struct SedReader {
     case "b": return .branch(label())
     case "t": return .branchIfChanged(label())
     case "w": return .write(FileTree.absolute(label(), from: directory))
-    default: throw Failure(message: "unsupported command \(Character(UnicodeScalar(letter)))")
+    default: throw ParseError(message: "unsupported command \(Character(UnicodeScalar(letter)))")
     }
   }
 
@@ -140,7 +140,7 @@ struct SedReader {
   }
 
   /// Parses the text argument of `a`, `i` or `c`, from the same line or from the lines after a backslash.
-  private mutating func text() -> String {
+  private mutating func parseTextArgument() -> String {
     skipBlanks()
     if peek == UInt8(ascii: "\\") {
       at += 1
@@ -157,7 +157,7 @@ struct SedReader {
   }
 
   /// Reads up to the delimiter and consumes it. A backslash before the delimiter is dropped.
-  private mutating func delimited(_ delimiter: UInt8, isRegex: Bool) throws(Failure) -> [UInt8] {
+  private mutating func readDelimited(_ delimiter: UInt8, isRegex: Bool) throws(ParseError) -> [UInt8] {
     var text: [UInt8] = []
     var isInBracket = false
     while let byte = peek, byte != delimiter || isInBracket {
@@ -178,25 +178,25 @@ struct SedReader {
       if byte == UInt8(ascii: "]") { isInBracket = false }
       text.append(byte)
     }
-    guard at < bytes.count else { throw Failure(message: "unmatched '\(Character(UnicodeScalar(delimiter)))'") }
+    guard at < bytes.count else { throw ParseError(message: "unmatched '\(Character(UnicodeScalar(delimiter)))'") }
     at += 1
     return text
   }
 
-  private func regex(_ text: [UInt8], ignoresCase: Bool) throws(Failure) -> PosixRegex {
-    do throws(PosixRegex.Failure) {
+  private func regex(_ text: [UInt8], ignoresCase: Bool) throws(ParseError) -> PosixRegex {
+    do throws(PosixRegex.CompileError) {
       return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: isExtended, ignoresCase: ignoresCase)
     } catch {
-      throw Failure(message: "bad regex '\(String(decoding: text, as: UTF8.self))': \(error.message)")
+      throw ParseError(message: "bad regex '\(String(decoding: text, as: UTF8.self))': \(error.message)")
     }
   }
 
-  private mutating func substitution() throws(Failure) -> Sed.Substitution {
-    guard let delimiter = peek else { throw Failure(message: "bad option in substitution expression") }
+  private mutating func parseSubstitution() throws(ParseError) -> Sed.Substitution {
+    guard let delimiter = peek else { throw ParseError(message: "bad option in substitution expression") }
     at += 1
-    let pattern = try delimited(delimiter, isRegex: true)
-    let replacement = try delimited(delimiter, isRegex: false)
-    var substitution = Sed.Substitution(regex: nil, replacement: SedReader.pieces(replacement))
+    let pattern = try readDelimited(delimiter, isRegex: true)
+    let replacement = try readDelimited(delimiter, isRegex: false)
+    var substitution = Sed.Substitution(regex: nil, replacement: SedParser.parseReplacement(replacement))
     var ignoresCase = false
     flags: while let byte = peek {
       switch byte {
@@ -211,7 +211,7 @@ struct SedReader {
         substitution.file = FileTree.absolute(label(), from: directory)
         break flags
       case newlineByte, 32, 9, UInt8(ascii: ";"), UInt8(ascii: "}"), UInt8(ascii: "#"): break flags
-      default: throw Failure(message: "bad option in substitution expression")
+      default: throw ParseError(message: "bad option in substitution expression")
       }
       at += 1
     }
@@ -220,7 +220,7 @@ struct SedReader {
   }
 
   /// Parses the replacement of an `s` command, with `&`, `\1`, `\n` and GNU's case conversions.
-  static func pieces(_ bytes: [UInt8]) -> [Sed.ReplacementPiece] {
+  static func parseReplacement(_ bytes: [UInt8]) -> [Sed.ReplacementPiece] {
     var pieces: [Sed.ReplacementPiece] = []
     var plain: [UInt8] = []
     func flush() {
@@ -258,13 +258,13 @@ struct SedReader {
     return pieces
   }
 
-  private mutating func translation() throws(Failure) -> [UInt8: [UInt8]] {
-    guard let delimiter = peek else { throw Failure(message: "strings for y command are different lengths") }
+  private mutating func parseTranslation() throws(ParseError) -> [UInt8: [UInt8]] {
+    guard let delimiter = peek else { throw ParseError(message: "strings for y command are different lengths") }
     at += 1
-    let from = Array(String(decoding: try delimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
-    let to = Array(String(decoding: try delimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
+    let from = Array(String(decoding: try readDelimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
+    let to = Array(String(decoding: try readDelimited(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
     guard from.count == to.count, from.allSatisfy(\.isASCII) else {
-      throw Failure(message: "strings for y command are different lengths")
+      throw ParseError(message: "strings for y command are different lengths")
     }
     var map: [UInt8: [UInt8]] = [:]
     for (one, other) in zip(from, to) where map[UInt8(one.value)] == nil {

@@ -10,7 +10,7 @@ struct SequenceFilter: Filter {
   private var next: Int?
   private var hasPrinted = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments
     var separator = "\n"
     var isPadded = false
@@ -49,12 +49,12 @@ struct SequenceFilter: Filter {
   }
 
   /// Always true: `seq` reads no input and prints everything from `finish`.
-  var isSatisfied: Bool { true }
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {}
+  var needsNoMoreInput: Bool { true }
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {}
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     while let value = next {
-      if sink.isTired { return nil }
+      if sink.isOverBudget { return nil }
       if hasPrinted { sink.out += separator }
       hasPrinted = true
       let digits = String(value)

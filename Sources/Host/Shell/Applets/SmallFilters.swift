@@ -4,7 +4,7 @@ import SimBase
 struct TeeFilter: Filter {
   private var paths: [String] = []
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = TeeFilter()
     var appends = false
     var reader = OptionReader(call.arguments)
@@ -21,17 +21,17 @@ struct TeeFilter: Filter {
     return .filter(filter, [])
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     sink.out += bytes
-    for path in paths { sink.additions.append(FileAddition(path: path, bytes: bytes)) }
+    for path in paths { sink.additions.append(FileWrite(path: path, bytes: bytes)) }
   }
 }
 
 /// The `rev` applet.
 struct ReverseFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     sink.out += Array(String(String(decoding: line, as: UTF8.self).reversed()).utf8)
     if hasEnd { sink.out.append(newlineByte) }
   }
@@ -39,33 +39,33 @@ struct ReverseFilter: LineFilter {
 
 /// The `tac` applet.
 struct TacFilter: LineFilter {
-  var rest = ByteQueue()
-  private var kept = KeptLines()
+  var pendingInput = ByteQueue()
+  private var kept = BufferedLines()
 
-  var held: Int { rest.count + kept.held }
+  var bufferedByteCount: Int { pendingInput.count + kept.bufferedByteCount }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) { kept.append(line) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) { kept.append(line) }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
-    while !sink.isTired, let line = kept.takeLast() { sink.print(line) }
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+    while !sink.isOverBudget, let line = kept.takeLast() { sink.print(line) }
     return kept.lines.isEmpty ? 0 : nil
   }
 }
 
 /// The `nl` applet, which numbers non-empty lines, or all lines with `-ba`.
-struct NumberFilter: LineFilter {
-  var rest = ByteQueue()
+struct LineNumberFilter: LineFilter {
+  var pendingInput = ByteQueue()
   private var countsAll = false
   private var number = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
-    var filter = NumberFilter()
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+    var filter = LineNumberFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() { if option == "b" { filter.countsAll = reader.value() == "a" } }
     return .filter(filter, reader.operands)
   }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     if line.isEmpty && !countsAll {
       sink.print("       ")
       return
@@ -77,27 +77,27 @@ struct NumberFilter: LineFilter {
 
 /// The `cat` applet.
 struct CatFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var isNumbered = false
   private var number = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = CatFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() { if option == "n" { filter.isNumbered = true } }
     return .filter(filter, reader.operands)
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     if !isNumbered {
       sink.out += bytes
       return
     }
-    rest.append(bytes)
+    pendingInput.append(bytes)
     goOn(&sink)
   }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     number += 1
     sink.out += Array((padded(number, 6) + "\t").utf8) + line
     if hasEnd { sink.out.append(newlineByte) }

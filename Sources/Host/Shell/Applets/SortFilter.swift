@@ -7,13 +7,13 @@ import SimBase
 struct SortFilter: LineFilter {
   private typealias Line = ArraySlice<UInt8>
 
-  var rest = ByteQueue()
-  private var order = LineOrder()
+  var pendingInput = ByteQueue()
+  private var order = LineComparator()
   private var isUnique = false
   private var onlyChecks = false
   private var target: String?
   /// The unsorted lines of the current run, in input order.
-  private var fresh = KeptLines()
+  private var fresh = BufferedLines()
   private var runs: [[Line]] = []
   private var heldInRuns = 0
   private var merge: LineMerge?
@@ -22,7 +22,7 @@ struct SortFilter: LineFilter {
   private var number = 0
   private var disorder: String?
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = SortFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -32,22 +32,22 @@ struct SortFilter: LineFilter {
       case "m": break
       case "c": filter.onlyChecks = true
       case "k":
-        guard let key = LineOrder.key(reader.value() ?? "") else { return call.fail("bad field specification", 2) }
+        guard let key = LineComparator.parseKey(reader.value() ?? "") else { return call.fail("bad field specification", 2) }
         filter.order.keys.append(key)
       case "t":
         let text = reader.value() ?? ""
         filter.order.separator = text == "\\t" ? 9 : text.utf8.first
       case "o": filter.target = reader.value().map(call.absolute)
       default:
-        if !filter.order.order.take(option) { return call.fail("invalid option -- '\(option)'", 2) }
+        if !filter.order.order.applyOption(option) { return call.fail("invalid option -- '\(option)'", 2) }
       }
     }
     return .filter(filter, reader.operands)
   }
 
-  var held: Int { rest.count + fresh.held + heldInRuns }
+  var bufferedByteCount: Int { pendingInput.count + fresh.bufferedByteCount + heldInRuns }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     if !onlyChecks {
       fresh.append(line)
       if fresh.lines.count == SortFilter.runLength { endRun(&sink) }
@@ -62,19 +62,19 @@ struct SortFilter: LineFilter {
 
   private static var runLength: Int { 2_048 }
 
-  private mutating func endRun(_ sink: inout Sink) {
+  private mutating func endRun(_ sink: inout AppletOutput) {
     // Input position breaks ties, so that the sort is stable on every platform.
     let sorted = fresh.lines.enumerated().sorted { a, b in
       let order = order.compare(a.element, b.element)
       return order != 0 ? order < 0 : a.offset < b.offset
     }
     runs.append(sorted.map(\.element))
-    heldInRuns += fresh.held
-    sink.work += sorted.count * Bounds.perLine * 4
-    fresh = KeptLines()
+    heldInRuns += fresh.bufferedByteCount
+    sink.work += sorted.count * WorkBudget.perLine * 4
+    fresh = BufferedLines()
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if onlyChecks {
       if let disorder { sink.complain(disorder) }
       return disorder == nil ? 0 : 1
@@ -87,8 +87,8 @@ struct SortFilter: LineFilter {
     }
     var out: [UInt8] = []
     var work = 0
-    while work < Bounds.share, let line = merge?.next() {
-      work += Bounds.perLine + line.count
+    while work < WorkBudget.timeSlice, let line = merge?.next() {
+      work += WorkBudget.perLine + line.count
       if isUnique, let last, order.compareKeys(last, line) == 0 { continue }
       if isUnique { last = line }
       out += line
@@ -96,7 +96,7 @@ struct SortFilter: LineFilter {
     }
     sink.work += work
     if let target {
-      sink.additions.append(FileAddition(path: target, bytes: out, empties: isFirst))
+      sink.additions.append(FileWrite(path: target, bytes: out, empties: isFirst))
     } else {
       sink.out += out
     }
@@ -107,15 +107,15 @@ struct SortFilter: LineFilter {
 /// Merges runs of sorted lines into one sorted sequence.
 private struct LineMerge: Sendable {
   private let runs: [[ArraySlice<UInt8>]]
-  private let order: LineOrder
+  private let order: LineComparator
   /// A min-heap of the runs that have lines left, each with the index of its next line.
   private var heads: [(run: Int, next: Int)]
 
-  init(_ runs: [[ArraySlice<UInt8>]], _ order: LineOrder) {
+  init(_ runs: [[ArraySlice<UInt8>]], _ order: LineComparator) {
     self.runs = runs
     self.order = order
     heads = runs.indices.compactMap { runs[$0].isEmpty ? nil : ($0, 0) }
-    for place in heads.indices.reversed() { sink(place) }
+    for place in heads.indices.reversed() { siftDown(place) }
   }
 
   var isEmpty: Bool { heads.isEmpty }
@@ -128,16 +128,16 @@ private struct LineMerge: Sendable {
       heads.swapAt(0, heads.count - 1)
       heads.removeLast()
     }
-    sink(0)
+    siftDown(0)
     return runs[first.run][first.next]
   }
 
   /// Moves a heap entry down until the heap order is restored.
-  private mutating func sink(_ start: Int) {
+  private mutating func siftDown(_ start: Int) {
     var place = start
     while true {
       var least = place
-      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && comes(child, before: least) {
+      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isOrdered(child, before: least) {
         least = child
       }
       if least == place { return }
@@ -146,7 +146,7 @@ private struct LineMerge: Sendable {
     }
   }
 
-  private func comes(_ a: Int, before b: Int) -> Bool {
+  private func isOrdered(_ a: Int, before b: Int) -> Bool {
     let (one, other) = (heads[a], heads[b])
     let order = order.compare(runs[one.run][one.next], runs[other.run][other.next])
     return order != 0 ? order < 0 : one.run < other.run

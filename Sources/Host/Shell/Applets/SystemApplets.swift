@@ -3,7 +3,7 @@ import SimBase
 /// The `sysctl`, `sudo` and `watch` applets.
 enum SystemApplets {
   /// Prints or sets kernel parameters under `/proc/sys`.
-  static func sysctl(_ call: inout Applet.Call) -> Applet.Start {
+  static func sysctl(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
     while let letter = reader.next() { letters.append(letter) }
@@ -28,7 +28,7 @@ enum SystemApplets {
   }
 
   /// Runs a command as root, which the shell's user must be already.
-  static func sudo(_ call: inout Applet.Call) -> Applet.Start {
+  static func sudo(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     while let option = reader.next() {
       if option == "u", reader.value() != "root" { return call.fail("other users than root are not modelled") }
@@ -43,7 +43,7 @@ enum SystemApplets {
   }
 
   /// Runs a command repeatedly, clearing the screen each time.
-  static func watch(_ call: inout Applet.Call) -> Applet.Start {
+  static func watch(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     var pause = "2"
     var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#

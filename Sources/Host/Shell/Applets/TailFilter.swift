@@ -11,12 +11,12 @@ struct TailFilter: Filter {
   private var retries = false
   private var showsNames = false
   private var hasShown = false
-  private var ending = Ending(count: 0, countsBytes: false)
+  private var ending = TailBuffer(count: 0, countsBytes: false)
   /// With `fromStart`, the number of lines or bytes still to skip.
   private var skips = 0
   private var block: [UInt8] = []
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = TailFilter()
     var words = call.arguments
     if let first = words.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
@@ -46,8 +46,8 @@ struct TailFilter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
-    ending = Ending(count: count, countsBytes: countsBytes)
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+    ending = TailBuffer(count: count, countsBytes: countsBytes)
     skips = max(0, count - 1)
     if showsNames {
       sink.print((hasShown ? "\n" : "") + "==> \(source) <==")
@@ -57,14 +57,14 @@ struct TailFilter: Filter {
 
   func follows(afterOpening opened: Int) -> Bool { follows && (opened > 0 || retries) }
 
-  mutating func more(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout Sink) {
+  mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {
     if showsNames && isNext { begin(source, &sink) }
     sink.out += added
   }
 
-  var held: Int { ending.bytes.count + block.count }
+  var bufferedByteCount: Int { ending.bytes.count + block.count }
 
-  mutating func take(_ more: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
     if !fromStart {
       _ = ending.append(more)
       return
@@ -82,17 +82,17 @@ struct TailFilter: Filter {
       }
     }
     block += rest
-    if block.count >= Ending.block { print(&sink) }
+    if block.count >= TailBuffer.block { print(&sink) }
   }
 
-  private mutating func print(_ sink: inout Sink) {
+  private mutating func print(_ sink: inout AppletOutput) {
     sink.out += block
     block = []
   }
 
-  mutating func endSource(_ sink: inout Sink) {
+  mutating func endSource(_ sink: inout AppletOutput) {
     print(&sink)
     sink.out += ending.bytes[ending.start...]
-    ending = Ending(count: count, countsBytes: countsBytes)
+    ending = TailBuffer(count: count, countsBytes: countsBytes)
   }
 }

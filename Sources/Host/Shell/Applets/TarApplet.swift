@@ -13,23 +13,23 @@ struct TarApplet {
   private var isVerbose: Bool = false
   private var gzips: Bool = false
 
-  private struct Failure: Error { let text: String }
+  private struct TarCommandError: Error { let text: String }
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
-    do throws(Failure) {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+    do throws(TarCommandError) {
       var tar = TarApplet()
-      try tar.read(call.arguments)
+      try tar.parseArguments(call.arguments)
       switch tar.verb {
       case "c": try tar.create(&call)
       case "x", "t": try tar.unpack(&call)
-      default: throw Failure(text: "specify one of -c, -t and -x")
+      default: throw TarCommandError(text: "specify one of -c, -t and -x")
       }
       return .done(0)
     } catch { return call.fail(error.text, 2) }
   }
 
-  private mutating func read(_ words: [String]) throws(Failure) {
-    var reader = OptionReader(Self.dashed(words))
+  private mutating func parseArguments(_ words: [String]) throws(TarCommandError) {
+    var reader = OptionReader(Self.expandOldStyleOptions(words))
     while let option = reader.next() {
       let (name, attached) = splitAssignment(option)
       switch Self.longNames[name] ?? name {
@@ -42,10 +42,10 @@ struct TarApplet {
       case "j" where verb != "c", "J" where verb != "c": break
       case "--strip-components":
         guard let count = (attached ?? reader.value()).flatMap({ UInt16($0) }) else {
-          throw Failure(text: "--strip-components needs a number")
+          throw TarCommandError(text: "--strip-components needs a number")
         }
         strippedParts = Int(count)
-      default: throw Failure(text: "option '\(name)' is not modelled")
+      default: throw TarCommandError(text: "option '\(name)' is not modelled")
       }
     }
     names = reader.operands
@@ -57,15 +57,15 @@ struct TarApplet {
   ]
 
   /// Converts old-style options such as `czf FILE` to `-c -z -f FILE`.
-  private static func dashed(_ words: [String]) -> [String] {
+  private static func expandOldStyleOptions(_ words: [String]) -> [String] {
     guard let first = words.first, !first.hasPrefix("-") else { return words }
     var rest = words.dropFirst()
     let options = first.flatMap { ["-\($0)"] + ("fC".contains($0) ? [rest.popFirst() ?? ""] : []) }
     return options + rest
   }
 
-  private func create(_ call: inout Applet.Call) throws(Failure) {
-    if names.isEmpty { throw Failure(text: "Cowardly refusing to create an empty archive") }
+  private func create(_ call: inout Applet.Call) throws(TarCommandError) {
+    if names.isEmpty { throw TarCommandError(text: "Cowardly refusing to create an empty archive") }
     if names.contains(where: { $0.hasPrefix("/") }) {
       call.sink.complain("tar: Removing leading `/' from member names")
     }
@@ -74,51 +74,51 @@ struct TarApplet {
       let path = FileTree.absolute(name, from: call.absolute(directory))
       if path == call.absolute(file) { continue }
       guard let entry = call.files.linkEntry(path) else {
-        throw Failure(text: "\(name): Cannot stat: \(FileError.notFound.sentence)")
+        throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.sentence)")
       }
       let member = entry.isDirectory && !name.hasSuffix("/") ? name + "/" : name
       do throws(FileError) {
         if entry.isDirectory { open += try call.files.list(path).reversed().map { member + $0 } }
         if case .file = entry.content { _ = try call.files.read(path) }
-      } catch { throw Failure(text: "\(name): Cannot open: \(error.sentence)") }
+      } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.sentence)") }
       if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
       if isVerbose { file == "-" ? call.sink.complain(member) : call.sink.print(member) }
     }
     let bytes = gzips ? CompressionFormat.storedGzip(archive.bytes) : archive.bytes
     if file == "-" { return call.sink.out += bytes }
     do { try call.files.write(call.absolute(file), bytes, at: call.now) } catch {
-      throw Failure(text: "\(file): Cannot open: \(error.sentence)")
+      throw TarCommandError(text: "\(file): Cannot open: \(error.sentence)")
     }
   }
 
-  private func unpack(_ call: inout Applet.Call) throws(Failure) {
+  private func unpack(_ call: inout Applet.Call) throws(TarCommandError) {
     if file == "-" {
-      throw Failure(text: "reading standard input is not modelled: save the archive, and name it with -f")
+      throw TarCommandError(text: "reading standard input is not modelled: save the archive, and name it with -f")
     }
     let (bytes, archive): ([UInt8], TarArchive)
     do { bytes = try call.files.read(call.absolute(file)) } catch {
-      throw Failure(text: "\(file): Cannot open: \(error.sentence)")
+      throw TarCommandError(text: "\(file): Cannot open: \(error.sentence)")
     }
-    do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.mostMemory).archive } catch {
-      throw Failure(text: "\(file): \(error.message)")
+    do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.maxMemory).archive } catch {
+      throw TarCommandError(text: "\(file): \(error.message)")
     }
     let root = call.absolute(directory)
     if !call.files.isDirectory(root) {
-      throw Failure(text: "\(directory): Cannot open: \(FileError.notFound.sentence)")
+      throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.sentence)")
     }
     func matches(_ item: TarArchive.Item, _ name: String) -> Bool {
-      (FileTree.normal(item.path) + "/").hasPrefix(FileTree.normal(name) == "/" ? "/" : FileTree.normal(name) + "/")
+      (FileTree.normalized(item.path) + "/").hasPrefix(FileTree.normalized(name) == "/" ? "/" : FileTree.normalized(name) + "/")
     }
     for name in names where !archive.items.contains(where: { matches($0, name) }) {
-      throw Failure(text: "\(name): Not found in archive")
+      throw TarCommandError(text: "\(name): Not found in archive")
     }
     for var item in archive.items where names.isEmpty || names.contains(where: { matches(item, $0) }) {
       let parts = item.path.split(separator: "/")
       if verb == "t" || isVerbose { call.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : "")) }
       if verb == "t" || parts.count <= strippedParts { continue }
-      item.path = FileTree.normal(parts.dropFirst(strippedParts).joined(separator: "/"))
-      do { try call.files.put(item, under: root, keepingOwner: call.user.userID == 0, at: call.now) } catch {
-        throw Failure(text: "\(item.path.dropFirst()): Cannot open: \(error.sentence)")
+      item.path = FileTree.normalized(parts.dropFirst(strippedParts).joined(separator: "/"))
+      do { try call.files.extract(item, under: root, keepingOwner: call.user.userID == 0, at: call.now) } catch {
+        throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.sentence)")
       }
     }
   }

@@ -3,8 +3,8 @@ import SimBase
 /// The `test` and `[` applets, which evaluate conditions on strings, numbers and files.
 ///
 /// Source: POSIX.1-2017, `test`; the error messages are busybox's.
-struct Test {
-  private struct Failure: Error { var message: String }
+struct TestApplet {
+  private struct EvaluationError: Error { var message: String }
 
   private let words: [String]
   private var at = 0
@@ -12,17 +12,17 @@ struct Test {
   private var depth = 0
   private let call: Applet.Call
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments
     if call.name == "[" {
       guard words.last == "]" else { return call.fail("missing ]", 2) }
       words.removeLast()
     }
     if words.isEmpty { return .done(1) }
-    var test = Test(words: words, call: call)
-    do throws(Failure) {
-      let holds = try test.either()
-      if test.at < words.count { throw Failure(message: "\(words[test.at]): unknown operand") }
+    var test = TestApplet(words: words, call: call)
+    do throws(EvaluationError) {
+      let holds = try test.evaluateOr()
+      if test.at < words.count { throw EvaluationError(message: "\(words[test.at]): unknown operand") }
       return .done(holds ? 0 : 1)
     } catch {
       call.sink.complain("sh: \(error.message)")
@@ -35,65 +35,65 @@ struct Test {
     self.call = call
   }
 
-  private mutating func either() throws(Failure) -> Bool {
-    var holds = try both()
+  private mutating func evaluateOr() throws(EvaluationError) -> Bool {
+    var holds = try evaluateAnd()
     while at < words.count, words[at] == "-o" {
       at += 1
-      let other = try both()
+      let other = try evaluateAnd()
       holds = holds || other
     }
     return holds
   }
 
-  private mutating func both() throws(Failure) -> Bool {
-    var holds = try not()
+  private mutating func evaluateAnd() throws(EvaluationError) -> Bool {
+    var holds = try evaluateNot()
     while at < words.count, words[at] == "-a" {
       at += 1
-      let other = try not()
+      let other = try evaluateNot()
       holds = holds && other
     }
     return holds
   }
 
-  private mutating func not() throws(Failure) -> Bool {
+  private mutating func evaluateNot() throws(EvaluationError) -> Bool {
     depth += 1
     defer { depth -= 1 }
-    if depth > 100 { throw Failure(message: "expression nested too deeply") }
+    if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
     // A lone `!`, or a `!` before a binary operator, is an ordinary string.
     if at + 1 < words.count, words[at] == "!",
       !(at + 2 < words.count && isBinary(words[at + 1]) && at + 3 == words.count)
     {
       at += 1
-      return try !not()
+      return try !evaluateNot()
     }
-    return try primary()
+    return try evaluatePrimary()
   }
 
-  private mutating func primary() throws(Failure) -> Bool {
-    guard at < words.count else { throw Failure(message: "argument expected") }
+  private mutating func evaluatePrimary() throws(EvaluationError) -> Bool {
+    guard at < words.count else { throw EvaluationError(message: "argument expected") }
     if at + 2 < words.count, isBinary(words[at + 1]) {
       defer { at += 3 }
       return try compare(words[at], words[at + 1], words[at + 2])
     }
     if words[at] == "(", at + 1 < words.count {
       at += 1
-      let holds = try either()
-      guard at < words.count, words[at] == ")" else { throw Failure(message: "closing paren expected") }
+      let holds = try evaluateOr()
+      guard at < words.count, words[at] == ")" else { throw EvaluationError(message: "closing paren expected") }
       at += 1
       return holds
     }
     if words[at].count == 2, words[at].hasPrefix("-"), let letter = words[at].last, at + 1 < words.count {
-      if let holds = unary(letter, words[at + 1]) {
+      if let holds = evaluateUnary(letter, words[at + 1]) {
         at += 2
         return holds
       }
-      throw Failure(message: "\(words[at]): unknown operand")
+      throw EvaluationError(message: "\(words[at]): unknown operand")
     }
     defer { at += 1 }
     return !words[at].isEmpty
   }
 
-  private func unary(_ letter: Character, _ word: String) -> Bool? {
+  private func evaluateUnary(_ letter: Character, _ word: String) -> Bool? {
     let entry = call.files.entry(call.absolute(word))
     switch letter {
     case "n": return !word.isEmpty
@@ -120,12 +120,12 @@ struct Test {
     ["=", "==", "!=", "=~", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"].contains(word)
   }
 
-  private func compare(_ a: String, _ sign: String, _ b: String) throws(Failure) -> Bool {
+  private func compare(_ a: String, _ sign: String, _ b: String) throws(EvaluationError) -> Bool {
     switch sign {
     case "=", "==": return a == b
     case "!=": return a != b
     case "=~":
-      guard let regex = try? PosixRegex(b, isExtended: true) else { throw Failure(message: "\(b): bad regex") }
+      guard let regex = try? PosixRegex(b, isExtended: true) else { throw EvaluationError(message: "\(b): bad regex") }
       return regex.matches(Array(a.utf8))
     case "<": return a.utf8.lexicographicallyPrecedes(b.utf8)
     case ">": return b.utf8.lexicographicallyPrecedes(a.utf8)
@@ -150,8 +150,8 @@ struct Test {
     }
   }
 
-  private func number(_ text: String) throws(Failure) -> Int64 {
-    guard let value = Int64(text.trimmed()) else { throw Failure(message: "\(text): bad number") }
+  private func number(_ text: String) throws(EvaluationError) -> Int64 {
+    guard let value = Int64(text.trimmed()) else { throw EvaluationError(message: "\(text): bad number") }
     return value
   }
 }

@@ -1,13 +1,13 @@
 import SimBase
 
 /// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
-enum Texts {
-  static func constant(_ text: String, _ call: inout Applet.Call, status: Int = 0) -> Applet.Start {
+enum PrintApplets {
+  static func printConstant(_ text: String, _ call: inout Applet.Call, status: Int = 0) -> Applet.StartResult {
     call.sink.print(text)
     return .done(status)
   }
 
-  static func echo(_ call: inout Applet.Call) -> Applet.Start {
+  static func echo(_ call: inout Applet.Call) -> Applet.StartResult {
     var words = call.arguments[...]
     var endsLine = true
     var resolves = false
@@ -30,7 +30,7 @@ enum Texts {
     return .done(0)
   }
 
-  static func env(_ call: inout Applet.Call) -> Applet.Start {
+  static func env(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     var variables = call.variables
     while let option = reader.next() {
@@ -51,7 +51,7 @@ enum Texts {
     return .done(0)
   }
 
-  static func printenv(_ call: inout Applet.Call) -> Applet.Start {
+  static func printenv(_ call: inout Applet.Call) -> Applet.StartResult {
     let environment = call.variables.environment
     if call.arguments.isEmpty { for (name, value) in environment { call.sink.print("\(name)=\(value)") } }
     var status = 0
@@ -61,7 +61,7 @@ enum Texts {
     return .done(status)
   }
 
-  static func id(_ call: inout Applet.Call) -> Applet.Start {
+  static func id(_ call: inout Applet.Call) -> Applet.StartResult {
     let (users, groups) = (AccountFile.users(call.files), AccountFile.groups(call.files))
     var user = call.user
     var words = call.arguments
@@ -92,14 +92,14 @@ enum Texts {
     return .done(0)
   }
 
-  static func whoami(_ call: inout Applet.Call) -> Applet.Start {
+  static func whoami(_ call: inout Applet.Call) -> Applet.StartResult {
     guard let name = AccountFile.users(call.files).name(of: call.user.userID)?.name else {
       return call.fail("unknown uid \(call.user.userID)")
     }
-    return constant(name, &call)
+    return printConstant(name, &call)
   }
 
-  static func uname(_ call: inout Applet.Call) -> Applet.Start {
+  static func uname(_ call: inout Applet.Call) -> Applet.StartResult {
     let host = call.variables["HOSTNAME"] ?? call.files.text("/etc/hostname")?.trimmed() ?? "localhost"
     let fields = ["s": "Linux", "n": host, "r": "6.8.0-swarmlab", "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"]
     var letters: [String] = []
@@ -113,8 +113,8 @@ enum Texts {
 }
 
 /// The `basename`, `dirname`, `readlink` and `realpath` applets.
-enum Names {
-  static func basename(_ call: inout Applet.Call) -> Applet.Start {
+enum PathApplets {
+  static func basename(_ call: inout Applet.Call) -> Applet.StartResult {
     guard let path = call.arguments.first else { return call.fail("missing operand") }
     var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
     if call.arguments.count > 1, name != call.arguments[1], name.hasSuffix(call.arguments[1]) {
@@ -124,7 +124,7 @@ enum Names {
     return .done(0)
   }
 
-  static func dirname(_ call: inout Applet.Call) -> Applet.Start {
+  static func dirname(_ call: inout Applet.Call) -> Applet.StartResult {
     guard let path = call.arguments.first else { return call.fail("missing operand") }
     var parts = path.split(separator: "/").map(String.init)
     _ = parts.popLast()
@@ -133,7 +133,7 @@ enum Names {
     return .done(0)
   }
 
-  static func realpath(_ call: inout Applet.Call) -> Applet.Start {
+  static func realpath(_ call: inout Applet.Call) -> Applet.StartResult {
     var status = 0
     for word in call.arguments where !word.hasPrefix("-") {
       let path = call.absolute(word)

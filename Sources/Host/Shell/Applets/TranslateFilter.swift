@@ -7,7 +7,7 @@ struct TranslateFilter: Filter {
   private var squeezed: [Bool] = Array(repeating: false, count: 256)
   private var last: UInt8?
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = TranslateFilter()
     var (deletes, squeezes, complements) = (false, false, false)
     var reader = OptionReader(call.arguments, permutes: false)
@@ -21,12 +21,12 @@ struct TranslateFilter: Filter {
     }
     let sets = reader.operands
     guard let first = sets.first else { return call.fail("missing operand") }
-    var from = TranslateFilter.members(first)
+    var from = TranslateFilter.expandSet(first)
     if complements {
       let listed = from
       from = (0...255).filter { !listed.contains($0) }
     }
-    let to = sets.count > 1 ? TranslateFilter.members(sets[1]) : []
+    let to = sets.count > 1 ? TranslateFilter.expandSet(sets[1]) : []
     if deletes {
       for byte in from { filter.deleted[Int(byte)] = true }
     } else if let end = to.last {
@@ -39,7 +39,7 @@ struct TranslateFilter: Filter {
   }
 
   /// Expands the ranges, classes and escapes of a `tr` set into its bytes.
-  private static func members(_ text: String) -> [UInt8] {
+  private static func expandSet(_ text: String) -> [UInt8] {
     let bytes = Escapes.resolved(Array(text.utf8)).bytes
     var members: [UInt8] = []
     var at = 0
@@ -62,7 +62,7 @@ struct TranslateFilter: Filter {
     return members
   }
 
-  mutating func take(_ bytes: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     sink.work += bytes.count * 4
     for byte in bytes where !deleted[Int(byte)] {
       let out = map[Int(byte)]

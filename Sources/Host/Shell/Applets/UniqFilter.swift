@@ -2,7 +2,7 @@ import SimBase
 
 /// The `uniq` applet.
 struct UniqFilter: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var counts = false
   private var onlyRepeated = false
   private var onlyUnique = false
@@ -11,7 +11,7 @@ struct UniqFilter: LineFilter {
   private var current: [UInt8]?
   private var count = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = UniqFilter()
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
@@ -27,14 +27,14 @@ struct UniqFilter: LineFilter {
     return .filter(filter, Array(reader.operands.prefix(1)))
   }
 
-  var held: Int { rest.count + (current?.count ?? 0) }
+  var bufferedByteCount: Int { pendingInput.count + (current?.count ?? 0) }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     if let current, key(current[...]) == key(line) {
       count += 1
       return
     }
-    show(&sink)
+    printCurrentLine(&sink)
     current = Array(line)
     count = 1
   }
@@ -48,14 +48,14 @@ struct UniqFilter: LineFilter {
     return ignoresCase ? rest.map { (65...90).contains($0) ? $0 + 32 : $0 } : Array(rest)
   }
 
-  private func show(_ sink: inout Sink) {
+  private func printCurrentLine(_ sink: inout AppletOutput) {
     guard let current, !(onlyRepeated && count < 2), !(onlyUnique && count > 1) else { return }
     if counts { sink.out += Array((padded(count, 7) + " ").utf8) }
     sink.print(current)
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
-    show(&sink)
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
+    printCurrentLine(&sink)
     return 0
   }
 }

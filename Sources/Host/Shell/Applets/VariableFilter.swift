@@ -1,8 +1,8 @@
 import SimBase
 
 /// The `envsubst` applet, which entrypoint scripts use to fill in configuration templates.
-struct VariableFilter: LineFilter {
-  var rest: ByteQueue = ByteQueue()
+struct EnvsubstFilter: LineFilter {
+  var pendingInput: ByteQueue = ByteQueue()
   private let environment: Table<String, String>
   /// The variables to substitute, from the first argument; nil substitutes all.
   private let wanted: [String]?
@@ -12,7 +12,7 @@ struct VariableFilter: LineFilter {
     wanted = call.arguments.first.map { $0.matches(of: /\$\{?([A-Za-z_]\w*)/).map { String($0.1) } }
   }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     let text = String(decoding: line, as: UTF8.self).replacing(/\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})/) { match in
       let name = String(match.1 ?? match.2 ?? "")
       return wanted?.contains(name) ?? true ? environment[name] ?? "" : String(match.0)

@@ -19,7 +19,7 @@ struct XargsFilter: Filter {
   private var isEscaped = false
   private var hasRun = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = XargsFilter()
     var reader = OptionReader(call.arguments, permutes: false)
     while let option = reader.next() {
@@ -38,18 +38,18 @@ struct XargsFilter: Filter {
   }
 
   /// Whether a batch is ready to run: enough arguments for one long command line or for many short ones.
-  private var hasEnough: Bool { size >= 131_072 || most < words.count / 1_024 }
+  private var isBatchReady: Bool { size >= 131_072 || most < words.count / 1_024 }
 
-  var isBehind: Bool { !unread.isEmpty && !hasEnough }
-  var held: Int { unread.count + size + words.count * MemoryLayout<String>.size + (current?.count ?? 0) }
+  var hasPendingInput: Bool { !unread.isEmpty && !isBatchReady }
+  var bufferedByteCount: Int { unread.count + size + words.count * MemoryLayout<String>.size + (current?.count ?? 0) }
 
-  mutating func take(_ more: [UInt8], _ sink: inout Sink) {
+  mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
     unread.append(more)
     goOn(&sink)
   }
 
-  mutating func goOn(_ sink: inout Sink) {
-    while isBehind, !sink.isTired {
+  mutating func goOn(_ sink: inout AppletOutput) {
+    while hasPendingInput, !sink.isOverBudget {
       let piece = unread.take(atMost: 4_096)
       sink.work += piece.count * 16
       for byte in piece { read(byte) }
@@ -58,9 +58,9 @@ struct XargsFilter: Filter {
 
   private mutating func read(_ byte: UInt8) {
     if placeholder != nil {
-      if byte == newlineByte { endWord() } else { keep(byte) }
+      if byte == newlineByte { endWord() } else { appendToWord(byte) }
     } else if isNullSeparated {
-      if byte == 0 { endWord() } else { keep(byte) }
+      if byte == 0 { endWord() } else { appendToWord(byte) }
     } else {
       readQuoted(byte)
     }
@@ -69,10 +69,10 @@ struct XargsFilter: Filter {
   /// Reads one input byte in the default mode, where quotes and backslashes protect blanks.
   private mutating func readQuoted(_ byte: UInt8) {
     if isEscaped {
-      keep(byte)
+      appendToWord(byte)
       isEscaped = false
     } else if let open = quote {
-      if byte == open { quote = nil } else { keep(byte) }
+      if byte == open { quote = nil } else { appendToWord(byte) }
     } else if byte == UInt8(ascii: "\\") {
       isEscaped = true
     } else if byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\"") {
@@ -81,11 +81,11 @@ struct XargsFilter: Filter {
     } else if byte == 32 || (9...13).contains(byte) {
       endWord()
     } else {
-      keep(byte)
+      appendToWord(byte)
     }
   }
 
-  private mutating func keep(_ byte: UInt8) {
+  private mutating func appendToWord(_ byte: UInt8) {
     if current == nil { current = [] }
     current?.append(byte)
   }
@@ -100,7 +100,7 @@ struct XargsFilter: Filter {
     size += bytes.count + 1
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     goOn(&sink)
     if !unread.isEmpty { return nil }
     endWord()
@@ -108,7 +108,7 @@ struct XargsFilter: Filter {
   }
 
   mutating func takeCommands(isLast: Bool) -> [[String]] {
-    if !isLast && !hasEnough { return [] }
+    if !isLast && !isBatchReady { return [] }
     let batch = words
     (words, size) = ([], 0)
     defer { hasRun = true }

@@ -8,7 +8,7 @@ import SimBase
 ///
 /// **Differs from Docker:** `getline`, pipes and `system` are not supported; use the shell to run other commands.
 struct Awk: LineFilter {
-  var rest = ByteQueue()
+  var pendingInput = ByteQueue()
   private var machine: AwkMachine
   /// The `name=value` operands, which are assigned after the `BEGIN` block has run.
   private var assignments: [String] = []
@@ -19,7 +19,7 @@ struct Awk: LineFilter {
     machine = AwkMachine(AwkCompiler.code(of: program), directory: directory)
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var assignments: [String] = []
     var separator: String?
     var text: String?
@@ -43,8 +43,8 @@ struct Awk: LineFilter {
       }
       text = operands.removeFirst()
     }
-    do throws(AwkReader.Failure) {
-      var awk = Awk(try AwkReader.program(text ?? ""), directory: call.directory)
+    do throws(AwkParser.ParseError) {
+      var awk = Awk(try AwkParser.parse(text ?? ""), directory: call.directory)
       if let separator { awk.machine.assign("FS", separator == "t" ? "\t" : separator) }
       awk.assign(assignments)
       awk.machine.setEnvironment(call.variables.environment)
@@ -53,7 +53,7 @@ struct Awk: LineFilter {
       awk.machine.start(awk.machine.code.begin)
       awk.goOn(&call.sink)
       // A program with only a `BEGIN` block usually finishes immediately.
-      if awk.isSatisfied, let status = awk.finish(&call.sink) { return .done(status) }
+      if awk.needsNoMoreInput, let status = awk.finish(&call.sink) { return .done(status) }
       return .filter(awk, files)
     } catch {
       return call.fail("cmd. line:1: \(error.message)")
@@ -69,31 +69,31 @@ struct Awk: LineFilter {
 
   // MARK: Records
 
-  var isSatisfied: Bool { machine.hasExited || hasBegun && !machine.code.readsInput }
-  var isBehind: Bool { machine.at != nil || rest.mayHaveLine }
-  var held: Int { rest.count + machine.held }
+  var needsNoMoreInput: Bool { machine.hasExited || hasBegun && !machine.code.readsInput }
+  var hasPendingInput: Bool { machine.programCounter != nil || pendingInput.mayHaveLine }
+  var bufferedByteCount: Int { pendingInput.count + machine.memoryUsage }
 
-  mutating func begin(_ source: String, _ sink: inout Sink) {
+  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
     machine[.FNR] = .number(0)
     machine[.FILENAME] = .text(source == "-" ? "" : source)
   }
 
-  mutating func goOn(_ sink: inout Sink) {
+  mutating func goOn(_ sink: inout AppletOutput) {
     while true {
       machine.run(&sink)
-      if machine.at != nil { return }
+      if machine.programCounter != nil { return }
       if !hasBegun {
         hasBegun = true
         assign(assignments)
       }
-      guard !isSatisfied, !sink.isTired, let next = rest.takeLine() else { break }
-      line(next, hasEnd: true, &sink)
+      guard !needsNoMoreInput, !sink.isOverBudget, let next = pendingInput.takeLine() else { break }
+      processLine(next, hasEnd: true, &sink)
     }
-    if isSatisfied { rest = ByteQueue() }
+    if needsNoMoreInput { pendingInput = ByteQueue() }
   }
 
-  mutating func line(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout Sink) {
-    sink.work += Bounds.perLine + line.count * 8
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
+    sink.work += WorkBudget.perLine + line.count * 8
     machine.setRecord(String(decoding: line, as: UTF8.self))
     machine[.NR] = .number(machine[.NR].number + 1)
     machine[.FNR] = .number(machine[.FNR].number + 1)
@@ -101,17 +101,17 @@ struct Awk: LineFilter {
     machine.run(&sink)
   }
 
-  mutating func finish(_ sink: inout Sink) -> Int? {
+  mutating func finish(_ sink: inout AppletOutput) -> Int? {
     machine.run(&sink)
-    if machine.at != nil { return nil }
-    if !hasEnded && machine.complaint == nil {
+    if machine.programCounter != nil { return nil }
+    if !hasEnded && machine.errorMessage == nil {
       // `END` runs even after an `exit` in another block.
       hasEnded = true
-      machine.startAgain(machine.code.end)
+      machine.startAfterExit(machine.code.end)
       machine.run(&sink)
-      if machine.at != nil { return nil }
+      if machine.programCounter != nil { return nil }
     }
-    if let complaint = machine.complaint {
+    if let complaint = machine.errorMessage {
       sink.complain("awk: \(complaint)")
       return 2
     }

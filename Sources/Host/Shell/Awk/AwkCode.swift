@@ -22,7 +22,7 @@ struct AwkCode: Sendable {
 }
 
 /// The target of an `awk` assignment. An element's subscript or a field's number is on the stack.
-enum AwkPlace: Sendable {
+enum AwkLValue: Sendable {
   case global(Int)
   case local(Int)
   case element(AwkArray)
@@ -35,7 +35,7 @@ enum AwkArray: Sendable {
   case local(Int)
 }
 
-enum AwkSign: String, Sendable {
+enum AwkOperator: String, Sendable {
   case add = "+", subtract = "-", multiply = "*", divide = "/", remainder = "%", power = "^"
   case less = "<", lessOrEqual = "<=", equal = "==", different = "!=", greater = ">", greaterOrEqual = ">="
 }
@@ -47,14 +47,14 @@ enum AwkOperation: Sendable {
   /// Joins the given number of values into one array subscript.
   case subscriptOf(Int)
   /// [address] → value
-  case load(AwkPlace)
+  case load(AwkLValue)
   /// [value, address] → value
-  case store(AwkPlace)
+  case store(AwkLValue)
   /// [operand, address] → new value
-  case update(AwkPlace, AwkSign)
+  case update(AwkLValue, AwkOperator)
   /// [address] → the value before, or after
-  case step(AwkPlace, by: Double, isPrefix: Bool)
-  case binary(AwkSign)
+  case step(AwkLValue, by: Double, isPrefix: Bool)
+  case binary(AwkOperator)
   case join
   case negate
   case number
@@ -76,7 +76,7 @@ enum AwkOperation: Sendable {
   /// Starts iterating over an array's subscripts.
   case walk(AwkArray)
   /// Assigns the next subscript to a variable; after the last one, ends the iteration and jumps to `end`.
-  case walkOn(AwkPlace, end: Int)
+  case walkOn(AwkLValue, end: Int)
   case endWalk
 
   /// [values…] or, with a file, [values…, path]
@@ -92,7 +92,7 @@ enum AwkOperation: Sendable {
   /// [subject] or [subject, separator]; a literal regular expression is stored in the instruction instead.
   case split(AwkArray, PosixRegex?, hasSeparator: Bool)
   /// [expression, replacement, address]; the expression is omitted if it is a literal.
-  case substitute(AwkPlace, PosixRegex?, isGlobal: Bool)
+  case substitute(AwkLValue, PosixRegex?, isGlobal: Bool)
   /// [subject] or [subject, expression]
   case find(PosixRegex?)
   case length(AwkArray)

@@ -55,7 +55,7 @@ struct AwkCompiler {
   }
 
   /// Sets the target of an earlier forward jump to the next instruction.
-  private mutating func land(_ jump: Int) {
+  private mutating func patchJump(_ jump: Int) {
     switch code.operations[jump] {
     case .jump: code.operations[jump] = .jump(here)
     case .jumpIf: code.operations[jump] = .jumpIf(here)
@@ -77,7 +77,7 @@ struct AwkCompiler {
     locals[name].map { .local($0) } ?? .global(global(name))
   }
 
-  private mutating func variable(_ name: String) -> AwkPlace {
+  private mutating func variable(_ name: String) -> AwkLValue {
     locals[name].map { .local($0) } ?? .global(global(name))
   }
 
@@ -97,14 +97,14 @@ struct AwkCompiler {
       compile(first)
       skips.append(emit(.jumpUnless(0)))
       emit(.setRange(range, true))
-      land(isIn)
+      patchJump(isIn)
       compile(last)
       let goesOn = emit(.jumpUnless(0))
       emit(.setRange(range, false))
-      land(goesOn)
+      patchJump(goesOn)
     }
     if let body = rule.body { compile(body) } else { emit(.printRecord) }
-    for skip in skips { land(skip) }
+    for skip in skips { patchJump(skip) }
   }
 
   private mutating func compile(_ statements: [AwkStatement]) { for statement in statements { compile(statement) } }
@@ -125,11 +125,11 @@ struct AwkCompiler {
       compile(condition)
       let skip = emit(.jumpUnless(0))
       compile(yes)
-      guard let no else { return land(skip) }
+      guard let no else { return patchJump(skip) }
       let end = emit(.jump(0))
-      land(skip)
+      patchJump(skip)
       compile(no)
-      land(end)
+      patchJump(end)
     case .loop(let condition, let body, let after):
       let start = here
       var end: Int?
@@ -140,22 +140,22 @@ struct AwkCompiler {
       let exits = compileLoop(body)
       if let after { compile(after) }
       emit(.jump(start))
-      if let end { land(end) }
-      for exit in exits { land(exit) }
+      if let end { patchJump(end) }
+      for exit in exits { patchJump(exit) }
     case .loopUntil(let body, let condition):
       let start = here
       let exits = compileLoop(body)
       compile(condition)
       emit(.jumpIf(start))
-      for exit in exits { land(exit) }
+      for exit in exits { patchJump(exit) }
     case .each(let name, let array, let body):
       emit(.walk(self.array(array)))
       let start = emit(.walkOn(variable(name), end: 0))
       let exits = compileLoop(body)
       emit(.jump(start))
-      for exit in exits { land(exit) }
+      for exit in exits { patchJump(exit) }
       if !exits.isEmpty { emit(.endWalk) }
-      land(start)
+      patchJump(start)
     case .delete(let array, nil): emit(.deleteAll(self.array(array)))
     case .delete(let array, let subscripts?):
       compileSubscript(subscripts)
@@ -177,11 +177,11 @@ struct AwkCompiler {
     loops.append(([], []))
     compile(body)
     let loop = loops.removeLast()
-    for jump in loop.continues { land(jump) }
+    for jump in loop.continues { patchJump(jump) }
     return loop.breaks
   }
 
-  private mutating func output(_ target: AwkTarget?) -> AwkOutput {
+  private mutating func output(_ target: AwkRedirection?) -> AwkOutput {
     guard let target else { return .standard }
     compile(target.path)
     return .file(appends: target.appends)
@@ -201,7 +201,7 @@ struct AwkCompiler {
     case .assign(let target, let sign, let right):
       compile(right)
       let place = address(of: target)
-      emit(AwkSign(rawValue: sign).map { .update(place, $0) } ?? .store(place))
+      emit(AwkOperator(rawValue: sign).map { .update(place, $0) } ?? .store(place))
     case .step(let target, let by, let isPrefix):
       let place = address(of: target)
       emit(.step(place, by: by, isPrefix: isPrefix))
@@ -211,17 +211,17 @@ struct AwkCompiler {
     case .binary(let sign, let a, let b):
       compile(a)
       compile(b)
-      emit(.binary(AwkSign(rawValue: sign) ?? .power))
-    case .both(let a, let b): compileEither(a, b, isSettledBy: false)
-    case .either(let a, let b): compileEither(a, b, isSettledBy: true)
+      emit(.binary(AwkOperator(rawValue: sign) ?? .power))
+    case .both(let a, let b): compileShortCircuit(a, b, isSettledBy: false)
+    case .either(let a, let b): compileShortCircuit(a, b, isSettledBy: true)
     case .choice(let condition, let yes, let no):
       compile(condition)
       let skip = emit(.jumpUnless(0))
       compile(yes)
       let end = emit(.jump(0))
-      land(skip)
+      patchJump(skip)
       compile(no)
-      land(end)
+      patchJump(end)
     case .match(let subject, let pattern, let isNegated):
       compile(subject)
       emit(.match(compilePattern(pattern), isNegated: isNegated))
@@ -237,19 +237,19 @@ struct AwkCompiler {
   }
 
   /// Compiles `&&` or `||`, evaluating the right side only if the left side does not decide the result.
-  private mutating func compileEither(_ a: AwkExpression, _ b: AwkExpression, isSettledBy settles: Bool) {
+  private mutating func compileShortCircuit(_ a: AwkExpression, _ b: AwkExpression, isSettledBy settles: Bool) {
     compile(a)
     let skip = emit(settles ? .jumpIf(0) : .jumpUnless(0))
     compile(b)
     emit(.truth)
     let end = emit(.jump(0))
-    land(skip)
+    patchJump(skip)
     emit(.push(.number(settles ? 1 : 0)))
-    land(end)
+    patchJump(end)
   }
 
   /// Emits code that pushes the subscript or field number of an assignment target, and returns the target.
-  private mutating func address(of expression: AwkExpression) -> AwkPlace {
+  private mutating func address(of expression: AwkExpression) -> AwkLValue {
     switch expression {
     case .variable(let name): return variable(name)
     case .element(let name, let subscripts):

@@ -4,7 +4,7 @@
 ///
 /// Source: POSIX.1-2017, `awk`, lexical conventions.
 struct AwkLexer {
-  typealias Failure = AwkReader.Failure
+  typealias ParseError = AwkParser.ParseError
 
   enum Token: Equatable {
     case number(Double)
@@ -24,7 +24,7 @@ struct AwkLexer {
   init(_ text: String) { bytes = Array(text.utf8) }
 
   /// Reads the next token.
-  mutating func advance() throws(Failure) {
+  mutating func advance() throws(ParseError) {
     while at < bytes.count {
       if bytes[at] == 32 || bytes[at] == 9 || bytes[at] == 13 {
         at += 1
@@ -54,11 +54,11 @@ struct AwkLexer {
       let name = String(decoding: bytes[start..<at], as: UTF8.self)
       token = at < bytes.count && bytes[at] == UInt8(ascii: "(") ? .callName(name) : .name(name)
     } else {
-      token = .sign(try sign())
+      token = .sign(try readOperator())
     }
   }
 
-  private mutating func sign() throws(Failure) -> String {
+  private mutating func readOperator() throws(ParseError) -> String {
     let signs = [
       "&&", "||", "!~", "==", "<=", ">=", "!=", "++", "--", "+=", "-=", "*=", "/=", "%=", "^=", ">>", "{", "}", "(",
       ")",
@@ -68,7 +68,7 @@ struct AwkLexer {
       at += sign.utf8.count
       return sign
     }
-    throw Failure(message: "Unexpected token")
+    throw ParseError(message: "Unexpected token")
   }
 
   private mutating func number() -> Double {
@@ -85,7 +85,7 @@ struct AwkLexer {
     return Double(String(decoding: bytes[start..<at], as: UTF8.self)) ?? 0
   }
 
-  private mutating func string() throws(Failure) -> String {
+  private mutating func string() throws(ParseError) -> String {
     at += 1
     var text: [UInt8] = []
     while at < bytes.count, bytes[at] != UInt8(ascii: "\"") {
@@ -101,13 +101,13 @@ struct AwkLexer {
         at += 1
       }
     }
-    guard at < bytes.count else { throw Failure(message: "Unexpected end of string") }
+    guard at < bytes.count else { throw ParseError(message: "Unexpected end of string") }
     at += 1
     return String(decoding: Escapes.resolved(text).bytes, as: UTF8.self)
   }
 
   /// Reads a regex literal whose opening slash was already read as an operator token.
-  mutating func regex() throws(Failure) -> PosixRegex {
+  mutating func regex() throws(ParseError) -> PosixRegex {
     if token == .sign("/=") { at -= 1 }
     var text: [UInt8] = []
     var isInBracket = false
@@ -123,13 +123,13 @@ struct AwkLexer {
       text.append(bytes[at])
       at += 1
     }
-    guard at < bytes.count else { throw Failure(message: "Unexpected end of input in regex") }
+    guard at < bytes.count else { throw ParseError(message: "Unexpected end of input in regex") }
     at += 1
     try advance()
-    do throws(PosixRegex.Failure) {
+    do throws(PosixRegex.CompileError) {
       return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: true)
     } catch {
-      throw Failure(message: "bad regex: \(error.message)")
+      throw ParseError(message: "bad regex: \(error.message)")
     }
   }
 }

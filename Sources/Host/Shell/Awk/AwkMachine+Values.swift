@@ -2,7 +2,7 @@ import SimBase
 
 /// Arithmetic, comparisons, string operations and built-in functions of the `awk` interpreter.
 extension AwkMachine {
-  func binary(_ sign: AwkSign, _ a: AwkValue, _ b: AwkValue) -> AwkValue {
+  func evaluateBinary(_ sign: AwkOperator, _ a: AwkValue, _ b: AwkValue) -> AwkValue {
     let order: Int
     switch sign {
     case .add, .subtract, .multiply, .divide, .remainder, .power:
@@ -27,7 +27,7 @@ extension AwkMachine {
     return .number(holds ? 1 : 0)
   }
 
-  static func apply(_ sign: AwkSign, _ a: Double, _ b: Double) -> Double {
+  static func apply(_ sign: AwkOperator, _ a: Double, _ b: Double) -> Double {
     switch sign {
     case .add: a + b
     case .subtract: a - b
@@ -48,7 +48,7 @@ extension AwkMachine {
   }
 
   /// Truncates a number to `Int64`, clamping at the limits. NaN becomes 0.
-  static func whole(_ value: Double) -> Int64 {
+  static func clampedInteger(_ value: Double) -> Int64 {
     value.isNaN ? 0 : value >= 9.2e18 ? .max : value <= -9.2e18 ? .min : Int64(value)
   }
 
@@ -83,33 +83,33 @@ extension AwkMachine {
     guard let first = values.first else { return "" }
     var rest = values.dropFirst()
     var out: [UInt8] = []
-    for piece in Format(text(first), resolvesEscapes: false).pieces {
+    for piece in PrintfFormat(text(first), resolvesEscapes: false).pieces {
       switch piece {
       case .text(let bytes): out += bytes
       case .cut: break
       case .conversion(let conversion):
         var spec = conversion
-        if spec.widthIsWord { spec.setWidth(Int(AwkMachine.whole(rest.popFirst()?.number ?? 0))) }
-        if spec.precisionIsWord { spec.setPrecision(Int(AwkMachine.whole(rest.popFirst()?.number ?? 0))) }
+        if spec.widthIsWord { spec.setWidth(Int(AwkMachine.clampedInteger(rest.popFirst()?.number ?? 0))) }
+        if spec.precisionIsWord { spec.setPrecision(Int(AwkMachine.clampedInteger(rest.popFirst()?.number ?? 0))) }
         let value = rest.popFirst() ?? .unset
         switch spec.letter {
-        case "d", "i", "o", "x", "X", "u": out += spec.integer(AwkMachine.whole(value.number))
+        case "d", "i", "o", "x", "X", "u": out += spec.formatInteger(AwkMachine.clampedInteger(value.number))
         case "c":
           if case .number(let code) = value {
-            let scalar = UnicodeScalar(UInt32(clamping: AwkMachine.whole(code))) ?? " "
+            let scalar = UnicodeScalar(UInt32(clamping: AwkMachine.clampedInteger(code))) ?? " "
             out += spec.padded(Array(String(Character(scalar)).utf8))
           } else {
             out += spec.padded(Array(String(text(value).prefix(1)).utf8))
           }
-        case "s": out += spec.text(text(value))
-        default: out += spec.fraction(value.number)
+        case "s": out += spec.formatString(text(value))
+        default: out += spec.formatFloat(value.number)
         }
       }
     }
     return String(decoding: out, as: UTF8.self)
   }
 
-  func characters(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 + ($1 & 0xC0 != 0x80 ? 1 : 0) } }
+  func characterCount(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 + ($1 & 0xC0 != 0x80 ? 1 : 0) } }
 
   private func substring(_ text: String, _ bounds: [Double]) -> String {
     let scalars = Array(text.unicodeScalars)
@@ -132,7 +132,7 @@ extension AwkMachine {
     var at = 0
     for match in matches {
       // Stop at the memory limit: a process that holds this much is killed anyway.
-      if result.count > ShellProcess.mostMemory { break }
+      if result.count > ShellProcess.maxMemory { break }
       result += subject[at..<match.range.lowerBound]
       var isEscaped = false
       for byte in replacement {

@@ -12,7 +12,7 @@ enum AwkVariable: String, CaseIterable {
 /// Execution can be paused after any instruction.
 struct AwkMachine: Sendable {
   /// An active function call, with the state to restore on return.
-  private struct Call: Sendable {
+  private struct CallFrame: Sendable {
     var returnsTo: Int
     var locals: Int
     var walks: Int
@@ -22,15 +22,15 @@ struct AwkMachine: Sendable {
 
   let code: AwkCode
   /// The index of the next instruction; nil while no section is running.
-  private(set) var at: Int?
+  private(set) var programCounter: Int?
   /// Whether the program has stopped through `exit` or an error.
   private(set) var hasExited = false
   private(set) var status = 0
-  private(set) var complaint: String?
+  private(set) var errorMessage: String?
 
   private var globals: [AwkValue]
   private var stack: [AwkValue] = []
-  private var calls: [Call] = []
+  private var calls: [CallFrame] = []
   private var locals: [AwkValue] = []
   private var localArrays: [Int] = []
   private var walks: [(keys: [AwkKey], next: Int)] = []
@@ -64,10 +64,10 @@ struct AwkMachine: Sendable {
   }
 
   /// The number of bytes that the interpreter holds in memory.
-  var held: Int {
+  var memoryUsage: Int {
     func size(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkMachine.size($1) } }
     return size(globals) + size(stack) + size(locals) + size(fields) + record.utf8.count + heldInArrays
-      + calls.count * MemoryLayout<Call>.size + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkKey>.size }
+      + calls.count * MemoryLayout<CallFrame>.size + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkKey>.size }
   }
 
   private static func size(_ value: AwkValue) -> Int {
@@ -81,13 +81,13 @@ struct AwkMachine: Sendable {
 
   /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
   mutating func start(_ part: Int) {
-    at = part
+    programCounter = part
     (stack, calls, locals, localArrays, walks) = ([], [], [], [], [])
     dropArrays(from: code.names.count)
   }
 
   /// Starts a section even after `exit`, which is needed to run `END`.
-  mutating func startAgain(_ part: Int) {
+  mutating func startAfterExit(_ part: Int) {
     hasExited = false
     start(part)
   }
@@ -108,31 +108,31 @@ struct AwkMachine: Sendable {
     self[.NF] = .number(Double(fields.count))
   }
 
-  private mutating func stop() { (at, hasExited) = (nil, true) }
+  private mutating func stop() { (programCounter, hasExited) = (nil, true) }
 
   private mutating func fail(_ message: String) {
-    complaint = message
+    errorMessage = message
     stop()
   }
 
   /// Executes instructions until the section ends or the work budget is exhausted.
-  mutating func run(_ sink: inout Sink) {
-    while let place = at {
-      if sink.isTired { return }
+  mutating func run(_ sink: inout AppletOutput) {
+    while let place = programCounter {
+      if sink.isOverBudget { return }
       sink.work += 40
-      at = place + 1
+      programCounter = place + 1
       step(code.operations[place], &sink)
     }
   }
 
   // MARK: Steps
 
-  private mutating func step(_ operation: AwkOperation, _ sink: inout Sink) {
+  private mutating func step(_ operation: AwkOperation, _ sink: inout AppletOutput) {
     switch operation {
     case .push(let value): stack.append(value)
     case .drop: _ = pop()
     case .subscriptOf(let count):
-      let values = take(count)
+      let values = popValues(count)
       push(text: count == 1 ? text(values[0]) : values.map(text).joined(separator: text(self[.SUBSEP])))
     case .load(let place):
       let address = popAddress(of: place)
@@ -152,11 +152,11 @@ struct AwkMachine: Sendable {
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
       let (b, a) = (pop(), pop())
-      stack.append(binary(sign, a, b))
+      stack.append(evaluateBinary(sign, a, b))
     case .join:
       let (b, a) = (pop(), pop())
       let joined = text(a) + text(b)
-      sink.work += Bounds.copying(joined.utf8.count)
+      sink.work += WorkBudget.copyCost(joined.utf8.count)
       push(text: joined)
     case .negate: stack.append(.number(-pop().number))
     case .number: stack.append(.number(pop().number))
@@ -174,10 +174,10 @@ struct AwkMachine: Sendable {
       let key = AwkKey(text(pop()))
       push(arrays[number(of: array)].contains(key))
 
-    case .jump(let target): at = target
-    case .jumpIf(let target): if pop().isTrue { at = target }
-    case .jumpUnless(let target): if !pop().isTrue { at = target }
-    case .jumpInRange(let range, let target): if isInRange[range] { at = target }
+    case .jump(let target): programCounter = target
+    case .jumpIf(let target): if pop().isTrue { programCounter = target }
+    case .jumpUnless(let target): if !pop().isTrue { programCounter = target }
+    case .jumpInRange(let range, let target): if isInRange[range] { programCounter = target }
     case .setRange(let range, let isIn): isInRange[range] = isIn
     case .walk(let array):
       let keys = arrays[number(of: array)].keys
@@ -187,7 +187,7 @@ struct AwkMachine: Sendable {
       let (keys, next) = walks[walks.count - 1]
       if next == keys.count {
         walks.removeLast()
-        at = end
+        programCounter = end
       } else {
         walks[walks.count - 1].next += 1
         set(place, .input(keys[next].text), "")
@@ -196,12 +196,12 @@ struct AwkMachine: Sendable {
 
     case .print(let count, let output):
       let path = path(output)
-      let values = take(count)
+      let values = popValues(count)
       let line = values.isEmpty ? record : values.map(printed).joined(separator: text(self[.OFS]))
       write(line + text(self[.ORS]), to: path, output, &sink)
     case .printFormatted(let count, let output):
       let path = path(output)
-      write(formatted(take(count)), to: path, output, &sink)
+      write(formatted(popValues(count)), to: path, output, &sink)
     case .printRecord: sink.out += (record + text(self[.ORS])).utf8
     case .delete(let array):
       let key = AwkKey(text(pop()))
@@ -210,8 +210,8 @@ struct AwkMachine: Sendable {
     case .deleteAll(let array): clear(number(of: array))
 
     case .builtin(let builtin, let count):
-      let result = call(builtin, take(count))
-      sink.work += Bounds.copying(AwkMachine.size(result))
+      let result = call(builtin, popValues(count))
+      sink.work += WorkBudget.copyCost(AwkMachine.size(result))
       stack.append(result)
     case .split(let array, let regex, let hasSeparator):
       let separator = hasSeparator ? text(pop()) : text(self[.FS])
@@ -237,9 +237,9 @@ struct AwkMachine: Sendable {
       let subject = Array(text(pop()).utf8)
       sink.work += subject.count * 8
       let found = known?.firstMatch(in: subject)?.range
-      let start = found.map { characters(subject[..<$0.lowerBound]) + 1 } ?? 0
+      let start = found.map { characterCount(subject[..<$0.lowerBound]) + 1 } ?? 0
       self[.RSTART] = .number(Double(start))
-      self[.RLENGTH] = .number(found.map { Double(characters(subject[$0])) } ?? -1)
+      self[.RLENGTH] = .number(found.map { Double(characterCount(subject[$0])) } ?? -1)
       stack.append(.number(Double(start)))
     case .length(let array):
       let value = pop()
@@ -247,12 +247,12 @@ struct AwkMachine: Sendable {
       stack.append(.number(Double(count > 0 ? count : text(value).unicodeScalars.count)))
 
     case .call(let function, let arrays): call(code.functions[function], arrays)
-    case .giveBack: giveBack()
+    case .giveBack: returnFromFunction()
     case .fail(let message): fail(message)
-    case .next, .end: at = nil
+    case .next, .end: programCounter = nil
     case .exit:
       let value = pop()
-      if case .unset = value {} else { status = Int(AwkMachine.whole(value.number)) & 0xFF }
+      if case .unset = value {} else { status = Int(AwkMachine.clampedInteger(value.number)) & 0xFF }
       stop()
     }
   }
@@ -263,7 +263,7 @@ struct AwkMachine: Sendable {
   private mutating func push(text: String) { stack.append(.text(text)) }
   private mutating func push(_ holds: Bool) { stack.append(.number(holds ? 1 : 0)) }
 
-  private mutating func take(_ count: Int) -> [AwkValue] {
+  private mutating func popValues(_ count: Int) -> [AwkValue] {
     let values = Array(stack.suffix(count))
     stack.removeLast(values.count)
     return values
@@ -272,15 +272,15 @@ struct AwkMachine: Sendable {
   // MARK: Assignment targets
 
   /// Pops the subscript or field number of an assignment target. Returns an empty string for a plain variable.
-  private mutating func popAddress(of place: AwkPlace) -> String {
+  private mutating func popAddress(of place: AwkLValue) -> String {
     switch place {
     case .global, .local: ""
     case .element: text(pop())
-    case .field: String(AwkMachine.whole(pop().number))
+    case .field: String(AwkMachine.clampedInteger(pop().number))
     }
   }
 
-  private mutating func get(_ place: AwkPlace, _ address: String) -> AwkValue {
+  private mutating func get(_ place: AwkLValue, _ address: String) -> AwkValue {
     switch place {
     case .global(let number): return globals[number]
     case .local(let number): return locals[(calls.last?.locals ?? 0) + number]
@@ -297,7 +297,7 @@ struct AwkMachine: Sendable {
     }
   }
 
-  private mutating func set(_ place: AwkPlace, _ value: AwkValue, _ address: String) {
+  private mutating func set(_ place: AwkLValue, _ value: AwkValue, _ address: String) {
     switch place {
     case .global(let number):
       globals[number] = value
@@ -318,7 +318,7 @@ struct AwkMachine: Sendable {
   private static var mostFields: Int { 100_000 }
 
   private mutating func setFieldCount(_ value: AwkValue) {
-    let count = min(max(0, Int(AwkMachine.whole(value.number))), AwkMachine.mostFields)
+    let count = min(max(0, Int(AwkMachine.clampedInteger(value.number))), AwkMachine.mostFields)
     while fields.count < count { fields.append(.input("")) }
     fields.removeLast(fields.count - count)
     joinRecord()
@@ -361,9 +361,9 @@ struct AwkMachine: Sendable {
   /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new
   /// one.
   private mutating func call(_ function: AwkCode.Function, _ given: [AwkArray?]) {
-    let values = take(given.count)
+    let values = popValues(given.count)
     let known = given.map { array in array.map { number(of: $0) } }
-    let call = Call(returnsTo: at ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
+    let call = CallFrame(returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
     for place in 0..<function.parameterCount {
       locals.append(place < values.count ? values[place] : .unset)
       if place < known.count, let array = known[place] {
@@ -374,17 +374,17 @@ struct AwkMachine: Sendable {
       }
     }
     calls.append(call)
-    at = function.start
+    programCounter = function.start
   }
 
-  private mutating func giveBack() {
+  private mutating func returnFromFunction() {
     // Outside a function, `return` ends the processing of the current record.
-    guard let call = calls.popLast() else { return at = nil }
+    guard let call = calls.popLast() else { return programCounter = nil }
     dropArrays(from: call.temporaries)
     locals.removeLast(locals.count - call.locals)
     localArrays.removeLast(localArrays.count - call.locals)
     walks.removeLast(walks.count - call.walks)
-    at = call.returnsTo
+    programCounter = call.returnsTo
   }
 
   // MARK: Output
@@ -393,7 +393,7 @@ struct AwkMachine: Sendable {
     if case .file = output { text(pop()) } else { "/dev/stdout" }
   }
 
-  private mutating func write(_ text: String, to path: String, _ output: AwkOutput, _ sink: inout Sink) {
+  private mutating func write(_ text: String, to path: String, _ output: AwkOutput, _ sink: inout AppletOutput) {
     switch (path, output) {
     case ("/dev/stdout", _): sink.out += text.utf8
     case ("/dev/stderr", _): sink.err += text.utf8
@@ -401,7 +401,7 @@ struct AwkMachine: Sendable {
       let path = FileTree.absolute(path, from: directory)
       // The first `>` truncates the file; later writes append.
       let isFirst = opened.insert(path).inserted
-      sink.additions.append(FileAddition(path: path, bytes: Array(text.utf8), empties: isFirst && !appends))
+      sink.additions.append(FileWrite(path: path, bytes: Array(text.utf8), empties: isFirst && !appends))
     case (_, .standard): break
     }
   }

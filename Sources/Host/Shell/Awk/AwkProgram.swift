@@ -26,8 +26,8 @@ struct AwkFunction: Sendable {
 
 indirect enum AwkStatement: Sendable {
   case expression(AwkExpression)
-  case print([AwkExpression], to: AwkTarget?)
-  case printf([AwkExpression], to: AwkTarget?)
+  case print([AwkExpression], to: AwkRedirection?)
+  case printf([AwkExpression], to: AwkRedirection?)
   case block([AwkStatement])
   case conditional(AwkExpression, AwkStatement, AwkStatement?)
   case loop(AwkExpression?, AwkStatement, after: AwkStatement?)
@@ -39,7 +39,7 @@ indirect enum AwkStatement: Sendable {
 }
 
 /// The output redirection of `print > "file"`.
-struct AwkTarget: Sendable {
+struct AwkRedirection: Sendable {
   var path: AwkExpression
   var appends: Bool
 }

@@ -1,96 +1,96 @@
 /// Parses `awk` expressions, with one function for each precedence level, lowest first.
 ///
 /// Source: POSIX.1-2017, `awk`, table *Expressions in Decreasing Precedence*.
-extension AwkReader {
-  mutating func expression() throws(Failure) -> AwkExpression {
-    try nested { (reader: inout AwkReader) throws(Failure) in try reader.assignment() }
+extension AwkParser {
+  mutating func parseExpression() throws(ParseError) -> AwkExpression {
+    try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseAssignment() }
   }
 
-  private mutating func assignment() throws(Failure) -> AwkExpression {
-    let left = try ternary()
-    guard case .sign(let sign) = token, ["=", "+=", "-=", "*=", "/=", "%=", "^="].contains(sign), isPlace(left) else {
+  private mutating func parseAssignment() throws(ParseError) -> AwkExpression {
+    let left = try parseTernary()
+    guard case .sign(let sign) = token, ["=", "+=", "-=", "*=", "/=", "%=", "^="].contains(sign), isAssignable(left) else {
       return left
     }
     try advance()
     try skipNewlines()
-    return .assign(left, sign == "=" ? "" : String(sign.dropLast()), try expression())
+    return .assign(left, sign == "=" ? "" : String(sign.dropLast()), try parseExpression())
   }
 
-  private func isPlace(_ expression: AwkExpression) -> Bool {
+  private func isAssignable(_ expression: AwkExpression) -> Bool {
     switch expression {
     case .variable, .element, .field: true
     default: false
     }
   }
 
-  private mutating func ternary() throws(Failure) -> AwkExpression {
-    let condition = try or()
-    guard try take("?") else { return condition }
+  private mutating func parseTernary() throws(ParseError) -> AwkExpression {
+    let condition = try parseOr()
+    guard try accept("?") else { return condition }
     try skipNewlines()
-    let yes = try expression()
+    let yes = try parseExpression()
     try skipNewlines()
     try expect(":")
     try skipNewlines()
-    return .choice(condition, yes, try expression())
+    return .choice(condition, yes, try parseExpression())
   }
 
-  private mutating func or() throws(Failure) -> AwkExpression {
-    var left = try and()
-    while try take("||") {
-      try join()
+  private mutating func parseOr() throws(ParseError) -> AwkExpression {
+    var left = try parseAnd()
+    while try accept("||") {
+      try countOperator()
       try skipNewlines()
-      left = .either(left, try and())
+      left = .either(left, try parseAnd())
     }
     return left
   }
 
-  private mutating func and() throws(Failure) -> AwkExpression {
-    var left = try membership()
-    while try take("&&") {
-      try join()
+  private mutating func parseAnd() throws(ParseError) -> AwkExpression {
+    var left = try parseMembership()
+    while try accept("&&") {
+      try countOperator()
       try skipNewlines()
-      left = .both(left, try membership())
+      left = .both(left, try parseMembership())
     }
     return left
   }
 
-  private mutating func membership() throws(Failure) -> AwkExpression {
-    var left = try matching()
+  private mutating func parseMembership() throws(ParseError) -> AwkExpression {
+    var left = try parseMatch()
     while token == .name("in"), !forbidsIn {
-      try join()
+      try countOperator()
       try advance()
-      guard case .name(let array) = token else { throw unexpected() }
+      guard case .name(let array) = token else { throw unexpectedTokenError() }
       try advance()
       left = .contains([left], in: array)
     }
     return left
   }
 
-  private mutating func matching() throws(Failure) -> AwkExpression {
-    var left = try comparison()
+  private mutating func parseMatch() throws(ParseError) -> AwkExpression {
+    var left = try parseComparison()
     while token == .sign("~") || token == .sign("!~") {
-      try join()
+      try countOperator()
       let isNegated = token == .sign("!~")
       try advance()
-      left = .match(left, try comparison(), isNegated: isNegated)
+      left = .match(left, try parseComparison(), isNegated: isNegated)
     }
     return left
   }
 
-  private mutating func comparison() throws(Failure) -> AwkExpression {
-    let left = try concatenation()
+  private mutating func parseComparison() throws(ParseError) -> AwkExpression {
+    let left = try parseConcatenation()
     guard case .sign(let sign) = token, ["<", "<=", "==", "!=", ">", ">="].contains(sign),
       !(sign == ">" && forbidsGreater)
     else { return left }
     try advance()
-    return .binary(sign, left, try concatenation())
+    return .binary(sign, left, try parseConcatenation())
   }
 
-  mutating func concatenation() throws(Failure) -> AwkExpression {
-    var left = try sum()
+  mutating func parseConcatenation() throws(ParseError) -> AwkExpression {
+    var left = try parseSum()
     while beginsOperand {
-      try join()
-      left = .join(left, try sum())
+      try countOperator()
+      left = .join(left, try parseSum())
     }
     return left
   }
@@ -105,50 +105,50 @@ extension AwkReader {
     }
   }
 
-  private mutating func sum() throws(Failure) -> AwkExpression {
-    var left = try product()
+  private mutating func parseSum() throws(ParseError) -> AwkExpression {
+    var left = try parseProduct()
     while token == .sign("+") || token == .sign("-") {
-      try join()
+      try countOperator()
       guard case .sign(let sign) = token else { break }
       try advance()
-      left = .binary(sign, left, try product())
+      left = .binary(sign, left, try parseProduct())
     }
     return left
   }
 
-  private mutating func product() throws(Failure) -> AwkExpression {
-    var left = try unary()
+  private mutating func parseProduct() throws(ParseError) -> AwkExpression {
+    var left = try parseUnary()
     while token == .sign("*") || token == .sign("/") || token == .sign("%") {
-      try join()
+      try countOperator()
       guard case .sign(let sign) = token else { break }
       try advance()
-      left = .binary(sign, left, try unary())
+      left = .binary(sign, left, try parseUnary())
     }
     return left
   }
 
-  private mutating func unary() throws(Failure) -> AwkExpression {
+  private mutating func parseUnary() throws(ParseError) -> AwkExpression {
     if case .sign(let sign) = token, ["!", "-", "+"].contains(sign) {
       try advance()
-      return .unary(sign, try nested { (reader: inout AwkReader) throws(Failure) in try reader.unary() })
+      return .unary(sign, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
     }
-    return try power()
+    return try parsePower()
   }
 
-  private mutating func power() throws(Failure) -> AwkExpression {
-    let base = try postfix()
-    guard try take("^") else { return base }
-    return .binary("^", base, try nested { (reader: inout AwkReader) throws(Failure) in try reader.unary() })
+  private mutating func parsePower() throws(ParseError) -> AwkExpression {
+    let base = try parsePostfix()
+    guard try accept("^") else { return base }
+    return .binary("^", base, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
   }
 
-  private mutating func postfix() throws(Failure) -> AwkExpression {
+  private mutating func parsePostfix() throws(ParseError) -> AwkExpression {
     if token == .sign("++") || token == .sign("--") {
       let by: Double = token == .sign("++") ? 1 : -1
       try advance()
-      return .step(try primary(), by: by, isPrefix: true)
+      return .step(try parsePrimary(), by: by, isPrefix: true)
     }
-    let value = try primary()
-    if isPlace(value), token == .sign("++") || token == .sign("--") {
+    let value = try parsePrimary()
+    if isAssignable(value), token == .sign("++") || token == .sign("--") {
       let by: Double = token == .sign("++") ? 1 : -1
       try advance()
       return .step(value, by: by, isPrefix: false)
@@ -156,7 +156,7 @@ extension AwkReader {
     return value
   }
 
-  private mutating func primary() throws(Failure) -> AwkExpression {
+  private mutating func parsePrimary() throws(ParseError) -> AwkExpression {
     switch token {
     case .number(let value):
       try advance()
@@ -167,39 +167,39 @@ extension AwkReader {
     case .sign("/"), .sign("/="): return .regex(try lexer.regex())
     case .sign("$"):
       try advance()
-      if token == .sign("++") || token == .sign("--") { return .field(try postfix()) }
-      return .field(try nested { (reader: inout AwkReader) throws(Failure) in try reader.primary() })
+      if token == .sign("++") || token == .sign("--") { return .field(try parsePostfix()) }
+      return .field(try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parsePrimary() })
     case .sign("("):
       try advance()
       let saved = (forbidsIn, forbidsGreater)
       (forbidsIn, forbidsGreater) = (false, false)
-      let values = try list()
+      let values = try parseExpressionList()
       (forbidsIn, forbidsGreater) = saved
       try expect(")")
       if values.count > 1 {
-        guard token == .name("in") else { throw unexpected() }
+        guard token == .name("in") else { throw unexpectedTokenError() }
         try advance()
-        guard case .name(let array) = token else { throw unexpected() }
+        guard case .name(let array) = token else { throw unexpectedTokenError() }
         try advance()
         return .contains(values, in: array)
       }
       return .group(values[0])
-    case .sign("-"), .sign("+"), .sign("!"): return try unary()
+    case .sign("-"), .sign("+"), .sign("!"): return try parseUnary()
     case .callName(let name):
       try advance()
       try expect("(")
       try skipNewlines()
-      let arguments = token == .sign(")") ? [] : try list()
+      let arguments = token == .sign(")") ? [] : try parseExpressionList()
       try expect(")")
       return .call(name, arguments)
     case .name(let name):
       try advance()
       if name == "length" { return .call(name, []) }
-      guard try take("[") else { return .variable(name) }
-      let subscripts = try list()
+      guard try accept("[") else { return .variable(name) }
+      let subscripts = try parseExpressionList()
       try expect("]")
       return .element(name, subscripts)
-    default: throw unexpected()
+    default: throw unexpectedTokenError()
     }
   }
 }

@@ -2,8 +2,8 @@
 /// This file parses rules and statements; `+Expressions` parses expressions.
 ///
 /// Source: POSIX.1-2017, `awk`, grammar.
-struct AwkReader {
-  struct Failure: Error { var message: String }
+struct AwkParser {
+  struct ParseError: Error { var message: String }
 
   var lexer: AwkLexer
   var token: AwkLexer.Token { lexer.token }
@@ -15,55 +15,55 @@ struct AwkReader {
   private var depth = 0
   private var joined = 0
 
-  static func program(_ text: String) throws(Failure) -> AwkProgram {
-    var reader = AwkReader(text)
-    return try reader.program()
+  static func parse(_ text: String) throws(ParseError) -> AwkProgram {
+    var reader = AwkParser(text)
+    return try reader.parseProgram()
   }
 
   private init(_ text: String) { lexer = AwkLexer(text) }
 
   // MARK: Program
 
-  private mutating func program() throws(Failure) -> AwkProgram {
+  private mutating func parseProgram() throws(ParseError) -> AwkProgram {
     var program = AwkProgram()
     try advance()
     while true {
-      try skipEnds()
+      try skipTerminators()
       if token == .end { return program }
       if token == .name("function") || token == .name("func") {
-        try function(&program)
+        try parseFunction(&program)
       } else if token == .name("BEGIN") {
         try advance()
-        program.begin += try braces()
+        program.begin += try parseBlock()
       } else if token == .name("END") {
         try advance()
-        program.end += try braces()
+        program.end += try parseBlock()
       } else {
-        program.rules.append(try rule())
+        program.rules.append(try parseRule())
       }
     }
   }
 
-  private mutating func rule() throws(Failure) -> AwkRule {
+  private mutating func parseRule() throws(ParseError) -> AwkRule {
     var pattern = AwkRule.Pattern.always
     if token != .sign("{") {
-      let first = try expression()
-      if try take(",") {
+      let first = try parseExpression()
+      if try accept(",") {
         try skipNewlines()
-        pattern = .range(first, try expression())
+        pattern = .range(first, try parseExpression())
       } else {
         pattern = .when(first)
       }
     }
-    return AwkRule(pattern: pattern, body: token == .sign("{") ? try braces() : nil)
+    return AwkRule(pattern: pattern, body: token == .sign("{") ? try parseBlock() : nil)
   }
 
-  private mutating func function(_ program: inout AwkProgram) throws(Failure) {
+  private mutating func parseFunction(_ program: inout AwkProgram) throws(ParseError) {
     try advance()
     let name: String
     switch token {
     case .name(let text), .callName(let text): name = text
-    default: throw unexpected()
+    default: throw unexpectedTokenError()
     }
     try advance()
     try expect("(")
@@ -71,22 +71,22 @@ struct AwkReader {
     while case .name(let parameter) = token {
       parameters.append(parameter)
       try advance()
-      if try !take(",") { break }
+      if try !accept(",") { break }
       try skipNewlines()
     }
     try expect(")")
     try skipNewlines()
-    program.functions[name] = AwkFunction(parameters: parameters, body: try braces())
+    program.functions[name] = AwkFunction(parameters: parameters, body: try parseBlock())
   }
 
-  private mutating func braces() throws(Failure) -> [AwkStatement] {
+  private mutating func parseBlock() throws(ParseError) -> [AwkStatement] {
     try expect("{")
     var statements: [AwkStatement] = []
-    try skipEnds()
+    try skipTerminators()
     while token != .sign("}") {
-      if token == .end { throw unexpected() }
-      statements.append(try statement())
-      try skipEnds()
+      if token == .end { throw unexpectedTokenError() }
+      statements.append(try parseStatement())
+      try skipTerminators()
     }
     try advance()
     return statements
@@ -94,65 +94,65 @@ struct AwkReader {
 
   // MARK: Statements
 
-  private static let tooDeep = Failure(message: "program nested too deeply")
+  private static let tooDeep = ParseError(message: "program nested too deeply")
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
-  mutating func nested<Result>(_ read: (inout AwkReader) throws(Failure) -> Result) throws(Failure) -> Result {
+  mutating func withNestingLimit<Result>(_ read: (inout AwkParser) throws(ParseError) -> Result) throws(ParseError) -> Result {
     depth += 1
     defer { depth -= 1 }
-    if depth > 100 { throw AwkReader.tooDeep }
+    if depth > 100 { throw AwkParser.tooDeep }
     return try read(&self)
   }
 
   /// Counts one more chained operator in the current statement, and throws if there are too many.
-  mutating func join() throws(Failure) {
+  mutating func countOperator() throws(ParseError) {
     joined += 1
-    if joined > 1_000 { throw AwkReader.tooDeep }
+    if joined > 1_000 { throw AwkParser.tooDeep }
   }
 
-  private mutating func statement() throws(Failure) -> AwkStatement {
+  private mutating func parseStatement() throws(ParseError) -> AwkStatement {
     joined = 0
-    return try nested { (reader: inout AwkReader) throws(Failure) in try reader.oneStatement() }
+    return try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseStatementBody() }
   }
 
-  private mutating func oneStatement() throws(Failure) -> AwkStatement {
+  private mutating func parseStatementBody() throws(ParseError) -> AwkStatement {
     switch token {
-    case .sign("{"): return .block(try braces())
+    case .sign("{"): return .block(try parseBlock())
     case .name("if"), .callName("if"):
       try advance()
-      let condition = try parenthesised()
-      let yes = try body()
+      let condition = try parseParenthesised()
+      let yes = try parseBody()
       let saved = lexer
-      try skipEnds()
+      try skipTerminators()
       if token == .name("else") {
         try advance()
-        return .conditional(condition, yes, try body())
+        return .conditional(condition, yes, try parseBody())
       }
       lexer = saved
       return .conditional(condition, yes, nil)
     case .name("while"), .callName("while"):
       try advance()
-      let condition = try parenthesised()
-      return .loop(condition, try body(), after: nil)
+      let condition = try parseParenthesised()
+      return .loop(condition, try parseBody(), after: nil)
     case .name("do"):
       try advance()
-      let inner = try body()
-      try skipEnds()
-      guard token == .name("while") || token == .callName("while") else { throw unexpected() }
+      let inner = try parseBody()
+      try skipTerminators()
+      guard token == .name("while") || token == .callName("while") else { throw unexpectedTokenError() }
       try advance()
-      return .loopUntil(inner, try parenthesised())
-    case .name("for"), .callName("for"): return try forStatement()
-    default: return try simple()
+      return .loopUntil(inner, try parseParenthesised())
+    case .name("for"), .callName("for"): return try parseFor()
+    default: return try parseSimpleStatement()
     }
   }
 
-  private mutating func body() throws(Failure) -> AwkStatement {
+  private mutating func parseBody() throws(ParseError) -> AwkStatement {
     try skipNewlines()
-    if try take(";") { return .block([]) }
-    return try statement()
+    if try accept(";") { return .block([]) }
+    return try parseStatement()
   }
 
-  private mutating func forStatement() throws(Failure) -> AwkStatement {
+  private mutating func parseFor() throws(ParseError) -> AwkStatement {
     try advance()
     try expect("(")
     if case .name(let name) = token {
@@ -162,23 +162,23 @@ struct AwkReader {
         try advance()
         if case .name(let array) = token {
           try advance()
-          if try take(")") { return .each(name, in: array, try body()) }
+          if try accept(")") { return .each(name, in: array, try parseBody()) }
         }
       }
       lexer = saved
     }
-    let first = token == .sign(";") ? nil : try simple()
+    let first = token == .sign(";") ? nil : try parseSimpleStatement()
     try expect(";")
-    let condition = token == .sign(";") ? nil : try expression()
+    let condition = token == .sign(";") ? nil : try parseExpression()
     try expect(";")
-    let step = token == .sign(")") ? nil : try simple()
+    let step = token == .sign(")") ? nil : try parseSimpleStatement()
     try expect(")")
-    return .block((first.map { [$0] } ?? []) + [.loop(condition, try body(), after: step)])
+    return .block((first.map { [$0] } ?? []) + [.loop(condition, try parseBody(), after: step)])
   }
 
-  private mutating func simple() throws(Failure) -> AwkStatement {
+  private mutating func parseSimpleStatement() throws(ParseError) -> AwkStatement {
     switch token {
-    case .name("print"), .name("printf"), .callName("print"), .callName("printf"): return try printing()
+    case .name("print"), .name("printf"), .callName("print"), .callName("printf"): return try parsePrint()
     case .name("next"):
       try advance()
       return .next
@@ -190,23 +190,23 @@ struct AwkReader {
       return .continue
     case .name("exit"), .callName("exit"):
       try advance()
-      return .exit(endsStatement ? nil : try expression())
+      return .exit(endsStatement ? nil : try parseExpression())
     case .name("return"), .callName("return"):
       try advance()
-      return .give(endsStatement ? nil : try expression())
+      return .give(endsStatement ? nil : try parseExpression())
     case .name("delete"):
       try advance()
-      guard case .name(let array) = token else { throw unexpected() }
+      guard case .name(let array) = token else { throw unexpectedTokenError() }
       try advance()
-      guard try take("[") else { return .delete(array, nil) }
-      let subscripts = try list()
+      guard try accept("[") else { return .delete(array, nil) }
+      let subscripts = try parseExpressionList()
       try expect("]")
       return .delete(array, subscripts)
-    default: return .expression(try expression())
+    default: return .expression(try parseExpression())
     }
   }
 
-  private mutating func printing() throws(Failure) -> AwkStatement {
+  private mutating func parsePrint() throws(ParseError) -> AwkStatement {
     let isFormat = token == .name("printf") || token == .callName("printf")
     try advance()
     forbidsGreater = true
@@ -214,24 +214,24 @@ struct AwkReader {
     if !endsStatement && token != .sign(">") && token != .sign(">>") {
       // `print (a, b) > "f"`: the parentheses belong to the list, not to a value.
       let saved = lexer
-      if try take("(") {
+      if try accept("(") {
         forbidsGreater = false
-        values = try list()
+        values = try parseExpressionList()
         forbidsGreater = true
-        if try !take(")") || !(endsStatement || token == .sign(">") || token == .sign(">>")) {
+        if try !accept(")") || !(endsStatement || token == .sign(">") || token == .sign(">>")) {
           lexer = saved
-          values = try list()
+          values = try parseExpressionList()
         }
       } else {
-        values = try list()
+        values = try parseExpressionList()
       }
     }
     forbidsGreater = false
-    var target: AwkTarget?
+    var target: AwkRedirection?
     if token == .sign(">") || token == .sign(">>") {
       let appends = token == .sign(">>")
       try advance()
-      target = AwkTarget(path: try concatenation(), appends: appends)
+      target = AwkRedirection(path: try parseConcatenation(), appends: appends)
     }
     return isFormat ? .printf(values, to: target) : .print(values, to: target)
   }
@@ -240,40 +240,40 @@ struct AwkReader {
     [.newline, .end, .sign(";"), .sign("}")].contains(token)
   }
 
-  mutating func list() throws(Failure) -> [AwkExpression] {
-    var values = [try expression()]
-    while try take(",") {
+  mutating func parseExpressionList() throws(ParseError) -> [AwkExpression] {
+    var values = [try parseExpression()]
+    while try accept(",") {
       try skipNewlines()
-      values.append(try expression())
+      values.append(try parseExpression())
     }
     return values
   }
 
-  private mutating func parenthesised() throws(Failure) -> AwkExpression {
+  private mutating func parseParenthesised() throws(ParseError) -> AwkExpression {
     try expect("(")
-    let value = try expression()
+    let value = try parseExpression()
     try expect(")")
     return value
   }
 
   // MARK: Tokens
 
-  func unexpected() -> Failure {
-    Failure(message: token == .end ? "Unexpected end of string" : "Unexpected token")
+  func unexpectedTokenError() -> ParseError {
+    ParseError(message: token == .end ? "Unexpected end of string" : "Unexpected token")
   }
 
-  mutating func take(_ sign: String) throws(Failure) -> Bool {
+  mutating func accept(_ sign: String) throws(ParseError) -> Bool {
     guard token == .sign(sign) else { return false }
     try advance()
     return true
   }
 
-  mutating func expect(_ sign: String) throws(Failure) {
-    if try !take(sign) { throw unexpected() }
+  mutating func expect(_ sign: String) throws(ParseError) {
+    if try !accept(sign) { throw unexpectedTokenError() }
   }
 
-  mutating func skipNewlines() throws(Failure) { while token == .newline { try advance() } }
-  private mutating func skipEnds() throws(Failure) { while token == .newline || token == .sign(";") { try advance() } }
+  mutating func skipNewlines() throws(ParseError) { while token == .newline { try advance() } }
+  private mutating func skipTerminators() throws(ParseError) { while token == .newline || token == .sign(";") { try advance() } }
 
-  mutating func advance() throws(Failure) { try lexer.advance() }
+  mutating func advance() throws(ParseError) { try lexer.advance() }
 }

@@ -28,11 +28,11 @@ enum AwkValue: Sendable {
   static func text(of value: Double, _ format: String) -> String {
     if value == value.rounded(), value.magnitude < 1e16 { return String(Int64(value)) }
     guard
-      case .conversion(let conversion)? = Format(format, resolvesEscapes: false).pieces.first(where: {
+      case .conversion(let conversion)? = PrintfFormat(format, resolvesEscapes: false).pieces.first(where: {
         if case .conversion = $0 { true } else { false }
       })
     else { return format }
-    return String(decoding: conversion.fraction(value), as: UTF8.self)
+    return String(decoding: conversion.formatFloat(value), as: UTF8.self)
   }
 
   /// Whether the value is compared as a number.

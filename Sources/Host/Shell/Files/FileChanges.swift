@@ -48,23 +48,23 @@ extension FileTree {
   /// Applies changes. A path that can no longer exist, for example below a regular file, is skipped.
   public mutating func apply(_ changes: FileChanges) {
     for (name, entry) in changes.entries {
-      let path = FileTree.normal(name)
+      let path = FileTree.normalized(name)
       let parent = FileTree.directory(of: path)
       if let entry { try? makeDirectory(parent, parents: true, at: entry.modified) }
       guard path != "/", entries[parent]?.isDirectory == true else { continue }
       if entry?.isDirectory != true { try? remove(path, recursive: true) }
       entries[path] = entry
-      log(.content, at: path)
+      logWrite(.content, at: path)
     }
     for (path, attributes) in changes.attributes where entries.contains(path) {
       attributes.apply(to: &entries[existing: path])
-      log(.attributes, at: path)
+      logWrite(.attributes, at: path)
     }
   }
 
   /// Whether two absolute paths are the same, or one is below the other.
   public static func overlap(_ first: String, _ second: String) -> Bool {
-    let (first, second) = (normal(first), normal(second))
+    let (first, second) = (normalized(first), normalized(second))
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 

@@ -5,24 +5,24 @@ import SimBase
 /// Source: Linux `fs/namei.c` (`generic_permission`, `may_delete`), `fs/attr.c`.
 extension FileTree {
   /// A kind of file access; the raw value is its permission bit.
-  enum Use: UInt16 {
+  enum Access: UInt16 {
     case read = 4
     case write = 2
     case enter = 1
   }
 
   /// Returns whether the current user has the given access to a path.
-  func allows(_ use: Use, _ path: String) -> Bool {
-    guard let real = realPath(path), (try? check(use, real)) != nil else { return false }
+  func allows(_ use: Access, _ path: String) -> Bool {
+    guard let real = realPath(path), (try? checkAccess(use, real)) != nil else { return false }
     return use != .write || (try? checkWritable(real)) != nil
   }
 
   /// Throws if the permissions of the entry or of a parent directory deny the access.
-  func check(_ use: Use, _ real: String) throws(FileError) {
+  func checkAccess(_ use: Access, _ real: String) throws(FileError) {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
-    if real != "/" { try check(.enter, FileTree.directory(of: real)) }
+    if real != "/" { try checkAccess(.enter, FileTree.directory(of: real)) }
     guard let entry = linkEntry(real) else { return }
-    let shift: UInt16 = entry.user == user.userID ? 6 : user.isIn(entry.group) ? 3 : 0
+    let shift: UInt16 = entry.user == user.userID ? 6 : user.isMember(entry.group) ? 3 : 0
     if (entry.mode >> shift) & use.rawValue == 0 { throw .denied }
   }
 
@@ -31,7 +31,7 @@ extension FileTree {
     if readOnly.contains(real) { throw .busy }
     try checkWritable(real)
     let directory = FileTree.directory(of: real)
-    try check(.write, directory)
+    try checkAccess(.write, directory)
     if !owns(real), !owns(directory), let above = linkEntry(directory), above.mode & 0o1000 != 0 { throw .notPermitted }
   }
 
@@ -42,9 +42,9 @@ extension FileTree {
   }
 
   /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
-  func mayGive(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
+  func mayChangeOwner(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
     guard let user, !user.capabilities.contains(.changeOwner), let entry = linkEntry(real) else { return true }
-    return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isIn(group))
+    return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMember(group))
   }
 
   /// Throws if the path is on a read-only mount.
@@ -65,5 +65,5 @@ extension FileTree {
 }
 
 extension UserIdentity {
-  fileprivate func isIn(_ group: UInt32) -> Bool { groupID == group || groups.contains(Int(group)) }
+  fileprivate func isMember(_ group: UInt32) -> Bool { groupID == group || groups.contains(Int(group)) }
 }

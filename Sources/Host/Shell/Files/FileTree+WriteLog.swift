@@ -26,7 +26,7 @@ extension FileTree {
     return changes
   }
 
-  mutating func log(_ kind: WriteKind, at path: String) {
+  mutating func logWrite(_ kind: WriteKind, at path: String) {
     if kind == .content || writeLog?.contains(path) == false { writeLog?[path] = kind }
   }
 }

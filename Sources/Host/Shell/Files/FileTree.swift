@@ -12,7 +12,7 @@ public struct FileTree: Sendable, Equatable {
   /// The read-only mount points. A path with a `!` prefix is a writable exception below one of them. Not archived.
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
-  public var room: Int?
+  public var freeSpace: Int?
   /// The user whose permissions apply; nil for unrestricted access. Not archived, and ignored by `==`.
   var user: UserIdentity?
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
@@ -60,7 +60,7 @@ public struct FileTree: Sendable, Equatable {
   /// Returns the contents of the file at `path`.
   public func read(_ path: String) throws(FileError) -> [UInt8] {
     let real = try resolve(path)
-    try check(.read, real)
+    try checkAccess(.read, real)
     guard let entry = find(real) else { throw .notFound }
     guard case .file(let bytes) = entry.content else { throw .isDirectory }
     return bytes
@@ -77,7 +77,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolve(path)
     guard let entry = find(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
-    try check(.read, real)
+    try checkAccess(.read, real)
     let prefix = real == "/" ? "/" : real + "/"
     var names: [String] = []
     for (key, _) in entries.from(prefix) {
@@ -110,34 +110,34 @@ public struct FileTree: Sendable, Equatable {
   public mutating func write(
     _ path: String, _ bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
-    let real = try place(path)
+    let real = try resolveForWriting(path)
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file(let before):
-      try check(.write, real)
-      try use(bytes.count - before.count)
+      try checkAccess(.write, real)
+      try allocateSpace(bytes.count - before.count)
       entries.update(real) { entry in
         entry.content = .file(bytes)
         entry.modified = now
         if let mode { entry.mode = mode }
       }
-      log(.content, at: real)
+      logWrite(.content, at: real)
     case .link, nil: try add(FileEntry(.file(bytes), mode: mode ?? 0o644, modified: now), at: real)
     }
   }
 
   /// Appends bytes to the file at `path`, creating the file if needed.
   public mutating func append(_ path: String, _ bytes: [UInt8], at now: Instant) throws(FileError) {
-    let real = try place(path)
+    let real = try resolveForWriting(path)
     guard let entry = entries[real] else { return try write(path, bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
-    try check(.write, real)
-    try use(bytes.count)
+    try checkAccess(.write, real)
+    try allocateSpace(bytes.count)
     entries.update(real) { entry in
       entry.content.append(bytes)
       entry.modified = now
     }
-    log(.content, at: real)
+    logWrite(.content, at: real)
   }
 
   /// Creates a directory. With `parents`, it behaves like `mkdir -p`.
@@ -146,17 +146,17 @@ public struct FileTree: Sendable, Equatable {
   ) throws(FileError) {
     if parents {
       var prefix = ""
-      for part in FileTree.normal(path).split(separator: "/") {
+      for part in FileTree.normalized(path).split(separator: "/") {
         prefix += "/" + part
         guard let there = entry(prefix) else {
-          try add(FileEntry(.directory, mode: mode, modified: now), at: try place(prefix))
+          try add(FileEntry(.directory, mode: mode, modified: now), at: try resolveForWriting(prefix))
           continue
         }
         if !there.isDirectory { throw .notDirectory }
       }
       return
     }
-    let real = try place(path)
+    let real = try resolveForWriting(path)
     if entries.contains(real) { throw .exists }
     try add(FileEntry(.directory, mode: mode, modified: now), at: real)
   }
@@ -165,7 +165,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func link(_ path: String, to target: String, at now: Instant) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     if entries.contains(real) { throw .exists }
-    _ = try place(path, followingLast: false)
+    _ = try resolveForWriting(path, followingLast: false)
     try add(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
@@ -178,7 +178,7 @@ public struct FileTree: Sendable, Equatable {
     if entry.isDirectory {
       let inside = subtree(real)
       if !inside.isEmpty && !recursive { throw .notEmpty }
-      for key in inside where user != nil { try check(.write, FileTree.directory(of: key)) }
+      for key in inside where user != nil { try checkAccess(.write, FileTree.directory(of: key)) }
       for key in inside { drop(key) }
     }
     drop(real)
@@ -189,9 +189,9 @@ public struct FileTree: Sendable, Equatable {
     let from = try resolve(source, followingLast: false)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
-    let to = try place(target, followingLast: false)
+    let to = try resolveForWriting(target, followingLast: false)
     if from == to { return }
-    try check(.write, FileTree.directory(of: to))
+    try checkAccess(.write, FileTree.directory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
     if let there = entries[to] {
       if there.isDirectory && !subtree(to).isEmpty { throw .notEmpty }
@@ -201,8 +201,8 @@ public struct FileTree: Sendable, Equatable {
     for key in [from] + subtree(from) {
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
-      log(.content, at: key)
-      log(.content, at: newKey)
+      logWrite(.content, at: key)
+      logWrite(.content, at: newKey)
     }
   }
 
@@ -212,17 +212,17 @@ public struct FileTree: Sendable, Equatable {
     try checkWritable(real)
     if !owns(real) { throw .notPermitted }
     if entries.update(real, { $0.mode = mode }) == nil { throw .notFound }
-    log(.attributes, at: real)
+    logWrite(.attributes, at: real)
   }
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
   public mutating func setOwner(_ path: String, user: UInt32, group: UInt32) throws(FileError) {
     let real = try resolve(path, followingLast: false)
     try checkWritable(real)
-    if !mayGive(real, to: user, group) { throw .notPermitted }
+    if !mayChangeOwner(real, to: user, group) { throw .notPermitted }
     let found: Void? = entries.update(real) { ($0.user, $0.group) = (user, group) }
     if found == nil { throw .notFound }
-    log(.attributes, at: real)
+    logWrite(.attributes, at: real)
   }
 
   // MARK: Disk space
@@ -230,7 +230,7 @@ public struct FileTree: Sendable, Equatable {
   /// The overhead of each entry in bytes (its inode), so that many small files also fill a disk.
   private static var entrySize: Int { 512 }
   /// The bytes reserved for new entries, so that an empty file can still be created on a full disk.
-  private static var entryShare: Int { 65_536 }
+  private static var reservedForEntries: Int { 65_536 }
   /// Source: Linux `include/uapi/linux/limits.h` (`PATH_MAX`).
   private static var longestPath: Int { 4_095 }
 
@@ -245,50 +245,50 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// The free space for file contents in bytes; nil if unlimited.
-  var roomForBytes: Int? { room.map { max($0 - FileTree.entryShare, 0) } }
+  var freeSpaceForContent: Int? { freeSpace.map { max($0 - FileTree.reservedForEntries, 0) } }
 
   /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
-  private mutating func use(_ count: Int) throws(FileError) {
-    if count > 0, let available = roomForBytes, count > available { throw .noSpace }
-    room = room.map { $0 - count }
+  private mutating func allocateSpace(_ count: Int) throws(FileError) {
+    if count > 0, let available = freeSpaceForContent, count > available { throw .noSpace }
+    freeSpace = freeSpace.map { $0 - count }
   }
 
   private mutating func add(_ entry: FileEntry, at real: String) throws(FileError) {
     var entry = entry
     if let user {
       let directory = FileTree.directory(of: real)
-      try check(.write, directory)
+      try checkAccess(.write, directory)
       (entry.user, entry.group) = (UInt32(clamping: user.userID), UInt32(clamping: user.groupID))
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
       if !entries.contains(directory) { try add(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.size(entry, at: real) - bytes
-    if let available = room, beside > available { throw .noSpace }
-    try use(bytes)
-    room = room.map { $0 - beside }
+    if let available = freeSpace, beside > available { throw .noSpace }
+    try allocateSpace(bytes)
+    freeSpace = freeSpace.map { $0 - beside }
     entries[real] = entry
-    log(.content, at: real)
+    logWrite(.content, at: real)
   }
 
   private mutating func drop(_ real: String) {
     guard let entry = entries.removeValue(real) else { return }
-    log(.content, at: real)
-    if let available = room { room = available + FileTree.size(entry, at: real) }
+    logWrite(.content, at: real)
+    if let available = freeSpace { freeSpace = available + FileTree.size(entry, at: real) }
   }
 
   /// Updates the modification time of `path`, creating an empty file if it does not exist.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
-    let real = try place(path)
-    if !owns(real) { try check(.write, real) }
+    let real = try resolveForWriting(path)
+    if !owns(real) { try checkAccess(.write, real) }
     if entries.update(real, { $0.modified = now }) == nil { try write(path, [], at: now) }
-    log(.attributes, at: real)
+    logWrite(.attributes, at: real)
   }
 
   // MARK: Paths
 
   /// Removes repeated slashes, `.` and `..` from a path, without resolving symbolic links.
-  public static func normal(_ path: String) -> String {
+  public static func normalized(_ path: String) -> String {
     if isNormal(path) { return path }
     var parts: [Substring] = []
     for part in path.split(separator: "/") {
@@ -315,7 +315,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Resolves `path` against `directory` and normalizes it.
   public static func absolute(_ path: String, from directory: String) -> String {
-    normal(path.hasPrefix("/") ? path : directory + "/" + path)
+    normalized(path.hasPrefix("/") ? path : directory + "/" + path)
   }
 
   private func subtree(_ real: String) -> [String] {
@@ -329,7 +329,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
-  private func place(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
+  private func resolveForWriting(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
     let real = try resolve(path, followingLast: followingLast)
     try checkWritable(real)
     if real.utf8.count > FileTree.longestPath { throw .nameTooLong }
@@ -348,7 +348,7 @@ public struct FileTree: Sendable, Equatable {
   /// Resolves the symbolic links in a path. The path need not exist.
   private func resolve(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
     // Fast path: most paths contain no link, so one lookup is enough.
-    let plain = FileTree.normal(path)
+    let plain = FileTree.normalized(path)
     if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
     if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
     // A new name in an existing directory contains no link either.

@@ -33,10 +33,10 @@ extension TarArchive.Item {
 extension FileTree {
   /// Extracts one archive item, creating parent directories and replacing an existing file. The item's owner is applied
   /// only with `keepingOwner`.
-  public mutating func put(
+  public mutating func extract(
     _ item: TarArchive.Item, under root: String, keepingOwner: Bool = false, at now: Instant
   ) throws(FileError) {
-    let path = FileTree.normal(root + item.path)
+    let path = FileTree.normalized(root + item.path)
     if path == "/" { return }
     let parent = FileTree.directory(of: path)
     if !isDirectory(parent) { try makeDirectory(parent, parents: true, at: now) }
@@ -52,8 +52,8 @@ extension FileTree {
       try link(path, to: target, at: item.modified)
     case .hardLink(let target):
       var copy = item
-      copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normal(root + target)))
-      try put(copy, under: root, at: now)
+      copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normalized(root + target)))
+      try extract(copy, under: root, at: now)
     }
     if keepingOwner { try setOwner(path, user: item.user, group: item.group) }
   }

@@ -3,8 +3,8 @@ import SimBase
 /// Evaluates shell arithmetic, `$((…))`: 64-bit integers, C's operators and shell variables.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.4; the error messages are busybox ash's.
-struct Arithmetic {
-  struct Failure: Error { var message: String }
+struct ArithmeticEvaluator {
+  struct EvaluationError: Error { var message: String }
 
   private let bytes: [UInt8]
   private var at = 0
@@ -24,69 +24,69 @@ struct Arithmetic {
   }
 
   /// Evaluates an expression and applies its assignments to `variables`. An empty expression is 0.
-  static func value(_ text: String, _ variables: inout Variables) throws(Failure) -> Int64 {
+  static func evaluate(_ text: String, _ variables: inout Variables) throws(EvaluationError) -> Int64 {
     var left = 10_000
-    return try value(text, &variables, depth: 0, &left)
+    return try evaluate(text, &variables, depth: 0, &left)
   }
 
-  private static func value(
+  private static func evaluate(
     _ text: String, _ variables: inout Variables, depth: Int, _ expressionsLeft: inout Int
-  ) throws(Failure) -> Int64 {
+  ) throws(EvaluationError) -> Int64 {
     // A variable may hold an expression, even itself.
     expressionsLeft -= 1
-    if expressionsLeft < 0 { throw Arithmetic.loop }
-    var sum = Arithmetic(text, variables, depth: depth, expressionsLeft: expressionsLeft)
+    if expressionsLeft < 0 { throw ArithmeticEvaluator.loop }
+    var sum = ArithmeticEvaluator(text, variables, depth: depth, expressionsLeft: expressionsLeft)
     defer { expressionsLeft = sum.expressionsLeft }
     sum.skipBlanks()
     if sum.at == sum.bytes.count { return 0 }
-    let value = try sum.comma()
-    if sum.at < sum.bytes.count { throw Failure(message: "arithmetic syntax error") }
+    let value = try sum.evaluateComma()
+    if sum.at < sum.bytes.count { throw EvaluationError(message: "arithmetic syntax error") }
     variables = sum.variables
     return value
   }
 
-  private mutating func comma() throws(Failure) -> Int64 {
-    var value = try assignment()
-    while take(",") { value = try assignment() }
+  private mutating func evaluateComma() throws(EvaluationError) -> Int64 {
+    var value = try evaluateAssignment()
+    while accept(",") { value = try evaluateAssignment() }
     return value
   }
 
-  private static let loop = Failure(message: "expression recursion loop detected")
+  private static let loop = EvaluationError(message: "expression recursion loop detected")
 
-  private mutating func enter() throws(Failure) {
+  private mutating func increaseDepth() throws(EvaluationError) {
     depth += 1
-    if depth > 100 { throw Arithmetic.loop }
+    if depth > 100 { throw ArithmeticEvaluator.loop }
   }
 
-  private mutating func assignment() throws(Failure) -> Int64 {
-    try enter()
+  private mutating func evaluateAssignment() throws(EvaluationError) -> Int64 {
+    try increaseDepth()
     defer { depth -= 1 }
     let start = at
     skipBlanks()
     if let name = takeName() {
       skipBlanks()
       for sign in ["<<=", ">>=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "="]
-      where stands(sign) && !(sign == "=" && stands("==")) {
+      where isAtOperator(sign) && !(sign == "=" && isAtOperator("==")) {
         at += sign.utf8.count
-        let right = try assignment()
+        let right = try evaluateAssignment()
         let value = sign == "=" ? right : try apply(String(sign.dropLast()), try number(of: name), right)
         assign(name, value)
         return value
       }
     }
     at = start
-    return try ternary()
+    return try evaluateTernary()
   }
 
-  private mutating func ternary() throws(Failure) -> Int64 {
-    let condition = try binary(0)
-    guard take("?") else { return condition }
+  private mutating func evaluateTernary() throws(EvaluationError) -> Int64 {
+    let condition = try evaluateBinary(0)
+    guard accept("?") else { return condition }
     let saved = isSkipping
     isSkipping = saved || condition == 0
-    let yes = try assignment()
-    guard take(":") else { throw Failure(message: "arithmetic syntax error") }
+    let yes = try evaluateAssignment()
+    guard accept(":") else { throw EvaluationError(message: "arithmetic syntax error") }
     isSkipping = saved || condition != 0
-    let no = try assignment()
+    let no = try evaluateAssignment()
     isSkipping = saved
     return condition != 0 ? yes : no
   }
@@ -96,14 +96,14 @@ struct Arithmetic {
     ["*", "/", "%"],
   ]
 
-  private mutating func binary(_ level: Int) throws(Failure) -> Int64 {
-    guard level < Arithmetic.levels.count else { return try unary() }
-    var left = try binary(level + 1)
+  private mutating func evaluateBinary(_ level: Int) throws(EvaluationError) -> Int64 {
+    guard level < ArithmeticEvaluator.levels.count else { return try evaluateUnary() }
+    var left = try evaluateBinary(level + 1)
     while let sign = takeOperator(level) {
       let saved = isSkipping
       if sign == "||" { isSkipping = saved || left != 0 }
       if sign == "&&" { isSkipping = saved || left == 0 }
-      let right = try binary(level + 1)
+      let right = try evaluateBinary(level + 1)
       isSkipping = saved
       left = try apply(sign, left, right)
     }
@@ -113,7 +113,7 @@ struct Arithmetic {
   /// Consumes and returns an operator of this precedence level, unless it is the start of a longer operator.
   private mutating func takeOperator(_ level: Int) -> String? {
     skipBlanks()
-    for sign in Arithmetic.levels[level] where stands(sign) {
+    for sign in ArithmeticEvaluator.levels[level] where isAtOperator(sign) {
       let next = at + sign.utf8.count < bytes.count ? bytes[at + sign.utf8.count] : 0
       let isLonger =
         switch sign {
@@ -128,7 +128,7 @@ struct Arithmetic {
     return nil
   }
 
-  private func apply(_ sign: String, _ a: Int64, _ b: Int64) throws(Failure) -> Int64 {
+  private func apply(_ sign: String, _ a: Int64, _ b: Int64) throws(EvaluationError) -> Int64 {
     switch sign {
     case "||": return a != 0 || b != 0 ? 1 : 0
     case "&&": return a != 0 && b != 0 ? 1 : 0
@@ -148,17 +148,17 @@ struct Arithmetic {
     case "*": return a &* b
     default:
       if b == 0 && isSkipping { return 0 }
-      if b == 0 { throw Failure(message: "divide by zero") }
+      if b == 0 { throw EvaluationError(message: "divide by zero") }
       if b == -1 { return sign == "/" ? 0 &- a : 0 }
       return sign == "/" ? a / b : a % b
     }
   }
 
-  private mutating func unary() throws(Failure) -> Int64 {
-    try enter()
+  private mutating func evaluateUnary() throws(EvaluationError) -> Int64 {
+    try increaseDepth()
     defer { depth -= 1 }
     skipBlanks()
-    for sign in ["++", "--"] where stands(sign) {
+    for sign in ["++", "--"] where isAtOperator(sign) {
       let start = at
       at += 2
       skipBlanks()
@@ -171,58 +171,58 @@ struct Arithmetic {
       assign(name, value)
       return value
     }
-    if take("!") { return try unary() == 0 ? 1 : 0 }
-    if take("~") { return ~(try unary()) }
-    if take("-") { return 0 &- (try unary()) }
-    if take("+") { return try unary() }
-    if take("(") {
-      let value = try comma()
-      guard take(")") else { throw Failure(message: "arithmetic syntax error") }
+    if accept("!") { return try evaluateUnary() == 0 ? 1 : 0 }
+    if accept("~") { return ~(try evaluateUnary()) }
+    if accept("-") { return 0 &- (try evaluateUnary()) }
+    if accept("+") { return try evaluateUnary() }
+    if accept("(") {
+      let value = try evaluateComma()
+      guard accept(")") else { throw EvaluationError(message: "arithmetic syntax error") }
       return value
     }
     if let name = takeName() {
       let value = try number(of: name)
-      for sign in ["++", "--"] where stands(sign) {
+      for sign in ["++", "--"] where isAtOperator(sign) {
         at += 2
         assign(name, value &+ (sign == "++" ? 1 : -1))
       }
       return value
     }
-    return try literal()
+    return try readLiteral()
   }
 
-  private mutating func literal() throws(Failure) -> Int64 {
+  private mutating func readLiteral() throws(EvaluationError) -> Int64 {
     let start = at
     while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
-    guard at > start, let value = Arithmetic.literal(String(decoding: bytes[start..<at], as: UTF8.self)) else {
-      throw Failure(message: "arithmetic syntax error")
+    guard at > start, let value = ArithmeticEvaluator.parseLiteral(String(decoding: bytes[start..<at], as: UTF8.self)) else {
+      throw EvaluationError(message: "arithmetic syntax error")
     }
     return value
   }
 
   /// Parses an integer literal: decimal, hexadecimal `0x…` or octal `0…`.
-  static func literal(_ text: String) -> Int64? {
+  static func parseLiteral(_ text: String) -> Int64? {
     if text.hasPrefix("0x") || text.hasPrefix("0X") { return Int64(text.dropFirst(2), radix: 16) }
     if text.hasPrefix("0") && text.utf8.count > 1 { return Int64(text, radix: 8) }
     return Int64(text)
   }
 
-  private mutating func number(of name: String) throws(Failure) -> Int64 {
+  private mutating func number(of name: String) throws(EvaluationError) -> Int64 {
     let text = variables[name]?.trimmed() ?? ""
     if text.isEmpty { return 0 }
     if let value = Int64(text) { return value }
-    return try Arithmetic.value(text, &variables, depth: depth, &expressionsLeft)
+    return try ArithmeticEvaluator.evaluate(text, &variables, depth: depth, &expressionsLeft)
   }
 
   private mutating func assign(_ name: String, _ value: Int64) {
     if !isSkipping { variables.set(name, String(value)) }
   }
 
-  private func stands(_ sign: String) -> Bool { bytes[at...].starts(with: sign.utf8) }
+  private func isAtOperator(_ sign: String) -> Bool { bytes[at...].starts(with: sign.utf8) }
 
-  private mutating func take(_ sign: String) -> Bool {
+  private mutating func accept(_ sign: String) -> Bool {
     skipBlanks()
-    guard stands(sign) else { return false }
+    guard isAtOperator(sign) else { return false }
     at += sign.utf8.count
     return true
   }

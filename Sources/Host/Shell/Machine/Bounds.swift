@@ -6,13 +6,13 @@
 ///
 /// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process
 /// that holds the most is killed.
-enum Bounds {
+enum WorkBudget {
   /// The maximum number of frames that a shell executes at one instant.
   static let frames = 20_000
   /// The maximum work, apart from frames, that a shell does at one instant.
   static let work = 20_000_000
   /// The maximum work that an applet does in one time slice before other processes run.
-  static let share = 4_000_000
+  static let timeSlice = 4_000_000
   /// The fixed cost of an applet processing one line.
   static let perLine = 250
   /// The cost of writing one line to a container's log.
@@ -20,7 +20,7 @@ enum Bounds {
   /// The cost of parsing one byte of a script.
   static let perParsedByte = 50
   /// Returns the cost of copying `count` bytes.
-  static func copying(_ count: Int) -> Int { count / 4 }
+  static func copyCost(_ count: Int) -> Int { count / 4 }
 
   /// The maximum depth of the frame stack, which limits recursion. A real process's 8 MiB stack overflows sooner.
   static let depth = 50_000

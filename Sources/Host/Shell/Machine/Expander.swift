@@ -7,24 +7,24 @@ import SimBase
 /// variables. Expansion is thus a pure function of words, variables and answers.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.
-struct Expander {
+struct WordExpander {
   /// A value that the shell must supply before an expansion can continue.
-  enum Question: Sendable {
+  enum ValueRequest: Sendable {
     case output(of: Command)
     case random
   }
 
   /// Why an expansion stopped.
-  enum Stop: Error {
+  enum ExpansionError: Error {
     /// The expansion needs a value. Carries the variables as they are at that point, for `${x:=1}$(echo $x)`.
-    case ask(Question, Variables)
+    case ask(ValueRequest, Variables)
     case failure(String)
     /// The result would exceed the memory limit.
     case outOfMemory
   }
 
   /// The shell state, other than variables, that an expansion reads.
-  struct Surroundings: Sendable {
+  struct ShellState: Sendable {
     var name: String
     var positional: [String]
     var status: Int
@@ -48,16 +48,16 @@ struct Expander {
 
   private typealias Piece = (text: String, isQuoted: Bool)
 
-  let surroundings: Surroundings
+  let surroundings: ShellState
   /// The file tree for globbing. It is released after expansion, so that later writes do not copy it.
   private(set) var files: FileTree
   let answers: [String]
   private(set) var variables: Variables
   private var answered = 0
   /// The number of bytes produced so far, including the overhead of each string.
-  private(set) var made = 0
+  private(set) var bytesProduced = 0
 
-  init(_ surroundings: Surroundings, variables: Variables, files: FileTree, answers: [String]) {
+  init(_ surroundings: ShellState, variables: Variables, files: FileTree, answers: [String]) {
     self.surroundings = surroundings
     self.variables = variables
     self.files = files
@@ -65,18 +65,18 @@ struct Expander {
   }
 
   /// Releases the reference to the file tree.
-  mutating func forgetFiles() { files = .none }
+  mutating func releaseFiles() { files = .none }
 
   // MARK: Entry points
 
   /// Expands words into fields, with field splitting and globbing.
-  mutating func fields(_ words: [Word]) throws(Stop) -> [String] {
+  mutating func expandFields(_ words: [Word]) throws(ExpansionError) -> [String] {
     var fields: [String] = []
     for word in words {
       if let text = word.plainText {
-        try make(text.utf8.count)
+        try chargeMemory(text.utf8.count)
         fields.append(text)
-      } else if surroundings.expandsBraces, let alternatives = try braces(in: word) {
+      } else if surroundings.expandsBraces, let alternatives = try expandBraces(in: word) {
         for word in alternatives { try add(word, to: &fields) }
       } else {
         try add(word, to: &fields)
@@ -85,30 +85,30 @@ struct Expander {
     return fields
   }
 
-  private mutating func braces(in word: Word) throws(Stop) -> [Word]? {
-    do throws(BraceExpansion.TooLarge) {
-      return try BraceExpansion.words(of: word, memory: surroundings.memory - made)
+  private mutating func expandBraces(in word: Word) throws(ExpansionError) -> [Word]? {
+    do throws(BraceExpansion.TooLargeError) {
+      return try BraceExpansion.expand(of: word, memory: surroundings.memory - bytesProduced)
     } catch {
       throw .outOfMemory
     }
   }
 
-  private mutating func add(_ word: Word, to fields: inout [String]) throws(Stop) {
+  private mutating func add(_ word: Word, to fields: inout [String]) throws(ExpansionError) {
     let segments = try segments(word.parts)
     let separators = Array((variables["IFS"] ?? " \t\n").utf8)
     if segments.count == 1, case .loose(let text) = segments[0], separators.allSatisfy(isBlank) {
       return try addPieces(of: text, between: separators, to: &fields)
     }
     for pieces in split(segments, at: separators) {
-      try make(pieces.reduce(0) { $0 + $1.text.utf8.count })
-      fields += pathnames(pieces)
+      try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
+      fields += expandGlob(pieces)
     }
   }
 
   /// Splits text at blanks. This is the fast path for most expansions, which may yield a million fields.
   private mutating func addPieces(
     of text: String, between blanks: [UInt8], to fields: inout [String]
-  ) throws(Stop) {
+  ) throws(ExpansionError) {
     let bytes = Array(text.utf8)
     var start = 0
     while start < bytes.count {
@@ -116,37 +116,37 @@ struct Expander {
       while end < bytes.count, !blanks.contains(bytes[end]) { end += 1 }
       if end > start {
         let piece = String(decoding: bytes[start..<end], as: UTF8.self)
-        try make(end - start)
-        if GlobPattern.isPattern(piece) { fields += pathnames([(piece, false)]) } else { fields.append(piece) }
+        try chargeMemory(end - start)
+        if GlobPattern.isPattern(piece) { fields += expandGlob([(piece, false)]) } else { fields.append(piece) }
       }
       start = end + 1
     }
   }
 
   /// Counts a produced string against the memory limit.
-  private mutating func make(_ count: Int) throws(Stop) {
-    made += count + MemoryLayout<String>.size
-    if made > surroundings.memory { throw .outOfMemory }
+  private mutating func chargeMemory(_ count: Int) throws(ExpansionError) {
+    bytesProduced += count + MemoryLayout<String>.size
+    if bytesProduced > surroundings.memory { throw .outOfMemory }
   }
 
   /// Expands a word into one string, without field splitting or globbing.
-  mutating func text(_ word: Word) throws(Stop) -> String {
+  mutating func expandText(_ word: Word) throws(ExpansionError) -> String {
     let pieces = try pieces(word)
-    try make(pieces.reduce(0) { $0 + $1.text.utf8.count })
+    try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
     return pieces.count == 1 ? pieces[0].text : pieces.map(\.text).joined()
   }
 
   /// Expands a word into a glob pattern, in which quoted characters are literal.
-  mutating func pattern(_ word: Word) throws(Stop) -> GlobPattern { GlobPattern(try pieces(word)) }
+  mutating func expandPattern(_ word: Word) throws(ExpansionError) -> GlobPattern { GlobPattern(try pieces(word)) }
 
   /// Expands the value of an assignment and sets the variable.
-  mutating func assign(_ assignment: Assignment) throws(Stop) {
-    let value = try text(assignment.value)
+  mutating func assign(_ assignment: Assignment) throws(ExpansionError) {
+    let value = try expandText(assignment.value)
     if variables.isReadOnly(assignment.name) { throw .failure("\(assignment.name): is read only") }
     variables.set(assignment.name, value)
   }
 
-  private mutating func pieces(_ word: Word) throws(Stop) -> [Piece] {
+  private mutating func pieces(_ word: Word) throws(ExpansionError) -> [Piece] {
     var pieces: [Piece] = []
     for segment in try segments(word.parts) {
       switch segment {
@@ -160,7 +160,7 @@ struct Expander {
 
   // MARK: Segments
 
-  private mutating func segments(_ parts: [WordPart]) throws(Stop) -> [Segment] {
+  private mutating func segments(_ parts: [WordPart]) throws(ExpansionError) -> [Segment] {
     var found: [Segment] = []
     for part in parts {
       switch part {
@@ -170,7 +170,7 @@ struct Expander {
         let output = try answer(.output(of: command)).withoutLastLineFeeds
         found.append(isQuoted ? .text(output, isQuoted: true) : .loose(output))
       case .arithmetic(let word, let isQuoted):
-        let sum = try text(word)
+        let sum = try expandText(word)
         let value = String(try arithmetic(sum))
         found.append(isQuoted ? .text(value, isQuoted: true) : .loose(value))
       case .parameter(let parameter, let isQuoted): found += try segments(parameter, isQuoted: isQuoted)
@@ -179,13 +179,13 @@ struct Expander {
     return found
   }
 
-  private mutating func arithmetic(_ text: String) throws(Stop) -> Int64 {
-    do throws(Arithmetic.Failure) { return try Arithmetic.value(text, &variables) } catch {
+  private mutating func arithmetic(_ text: String) throws(ExpansionError) -> Int64 {
+    do throws(ArithmeticEvaluator.EvaluationError) { return try ArithmeticEvaluator.evaluate(text, &variables) } catch {
       throw .failure(error.message)
     }
   }
 
-  private mutating func answer(_ question: Question) throws(Stop) -> String {
+  private mutating func answer(_ question: ValueRequest) throws(ExpansionError) -> String {
     guard answered < answers.count else { throw .ask(question, variables) }
     answered += 1
     return answers[answered - 1]
@@ -196,9 +196,9 @@ struct Expander {
     return user == "root" ? "/root" : "~" + user
   }
 
-  private mutating func segments(_ parameter: Parameter, isQuoted: Bool) throws(Stop) -> [Segment] {
+  private mutating func segments(_ parameter: Parameter, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     let name = parameter.name
-    if case .plain = parameter.operation, name == "@" || name == "*" { return try list(name, isQuoted: isQuoted) }
+    if case .plain = parameter.operation, name == "@" || name == "*" { return try expandPositional(name, isQuoted: isQuoted) }
     let value = try self.value(of: name)
     let isUnset = value == nil
     func other(_ colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
@@ -214,22 +214,22 @@ struct Expander {
       return try substitute(other(colon) ? Word() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
       if other(colon) {
-        result = try text(word)
+        result = try expandText(word)
         variables.set(name, result)
       }
     case .orFail(let word, let colon):
       if other(colon) {
-        let message = try text(word)
+        let message = try expandText(word)
         let standard = "parameter not set" + (colon ? " or null" : "")
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
       }
     case .removePrefix(let word, let longest):
-      result = try pattern(word).removedPrefix(from: result, longest: longest)
+      result = try expandPattern(word).removedPrefix(from: result, longest: longest)
     case .removeSuffix(let word, let longest):
-      result = try pattern(word).removedSuffix(from: result, longest: longest)
+      result = try expandPattern(word).removedSuffix(from: result, longest: longest)
     case .replace(let word, let replacement, let all):
-      let pattern = try pattern(word)
-      let other = try text(replacement)
+      let pattern = try expandPattern(word)
+      let other = try expandText(replacement)
       guard let replaced = pattern.replaced(in: result, with: other, all: all, atMost: surroundings.memory) else {
         throw .outOfMemory
       }
@@ -241,9 +241,9 @@ struct Expander {
   }
 
   /// Expands `$@` or `$*`.
-  private mutating func list(_ name: String, isQuoted: Bool) throws(Stop) -> [Segment] {
+  private mutating func expandPositional(_ name: String, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     if isQuoted && name == "*" {
-      try make(surroundings.positional.reduce(0) { $0 + $1.utf8.count })
+      try chargeMemory(surroundings.positional.reduce(0) { $0 + $1.utf8.count })
       let separator = variables["IFS"].map { String($0.prefix(1)) } ?? " "
       return [.text(surroundings.positional.joined(separator: separator), isQuoted: true)]
     }
@@ -256,7 +256,7 @@ struct Expander {
   }
 
   /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
-  private mutating func substitute(_ word: Word, isQuoted: Bool) throws(Stop) -> [Segment] {
+  private mutating func substitute(_ word: Word, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     // Empty quotes still produce an empty field.
     if word.parts.isEmpty && isQuoted { return [.text("", isQuoted: true)] }
     return try segments(word.parts).map { segment in
@@ -268,13 +268,13 @@ struct Expander {
     }
   }
 
-  private mutating func slice(_ value: String, _ offset: Word, _ length: Word?) throws(Stop) -> String {
+  private mutating func slice(_ value: String, _ offset: Word, _ length: Word?) throws(ExpansionError) -> String {
     let characters = Array(value.unicodeScalars)
-    let start = try arithmetic(try text(offset))
+    let start = try arithmetic(try expandText(offset))
     let from = min(max(start < 0 ? Int64(characters.count) + start : start, 0), Int64(characters.count))
     var end = Int64(characters.count)
     if let length {
-      let count = try arithmetic(try text(length))
+      let count = try arithmetic(try expandText(length))
       end = count < 0 ? end + count : min(end, from.saturatingAdd(count))
     }
     var result = String.UnicodeScalarView()
@@ -282,7 +282,7 @@ struct Expander {
     return String(result)
   }
 
-  private mutating func value(of name: String) throws(Stop) -> String? {
+  private mutating func value(of name: String) throws(ExpansionError) -> String? {
     switch name {
     case "?": return String(surroundings.status)
     case "#": return String(surroundings.positional.count)
@@ -349,7 +349,7 @@ struct Expander {
   }
 
   /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
-  private func pathnames(_ pieces: [Piece]) -> [String] {
+  private func expandGlob(_ pieces: [Piece]) -> [String] {
     let literal = pieces.map(\.text).joined()
     guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.isPattern($0.text) }) else {
       return [literal]

@@ -30,7 +30,7 @@ struct Pipe: Sendable {
 }
 
 /// The result of reading from an open file.
-enum Reading {
+enum ReadResult {
   case bytes([UInt8])
   case end
   /// No data is available yet, but a writer is still open.
@@ -38,7 +38,7 @@ enum Reading {
 }
 
 /// The open files and pipes of a shell's processes, like the kernel's open file table.
-struct Plumbing: Sendable {
+struct OpenFileTable: Sendable {
   private(set) var open = Table<Int, OpenFile>()
   private var pipes = Table<Int, Pipe>()
   private var lastID = 0
@@ -71,7 +71,7 @@ struct Plumbing: Sendable {
   }
 
   /// Opens a here-document as a pipe that holds these bytes and has no writer.
-  mutating func document(_ bytes: [UInt8]) -> Int {
+  mutating func openHereDocument(_ bytes: [UInt8]) -> Int {
     lastID += 1
     let pipe = lastID
     pipes[pipe] = Pipe(bytes: ByteQueue(bytes), hasWriter: false, capacity: nil)
@@ -112,7 +112,7 @@ struct Plumbing: Sendable {
   }
 
   /// Returns whether more data may arrive after the available data has been read.
-  func mayGoOn(_ file: Int) -> Bool {
+  func mayReceiveMore(_ file: Int) -> Bool {
     switch open[file]?.kind {
     case .input: !inputHasEnded
     case .reader(let pipe): pipes[pipe]?.hasWriter ?? false
@@ -122,13 +122,13 @@ struct Plumbing: Sendable {
   }
 
   /// Returns the number of unread bytes in the pipe that an open file reads from.
-  func unread(_ file: Int) -> Int {
+  func unreadByteCount(_ file: Int) -> Int {
     guard case .reader(let pipe)? = open[file]?.kind else { return 0 }
     return pipes[pipe]?.bytes.count ?? 0
   }
 
   /// Reads all the data that is available now.
-  mutating func read(_ file: Int, files: FileTree, dice: inout Dice) -> Reading {
+  mutating func read(_ file: Int, files: FileTree, dice: inout Dice) -> ReadResult {
     switch open[file]?.kind {
     case .input:
       if input.isEmpty { return inputHasEnded ? .end : .nothingYet }
@@ -150,8 +150,8 @@ struct Plumbing: Sendable {
 
   /// Reads one line with its newline, which the last line may lack. With `inParts`, an incomplete line is returned as
   /// far as it has arrived; otherwise a line longer than the pipe's capacity would block forever.
-  mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, dice: inout Dice) -> Reading {
-    func cut(_ bytes: inout ByteQueue, hasEnded: Bool) -> Reading {
+  mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, dice: inout Dice) -> ReadResult {
+    func cut(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !inParts) { return .nothingYet }
       return bytes.isEmpty ? .end : .bytes(bytes.takeAll())
@@ -172,10 +172,10 @@ struct Plumbing: Sendable {
 
   // MARK: Writing
 
-  enum Writing { case done, noReader, failed(FileError) }
+  enum WriteResult { case done, noReader, failed(FileError) }
 
   /// Returns whether a write would complete without blocking.
-  func hasRoom(_ file: Int) -> Bool {
+  func isWritable(_ file: Int) -> Bool {
     guard case .writer(let pipe)? = open[file]?.kind, let target = pipes[pipe] else { return true }
     return !target.hasReader || target.capacity.map { target.bytes.count < $0 } ?? true
   }
@@ -183,7 +183,7 @@ struct Plumbing: Sendable {
   /// Writes all the bytes. A pipe accepts them even beyond its capacity, and the writer blocks afterwards.
   mutating func write(
     _ bytes: [UInt8], to file: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellOrder>
-  ) -> Writing {
+  ) -> WriteResult {
     if bytes.isEmpty { return .done }
     switch open[file]?.kind {
     case .output(let stream): out.post(.write(stream, bytes))
@@ -200,7 +200,7 @@ struct Plumbing: Sendable {
   private mutating func write(
     _ bytes: [UInt8], to path: String, _ offset: Int, _ appends: Bool, _ file: Int, _ now: Instant,
     _ files: inout FileTree
-  ) -> Writing {
+  ) -> WriteResult {
     let size = files.entry(path)?.size ?? 0
     let isAtEnd = appends || offset == size
     do throws(FileError) {
@@ -208,7 +208,7 @@ struct Plumbing: Sendable {
         try files.append(path, bytes, at: now)
       } else if offset > size {
         // Files are not sparse here, so a gap uses disk space.
-        if offset - size > files.roomForBytes ?? ShellProcess.mostMemory { throw .noSpace }
+        if offset - size > files.freeSpaceForContent ?? ShellProcess.maxMemory { throw .noSpace }
         try files.append(path, [UInt8](repeating: 0, count: offset - size) + bytes, at: now)
       } else {
         var whole = try files.read(path)
@@ -217,7 +217,7 @@ struct Plumbing: Sendable {
       }
     } catch {
       // Write the part that fits.
-      let room = files.roomForBytes ?? 0
+      let room = files.freeSpaceForContent ?? 0
       if error == .noSpace && isAtEnd && room > 0 { try? files.append(path, Array(bytes.prefix(room)), at: now) }
       return .failed(error)
     }

@@ -7,7 +7,7 @@ extension ShellProcess {
     var status = 0
     switch builtin {
     case .colon, .true, .alias, .unalias, .hash, .times: break
-    case .ulimit: status = limit(arguments, &strand, &turn)
+    case .ulimit: status = runUlimit(arguments, &strand, &turn)
     case .false: status = 1
     case .cd: status = changeDirectory(arguments, &strand, &turn)
     case .pwd: print(strand.directory, &strand, &turn)
@@ -19,15 +19,15 @@ extension ShellProcess {
         strand.status = (arguments.first.flatMap { Int($0) } ?? strand.status) & 0xFF
       }
       unwind(&strand, to: 0)
-      return leave(&strand, &turn)
-    case .return: return giveBack(arguments, &strand, &turn)
-    case .break, .continue: return jump(builtin, arguments, &strand)
+      return exitTask(&strand, &turn)
+    case .return: return runReturn(arguments, &strand, &turn)
+    case .break, .continue: return runLoopControl(builtin, arguments, &strand)
     case .shift:
       let count = arguments.first.flatMap { Int($0) } ?? 1
       turn.work += strand.positional.count
       if count < 0 || count > strand.positional.count { status = 1 } else { strand.positional.removeFirst(count) }
-    case .set: status = set(arguments, &strand, &turn)
-    case .export, .readonly: status = mark(builtin, arguments, &strand, &turn)
+    case .set: status = runSet(arguments, &strand, &turn)
+    case .export, .readonly: status = runExportOrReadonly(builtin, arguments, &strand, &turn)
     case .local: declareLocal(arguments, &strand)
     case .unset: unset(arguments, &strand)
     case .read: return beginRead(arguments, &strand, &turn)
@@ -35,17 +35,17 @@ extension ShellProcess {
       strand.status = 0
       strand.frames.append(turn.parse(arguments.joined(separator: " ")))
       return
-    case .dot, .source: return source(arguments, &strand, &turn)
-    case .wait: return wait(arguments, &strand, &turn)
-    case .trap: status = trap(arguments, &strand, &turn)
+    case .dot, .source: return runSource(arguments, &strand, &turn)
+    case .wait: return runWait(arguments, &strand, &turn)
+    case .trap: status = runTrap(arguments, &strand, &turn)
     case .type, .which: status = locate(builtin, arguments, &strand, &turn)
     case .command, .builtin: return runCommand(arguments, &strand, &turn)
-    case .kill: return kill(words, &strand, &turn)
-    case .getopts: status = nextOption(arguments, &strand, &turn)
+    case .kill: return runKill(words, &strand, &turn)
+    case .getopts: status = runGetopts(arguments, &strand, &turn)
     case .let:
       for text in arguments {
-        do throws(Arithmetic.Failure) {
-          status = try Arithmetic.value(text, &strand.variables) == 0 ? 1 : 0
+        do throws(ArithmeticEvaluator.EvaluationError) {
+          status = try ArithmeticEvaluator.evaluate(text, &strand.variables) == 0 ? 1 : 0
         } catch {
           complain("let: \(error.message)", strand, &turn)
           status = 1
@@ -62,7 +62,7 @@ extension ShellProcess {
     case .nohup, .time, .busybox:
       if arguments.isEmpty { break }
       return dispatch(arguments, &strand, &turn)
-    case .timeout: return runWithLimit(arguments, &strand, &turn)
+    case .timeout: return runTimeout(arguments, &strand, &turn)
     case .sh, .ash, .bash: return runShell(words, &strand, &turn)
     }
     complete(&strand, status, &turn)
@@ -94,7 +94,7 @@ extension ShellProcess {
 
   // MARK: return, break and continue
 
-  private mutating func giveBack(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func runReturn(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     strand.status = (arguments.first.flatMap { Int($0) } ?? strand.status) & 0xFF
     let end = strand.frames.lastIndex { frame in
       switch frame {
@@ -103,10 +103,10 @@ extension ShellProcess {
       }
     }
     unwind(&strand, to: end ?? 0)
-    if end == nil { leave(&strand, &turn) }
+    if end == nil { exitTask(&strand, &turn) }
   }
 
-  private mutating func jump(_ builtin: Builtin, _ arguments: [String], _ strand: inout Strand) {
+  private mutating func runLoopControl(_ builtin: Builtin, _ arguments: [String], _ strand: inout Strand) {
     var levels = max(1, arguments.first.flatMap { Int($0) } ?? 1)
     var target: Int?
     for place in strand.frames.indices.reversed() where levels > 0 {
@@ -133,7 +133,7 @@ func splitAssignment(_ word: String) -> (name: String, value: String?) {
   return (String(word[..<sign]), String(word[word.index(after: sign)...]))
 }
 
-func isName(_ text: String) -> Bool {
+func isVariableName(_ text: String) -> Bool {
   let bytes = Array(text.utf8)
   return bytes.first.map(isNameStart) == true && bytes.allSatisfy(isNameByte)
 }

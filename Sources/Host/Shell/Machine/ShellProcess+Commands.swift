@@ -55,24 +55,24 @@ extension ShellProcess {
 
   mutating func runExternal(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     lastExternal += 1
-    externals[lastExternal] = External(strand: strand.processID)
+    externals[lastExternal] = ExternalProcess(strand: strand.processID)
     let id = ExternalID(number: lastExternal)
     let command = ExternalCommand(
       arguments: arguments, environment: strand.variables.environment, directory: strand.directory,
-      isLast: isLast(strand))
+      isLast: isRunningLastCommand(strand))
     turn.out.post(.run(id, command))
     strand.wait = .external(id)
   }
 
   /// Returns whether the task's current command is its last, and no parent that waits for it has more to run.
-  private func isLast(_ strand: Strand) -> Bool {
-    guard strand.frames.allSatisfy(\.onlyTidiesUp) else { return false }
+  private func isRunningLastCommand(_ strand: Strand) -> Bool {
+    guard strand.frames.allSatisfy(\.isCleanupOnly) else { return false }
     guard let parent = strand.parent.flatMap({ strands[$0] }) else { return true }
     switch parent.frames.last {
     case .children(let children) where children.contains(strand.processID):
       var rest = parent
       rest.frames.removeLast()
-      return isLast(rest)
+      return isRunningLastCommand(rest)
     case .collect(_, let child, _), .limited(let child, _, _): return child != strand.processID
     default: return true
     }
@@ -158,13 +158,13 @@ extension ShellProcess {
   mutating func exec(
     _ arguments: [String], _ saved: [SavedDescriptor], _ strand: inout Strand, _ turn: inout Turn
   ) {
-    for one in saved { if let file = one.file { plumbing.release(file) } }
+    for one in saved { if let file = one.file { openFiles.release(file) } }
     if arguments.isEmpty { return complete(&strand, 0, &turn) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in strand.frames {
       switch frame {
-      case .restoreDescriptors(let others): for one in others { if let file = one.file { plumbing.release(file) } }
-      case .collect(let reader, _, _): plumbing.release(reader)
+      case .restoreDescriptors(let others): for one in others { if let file = one.file { openFiles.release(file) } }
+      case .collect(let reader, _, _): openFiles.release(reader)
       default: break
       }
     }
@@ -180,16 +180,16 @@ extension ShellProcess {
   @discardableResult
   mutating func write(_ bytes: [UInt8], to descriptor: Int, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
     guard !bytes.isEmpty, let file = strand.descriptors[descriptor] else { return true }
-    turn.work += Bounds.copying(bytes.count)
-    if plumbing.isStandard(file) { turn.work += bytes.lineFeedCount * Bounds.perLoggedLine }
-    let outcome = plumbing.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
-    if case .noReader = outcome, strand.traps[Signal.pipe] != "" { die(of: Signal.pipe, &strand, &turn) }
+    turn.work += WorkBudget.copyCost(bytes.count)
+    if openFiles.isStandard(file) { turn.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
+    let outcome = openFiles.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
+    if case .noReader = outcome, strand.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &strand, &turn) }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
-  mutating func complainOfFullDisk(_ name: String, _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func reportDiskFull(_ name: String, _ strand: inout Strand, _ turn: inout Turn) {
     write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &strand, &turn)
   }
 
@@ -198,37 +198,37 @@ extension ShellProcess {
     guard let file = strand.descriptors[2] else { return }
     let name = strand.name.split(separator: "/").last.map(String.init) ?? strand.name
     let text = Array("\(name): \(message)\n".utf8)
-    _ = plumbing.write(text, to: file, at: turn.now, files: &turn.files, into: &turn.out)
+    _ = openFiles.write(text, to: file, at: turn.now, files: &turn.files, into: &turn.out)
   }
 
   // MARK: Redirections
 
   /// A redirection whose target has been expanded.
-  struct Resolved {
+  struct ResolvedRedirection {
     var descriptor: Int
     var kind: Redirection.Kind
     var target: String
   }
 
-  func resolve(_ redirections: [Redirection], _ expander: inout Expander) throws(Expander.Stop) -> [Resolved] {
-    var resolved: [Resolved] = []
+  func resolve(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError) -> [ResolvedRedirection] {
+    var resolved: [ResolvedRedirection] = []
     for one in redirections {
-      resolved.append(Resolved(descriptor: one.descriptor, kind: one.kind, target: try expander.text(one.target)))
+      resolved.append(ResolvedRedirection(descriptor: one.descriptor, kind: one.kind, target: try expander.expandText(one.target)))
     }
     return resolved
   }
 
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func redirect(
-    _ redirections: [Resolved], _ strand: inout Strand, _ turn: inout Turn
+    _ redirections: [ResolvedRedirection], _ strand: inout Strand, _ turn: inout Turn
   ) -> [SavedDescriptor]? {
     var saved: [SavedDescriptor] = []
     for one in redirections {
-      do throws(RedirectionFailure) {
+      do throws(RedirectionError) {
         let file = try open(one, strand, &turn)
         replace(one.descriptor, file, &strand, &saved)
         if case .both = one.kind, let file {
-          plumbing.retain(file)
+          openFiles.retain(file)
           replace(2, file, &strand, &saved)
         }
       } catch {
@@ -240,7 +240,7 @@ extension ShellProcess {
     return saved
   }
 
-  private struct RedirectionFailure: Error { var message: String }
+  private struct RedirectionError: Error { var message: String }
 
   func replace(_ descriptor: Int, _ file: Int?, _ strand: inout Strand, _ saved: inout [SavedDescriptor]) {
     saved.append(SavedDescriptor(descriptor: descriptor, file: strand.descriptors[descriptor]))
@@ -250,28 +250,28 @@ extension ShellProcess {
   /// Restores saved file descriptors, in reverse order.
   mutating func restore(_ saved: [SavedDescriptor], _ strand: inout Strand) {
     for one in saved.reversed() {
-      if let file = strand.descriptors[one.descriptor] { plumbing.release(file) }
+      if let file = strand.descriptors[one.descriptor] { openFiles.release(file) }
       strand.descriptors[one.descriptor] = one.file
     }
   }
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func open(
-    _ one: Resolved, _ strand: Strand, _ turn: inout Turn
-  ) throws(RedirectionFailure) -> Int? {
+    _ one: ResolvedRedirection, _ strand: Strand, _ turn: inout Turn
+  ) throws(RedirectionError) -> Int? {
     switch one.kind {
-    case .here: return plumbing.document(Array(one.target.utf8))
-    case .hereString: return plumbing.document(Array((one.target + "\n").utf8))
+    case .here: return openFiles.openHereDocument(Array(one.target.utf8))
+    case .hereString: return openFiles.openHereDocument(Array((one.target + "\n").utf8))
     case .duplicate:
       if one.target == "-" { return nil }
       guard let number = Int(one.target) else {
         // `>&file`, as in `&>file`.
-        return try open(Resolved(descriptor: one.descriptor, kind: .write, target: one.target), strand, &turn)
+        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), strand, &turn)
       }
       guard let file = strand.descriptors[number] else {
-        throw RedirectionFailure(message: "\(one.target): Bad file descriptor")
+        throw RedirectionError(message: "\(one.target): Bad file descriptor")
       }
-      plumbing.retain(file)
+      openFiles.retain(file)
       return file
     case .read: return try open(one.target, reads: true, truncates: false, appends: false, strand, &turn)
     case .write: return try open(one.target, reads: false, truncates: true, appends: false, strand, &turn)
@@ -284,7 +284,7 @@ extension ShellProcess {
 
   private mutating func open(
     _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ strand: Strand, _ turn: inout Turn
-  ) throws(RedirectionFailure) -> Int {
+  ) throws(RedirectionError) -> Int {
     let path = strand.absolute(name)
     if let device = openDevice(path, strand) { return device }
     do throws(FileError) {
@@ -299,10 +299,10 @@ extension ShellProcess {
     } catch {
       let verb = reads ? "open" : "create"
       let known = reads ? "no such file" : "nonexistent directory"
-      throw RedirectionFailure(
+      throw RedirectionError(
         message: "can't \(verb) \(name): \(error == .notFound || error == .notDirectory ? known : error.sentence)")
     }
-    return plumbing.add(.file(path: path, offset: 0, appends: appends))
+    return openFiles.add(.file(path: path, offset: 0, appends: appends))
   }
 
   /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
@@ -310,15 +310,15 @@ extension ShellProcess {
     func same(_ descriptor: Int) -> Int? { strand.descriptors[descriptor] }
     let twin: Int?
     switch path {
-    case "/dev/null": return plumbing.add(.null)
-    case "/dev/zero": return plumbing.add(.zeros)
-    case "/dev/random", "/dev/urandom": return plumbing.add(.noise)
+    case "/dev/null": return openFiles.add(.null)
+    case "/dev/zero": return openFiles.add(.zeros)
+    case "/dev/random", "/dev/urandom": return openFiles.add(.noise)
     case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = same(0)
     case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = same(1)
     case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = same(2)
     default: return nil
     }
-    if let twin { plumbing.retain(twin) }
+    if let twin { openFiles.retain(twin) }
     return twin
   }
 }

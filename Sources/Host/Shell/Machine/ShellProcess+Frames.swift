@@ -2,7 +2,7 @@ import SimBase
 
 /// Executes the frames on a task's stack.
 extension ShellProcess {
-  mutating func advance(_ frame: Frame, _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func executeFrame(_ frame: ExecutionFrame, _ strand: inout Strand, _ turn: inout Turn) {
     switch frame {
     case .begin(let command): begin(command, &strand, &turn)
     case .script(let commands, let next, let error):
@@ -13,7 +13,7 @@ extension ShellProcess {
         complain("syntax error: \(error.message)", strand, &turn)
         strand.status = 2
         if !strand.frames.contains(where: { if case .interactive = $0 { true } else { false } }) {
-          leave(&strand, &turn)
+          exitTask(&strand, &turn)
         }
       }
     case .sequence(let commands, let next):
@@ -21,11 +21,11 @@ extension ShellProcess {
       if next + 1 < commands.count { strand.frames.append(.sequence(commands, next: next + 1)) }
       strand.frames.append(.begin(commands[next]))
     case .expand(let expansion): expand(expansion, &strand, &turn)
-    case .collect(let reader, let child, let expansion): collect(reader, child, expansion, &strand, &turn)
+    case .collect(let reader, let child, let expansion): collectSubstitution(reader, child, expansion, &strand, &turn)
     case .negate: strand.status = strand.status == 0 ? 1 : 0
     case .then(let command, let onSuccess):
       if (strand.status == 0) == onSuccess { strand.frames.append(.begin(command)) }
-    case .conditional(let clauses, let otherwise): judge(clauses, otherwise, &strand)
+    case .conditional(let clauses, let otherwise): selectBranch(clauses, otherwise, &strand)
     case .loopCondition(let loop, let status):
       if (strand.status == 0) != loop.isUntil {
         strand.frames += [.loopBody(loop), .begin(loop.body)]
@@ -37,13 +37,13 @@ extension ShellProcess {
       guard next < values.count else { return }
       strand.variables.set(loop.name, values[next])
       strand.frames += [.forEach(loop, values: values, next: next + 1), .begin(loop.body)]
-    case .children(let children): gather(children, &strand, &turn)
+    case .children(let children): awaitChildren(children, &strand, &turn)
     case .limited(let child, let limit, let signal):
       if !strand.running.contains(child) || limit <= turn.now {
         if strand.running.contains(child) {
           signals.append((child, signal))
           strand.frames.append(.status(configuration.hasBusybox ? 128 + signal : 124))
-          if configuration.hasBusybox, signal == Signal.terminate, !strand.frames.dropLast().allSatisfy(\.isSpent) {
+          if configuration.hasBusybox, signal == Signal.terminate, !strand.frames.dropLast().allSatisfy(\.isExhausted) {
             write(Array("Terminated\n".utf8), to: 2, &strand, &turn)
           }
         }
@@ -57,17 +57,17 @@ extension ShellProcess {
       strand.frames.append(.yes(lines))
       if !write(lines, to: 1, &strand, &turn) {
         strand.frames.removeLast()
-        complainOfFullDisk("yes", &strand, &turn)
+        reportDiskFull("yes", &strand, &turn)
         complete(&strand, 1, &turn)
       }
     case .dispatch(let arguments): dispatch(arguments, &strand, &turn)
     case .xargs(let run): continueXargs(run, &strand, &turn)
     case .read(let read): continueRead(read, &strand, &turn)
-    case .interactive(let pending, let hasPrompted): interact(pending, hasPrompted, &strand, &turn)
+    case .interactive(let pending, let hasPrompted): promptAndReadLine(pending, hasPrompted, &strand, &turn)
     case .status(let status): strand.status = status
     case .leave:
       unwind(&strand, to: 0)
-      leave(&strand, &turn)
+      exitTask(&strand, &turn)
     case .call, .sourced, .restoreDescriptors, .restoreVariables: undo(frame, &strand)
     }
   }
@@ -91,9 +91,9 @@ extension ShellProcess {
     case .sequence(let commands): strand.frames.append(.sequence(commands, next: 0))
     case .background(let command):
       guard canFork(&strand, &turn) else { return }
-      let null = plumbing.add(.null)
+      let null = openFiles.add(.null)
       let child = spawn(below: &strand, [.begin(command)], replacing: [(0, null)])
-      plumbing.release(null)
+      openFiles.release(null)
       strand.lastBackground = child
       strand.status = 0
     case .subshell(let body):
@@ -119,18 +119,18 @@ extension ShellProcess {
     var reader: Int?
     for (place, stage) in stages.enumerated() {
       var replaced: [(Int, Int)] = []
-      let next = place + 1 < stages.count ? plumbing.makePipe() : nil
+      let next = place + 1 < stages.count ? openFiles.makePipe() : nil
       if let reader { replaced.append((0, reader)) }
       if let next { replaced.append((1, next.writer)) }
       children.append(spawn(below: &strand, [.begin(stage)], replacing: replaced))
-      if let reader { plumbing.release(reader) }
-      if let next { plumbing.release(next.writer) }
+      if let reader { openFiles.release(reader) }
+      if let next { openFiles.release(next.writer) }
       reader = next?.reader
     }
     strand.frames.append(.children(children))
   }
 
-  private mutating func judge(_ clauses: ArraySlice<Clause>, _ otherwise: Command?, _ strand: inout Strand) {
+  private mutating func selectBranch(_ clauses: ArraySlice<IfClause>, _ otherwise: Command?, _ strand: inout Strand) {
     guard let clause = clauses.first else { return }
     if strand.status == 0 {
       strand.frames.append(.begin(clause.body))
@@ -145,7 +145,7 @@ extension ShellProcess {
     }
   }
 
-  private mutating func gather(_ children: [Int], _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func awaitChildren(_ children: [Int], _ strand: inout Strand, _ turn: inout Turn) {
     if children.contains(where: strand.running.contains) {
       strand.frames.append(.children(children))
       strand.wait = .children(children)
@@ -161,68 +161,68 @@ extension ShellProcess {
   private mutating func expand(_ expansion: Expansion, _ strand: inout Strand, _ turn: inout Turn) {
     var surroundings = strand.surroundings
     surroundings.memory = configuration.memory
-    var expander = Expander(
+    var expander = WordExpander(
       surroundings, variables: strand.variables, files: turn.files, answers: expansion.answers)
-    defer { turn.work += expander.made }
-    do throws(Expander.Stop) {
+    defer { turn.work += expander.bytesProduced }
+    do throws(WordExpander.ExpansionError) {
       switch expansion.purpose {
       case .simple(let command): try expandSimple(command, &expander, &strand, &turn)
       case .forEach(let loop):
-        let values = try loop.words.map { words throws(Expander.Stop) in try expander.fields(words) }
+        let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words) }
         strand.variables = expander.variables
         if (values ?? strand.positional).isEmpty { strand.status = 0 }
         strand.frames.append(.forEach(loop, values: values ?? strand.positional, next: 0))
       case .choice(let subject, let cases):
-        let chosen = try choose(subject, cases, &expander)
+        let chosen = try matchCase(subject, cases, &expander)
         strand.variables = expander.variables
         if let body = chosen?.body { strand.frames.append(.begin(body)) } else { strand.status = 0 }
       case .redirect(let command, let redirections):
         let resolved = try resolve(redirections, &expander)
-        expander.forgetFiles()
+        expander.releaseFiles()
         strand.variables = expander.variables
         guard let saved = redirect(resolved, &strand, &turn) else { return complete(&strand, 1, &turn) }
         strand.frames += [.restoreDescriptors(saved), .begin(command)]
       }
     } catch {
-      stop(error, expansion, &strand, &turn)
+      handleExpansionError(error, expansion, &strand, &turn)
     }
   }
 
-  private func choose(_ subject: Word, _ cases: [Case], _ expander: inout Expander) throws(Expander.Stop) -> Case? {
-    let text = try expander.text(subject)
+  private func matchCase(_ subject: Word, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander.ExpansionError) -> CaseBranch? {
+    let text = try expander.expandText(subject)
     for branch in cases {
-      for pattern in branch.patterns where try expander.pattern(pattern).matches(text) { return branch }
+      for pattern in branch.patterns where try expander.expandPattern(pattern).matches(text) { return branch }
     }
     return nil
   }
 
-  private mutating func stop(
-    _ stop: Expander.Stop, _ expansion: Expansion, _ strand: inout Strand, _ turn: inout Turn
+  private mutating func handleExpansionError(
+    _ stop: WordExpander.ExpansionError, _ expansion: Expansion, _ strand: inout Strand, _ turn: inout Turn
   ) {
     switch stop {
     case .outOfMemory:
       memory.hasKilled = true
-      die(of: Signal.kill, &strand, &turn)
+      terminate(of: Signal.kill, &strand, &turn)
     case .failure(let message):
       complain(message, strand, &turn)
       strand.status = message.hasSuffix("syntax error") ? 2 : 1
-      giveUp(&strand, &turn)
+      abortCommand(&strand, &turn)
     case .ask(.random, _):
       var asked = expansion
       asked.answers.append(String(turn.dice.below(32_768)))
       strand.frames.append(.expand(asked))
     case .ask(.output(let command), let variables):
       guard canFork(&strand, &turn) else { return }
-      let pipe = plumbing.makePipe(capacity: nil)
+      let pipe = openFiles.makePipe(capacity: nil)
       let child = spawn(below: &strand, [.begin(command)], replacing: [(1, pipe.writer)])
       strands.update(child) { $0.variables = variables.inherited }
-      plumbing.release(pipe.writer)
+      openFiles.release(pipe.writer)
       strand.frames.append(.collect(reader: pipe.reader, child: child, expansion))
     }
   }
 
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
-  private mutating func collect(
+  private mutating func collectSubstitution(
     _ reader: Int, _ child: Int, _ expansion: Expansion, _ strand: inout Strand, _ turn: inout Turn
   ) {
     guard !strand.running.contains(child) else {
@@ -231,8 +231,8 @@ extension ShellProcess {
       return
     }
     var output: [UInt8] = []
-    if case .bytes(let bytes) = plumbing.read(reader, files: turn.files, dice: &turn.dice) { output = bytes }
-    plumbing.release(reader)
+    if case .bytes(let bytes) = openFiles.read(reader, files: turn.files, dice: &turn.dice) { output = bytes }
+    openFiles.release(reader)
     strand.substitutionStatus = strand.ended.removeValue(child)
     var answered = expansion
     answered.answers.append(String(decoding: output.filter { $0 != 0 }, as: UTF8.self))
@@ -240,12 +240,12 @@ extension ShellProcess {
   }
 
   private mutating func expandSimple(
-    _ command: SimpleCommand, _ expander: inout Expander, _ strand: inout Strand, _ turn: inout Turn
-  ) throws(Expander.Stop) {
-    let fields = try expander.fields(command.words)
+    _ command: SimpleCommand, _ expander: inout WordExpander, _ strand: inout Strand, _ turn: inout Turn
+  ) throws(WordExpander.ExpansionError) {
+    let fields = try expander.expandFields(command.words)
     let redirections = try resolve(command.redirections, &expander)
     let before = expander.variables
-    expander.forgetFiles()
+    expander.releaseFiles()
     for assignment in command.assignments { try expander.assign(assignment) }
     if strand.options.traces { trace(command.assignments, fields, expander.variables, &strand, &turn) }
     guard let saved = redirect(redirections, &strand, &turn) else {
@@ -293,12 +293,12 @@ extension ShellProcess {
   // MARK: Command completion
 
   /// Handles a fatal error: a non-interactive shell exits, and an interactive shell returns to its prompt.
-  private mutating func giveUp(_ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func abortCommand(_ strand: inout Strand, _ turn: inout Turn) {
     if let place = strand.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
       unwind(&strand, to: place + 1)
     } else {
       unwind(&strand, to: 0)
-      leave(&strand, &turn)
+      exitTask(&strand, &turn)
     }
   }
 
@@ -308,7 +308,7 @@ extension ShellProcess {
     if strands.count + 1 + count <= configuration.processes { return true }
     complain("can't fork: Resource temporarily unavailable", strand, &turn)
     strand.status = 2
-    giveUp(&strand, &turn)
+    abortCommand(&strand, &turn)
     return false
   }
 
@@ -317,7 +317,7 @@ extension ShellProcess {
     strand.status = status
     if status != 0, strand.options.exitsOnError, !strand.isInCondition {
       unwind(&strand, to: 0)
-      leave(&strand, &turn)
+      exitTask(&strand, &turn)
     }
   }
 
@@ -326,7 +326,7 @@ extension ShellProcess {
     while strand.frames.count > count, let frame = strand.frames.popLast() { undo(frame, &strand) }
   }
 
-  private mutating func undo(_ frame: Frame, _ strand: inout Strand) {
+  private mutating func undo(_ frame: ExecutionFrame, _ strand: inout Strand) {
     switch frame {
     case .restoreDescriptors(let saved): restore(saved, &strand)
     case .restoreVariables(let saved): for one in saved { strand.variables.restore(one.name, one.variable) }
@@ -334,9 +334,9 @@ extension ShellProcess {
       strand.positional = positional
       for one in locals { strand.variables.restore(one.name, one.variable) }
     case .sourced(let positional): if let positional { strand.positional = positional }
-    case .collect(let reader, _, _): plumbing.release(reader)
+    case .collect(let reader, _, _): openFiles.release(reader)
     case .filter:
-      if let device = strand.filter?.device { plumbing.release(device) }
+      if let device = strand.filter?.device { openFiles.release(device) }
       strand.filter = nil
     default: break
     }
@@ -344,7 +344,7 @@ extension ShellProcess {
 
   // MARK: Interactive use
 
-  private mutating func interact(
+  private mutating func promptAndReadLine(
     _ pending: String, _ hasPrompted: Bool, _ strand: inout Strand, _ turn: inout Turn
   ) {
     guard let file = strand.descriptors[0] else { return }
@@ -355,19 +355,19 @@ extension ShellProcess {
       let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: place) : "> "
       write(Array(prompt.utf8), to: 1, &strand, &turn)
     }
-    switch plumbing.readLine(file, files: turn.files, dice: &turn.dice) {
+    switch openFiles.readLine(file, files: turn.files, dice: &turn.dice) {
     case .nothingYet:
       strand.frames.append(.interactive(pending: pending, hasPrompted: true))
       strand.wait = .readable(file)
     case .end:
-      if !pending.isEmpty { runTyped(pending, isLast: true, &strand, &turn) }
-    case .bytes(let line): runTyped(pending + String(decoding: line, as: UTF8.self), isLast: false, &strand, &turn)
+      if !pending.isEmpty { runInteractiveInput(pending, isLast: true, &strand, &turn) }
+    case .bytes(let line): runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, &strand, &turn)
     }
   }
 
-  private mutating func runTyped(_ text: String, isLast: Bool, _ strand: inout Strand, _ turn: inout Turn) {
-    turn.work += text.utf8.count * Bounds.perParsedByte
-    let (commands, error) = ShellParser.script(text)
+  private mutating func runInteractiveInput(_ text: String, isLast: Bool, _ strand: inout Strand, _ turn: inout Turn) {
+    turn.work += text.utf8.count * WorkBudget.perParsedByte
+    let (commands, error) = ShellParser.parseScript(text)
     if !isLast {
       let wantsMore = error?.isIncomplete ?? ShellParser.endsInHereDocument(text)
       strand.frames.append(.interactive(pending: wantsMore ? text : "", hasPrompted: false))

@@ -2,7 +2,7 @@ import SimBase
 
 /// The builtins for scripts, jobs, signals and command lookup.
 extension ShellProcess {
-  mutating func source(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runSource(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     guard let path = arguments.first else {
       complain(".: filename argument required", strand, &turn)
       return complete(&strand, 2, &turn)
@@ -19,10 +19,10 @@ extension ShellProcess {
     strand.frames.append(script)
   }
 
-  mutating func wait(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runWait(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var children: [Int] = []
     for word in arguments {
-      guard let child = job(word, strand) else {
+      guard let child = resolveJob(word, strand) else {
         complain("wait: \(word): no such job", strand, &turn)
         return complete(&strand, 127, &turn)
       }
@@ -33,7 +33,7 @@ extension ShellProcess {
   }
 
   /// Resolves a process ID or a job specification such as `%1` to a child process.
-  func job(_ word: String, _ strand: Strand) -> Int? {
+  func resolveJob(_ word: String, _ strand: Strand) -> Int? {
     if word.hasPrefix("%") {
       if ["%%", "%+", "%-"].contains(word) { return strand.lastBackground }
       return Int(word.dropFirst()).flatMap { (1...max(1, strand.running.count)).contains($0) ? $0 : nil }
@@ -42,7 +42,7 @@ extension ShellProcess {
     return Int(word).flatMap { strand.running.contains($0) || strand.ended.contains($0) ? $0 : nil }
   }
 
-  mutating func trap(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runTrap(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
     var rest = arguments[...]
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
@@ -64,7 +64,7 @@ extension ShellProcess {
   }
 
   /// Runs `kill`. Signals for this shell's processes are delivered here; other targets are passed to the host.
-  mutating func kill(_ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runKill(_ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var rest = words.dropFirst()
     var signal = 15
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
@@ -87,7 +87,7 @@ extension ShellProcess {
     var targets: [Int] = []
     for word in rest where word != "--" {
       let own = Int(word).flatMap { strands.contains($0) || $0 == strand.processID ? $0 : nil }
-      guard let target = own ?? (word.hasPrefix("%") ? job(word, strand) : nil) else {
+      guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, strand) : nil) else {
         return runExternal(words, &strand, &turn)
       }
       targets.append(target)
@@ -153,7 +153,7 @@ extension ShellProcess {
     return status
   }
 
-  mutating func nextOption(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runGetopts(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
     guard arguments.count >= 2 else { return 2 }
     let words = arguments.count > 2 ? Array(arguments.dropFirst(2)) : strand.positional
     var index = max(1, strand.variables["OPTIND"].flatMap { Int($0) } ?? 1)
@@ -204,7 +204,7 @@ extension ShellProcess {
   }
 
   /// Returns the time at which `timeout` will stop an external program, or nil if it has no time limit.
-  public func limit(of id: ExternalID) -> Instant? {
+  public func timeoutDeadline(of id: ExternalID) -> Instant? {
     guard var current = externals[id.number]?.strand else { return nil }
     var earliest: Instant?
     while let parent = strands.first(where: { $0.value.running.contains(current) }) {
@@ -217,7 +217,7 @@ extension ShellProcess {
   }
 
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
-  mutating func runWithLimit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runTimeout(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
     var rest = arguments[...]
     var signal = 15
     while let word = rest.first, word.hasPrefix("-") {

@@ -43,7 +43,7 @@ extension ShellProcess {
     Resource("x", "locks", "file locks"),
   ]
 
-  mutating func limit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runUlimit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
     var reader = OptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.next() { letters.append(letter) }

@@ -9,17 +9,17 @@ import SimBase
 /// subshell inherits is counted once, because the kernel would share it too.
 extension ShellProcess {
   /// The maximum total memory of a shell's processes in bytes, even if the container's limit is higher.
-  public static let mostMemory = 64 << 20
+  public static let maxMemory = 64 << 20
   /// The maximum number of processes in a shell, even if the container's limit is higher.
-  public static let mostProcesses = 4_096
+  public static let maxProcesses = 4_096
 
-  struct Pace: Sendable {
+  struct BudgetUsage: Sendable {
     let at: Instant
     var frames = 0
     var work = 0
   }
 
-  struct Memory: Sendable {
+  struct MemoryAccounting: Sendable {
     /// The total memory use in bytes at the last measurement.
     var held = 0
     /// The work that may be done before the next measurement.
@@ -29,9 +29,9 @@ extension ShellProcess {
   }
 
   /// The memory use in bytes at the last measurement. Cheap to read, and accurate when usage is low.
-  public var heldMemory: Int { memory.held }
+  public var lastMeasuredMemory: Int { memory.held }
   /// The current memory use of the shell's processes in bytes, measured on each access.
-  public var countedMemory: Int { measured().held }
+  public var currentMemory: Int { measureMemory().held }
 
   /// Returns whether a process was OOM-killed since the last call.
   public mutating func takeOutOfMemory() -> Bool {
@@ -40,19 +40,19 @@ extension ShellProcess {
   }
 
   /// Charges a task's work to the budget, and checks memory use when a measurement is due.
-  mutating func account(_ turn: inout Turn) {
-    pace.work += turn.work
+  mutating func chargeWork(_ turn: inout Turn) {
+    budgetUsage.work += turn.work
     memory.workLeft -= turn.work
     turn.work = 0
-    if memory.workLeft <= 0 { look(&turn) }
+    if memory.workLeft <= 0 { enforceMemoryLimit(&turn) }
   }
 
-  private mutating func look(_ turn: inout Turn) {
+  private mutating func enforceMemoryLimit(_ turn: inout Turn) {
     while true {
-      let (held, largest) = measured()
+      let (held, largest) = measureMemory()
       memory.held = held
       // Measuring also costs work, in proportion to the memory in use.
-      pace.work += memory.held / 16
+      budgetUsage.work += memory.held / 16
       guard held > configuration.memory, let largest else { break }
       kill(largest, &turn)
     }
@@ -60,25 +60,25 @@ extension ShellProcess {
   }
 
   mutating func killLargest(_ turn: inout Turn) {
-    if let largest = measured().largest { kill(largest, &turn) }
-    memory.held = measured().held
+    if let largest = measureMemory().largest { kill(largest, &turn) }
+    memory.held = measureMemory().held
   }
 
-  private struct Part {
+  private struct ProcessMemory {
     var strand: Int
     var isApplet: Bool
     var held: Int
   }
 
   /// Returns the total memory use and the largest process, which is nil if no process is left.
-  private func measured() -> (held: Int, largest: Part?) {
-    var largest: Part?
+  private func measureMemory() -> (held: Int, largest: ProcessMemory?) {
+    var largest: ProcessMemory?
     var held = 0
     for (id, strand) in strands {
       if case .ended? = strand.wait { continue }
       for part in [
-        Part(strand: id, isApplet: false, held: strand.held + plumbing.held(for: strand)),
-        Part(strand: id, isApplet: true, held: strand.filter.map { $0.filter.held + $0.unread.count } ?? 0),
+        ProcessMemory(strand: id, isApplet: false, held: strand.memoryUsage + openFiles.bufferedByteCount(for: strand)),
+        ProcessMemory(strand: id, isApplet: true, held: strand.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
       ] {
         held += part.held
         if part.held > largest?.held ?? -1 { largest = part }
@@ -88,41 +88,41 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func kill(_ part: Part, _ turn: inout Turn) {
+  private mutating func kill(_ part: ProcessMemory, _ turn: inout Turn) {
     guard var strand = strands.removeValue(part.strand) else { return }
     memory.hasKilled = true
     if part.isApplet, let place = strand.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
       unwind(&strand, to: place)
       strand.wait = nil
-      if !strand.frames.allSatisfy(\.isSpent) { write(Array("Killed\n".utf8), to: 2, &strand, &turn) }
+      if !strand.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &strand, &turn) }
       complete(&strand, 128 + Signal.kill, &turn)
     } else {
-      die(of: Signal.kill, &strand, &turn)
+      terminate(of: Signal.kill, &strand, &turn)
     }
-    settle(strand)
+    storeTask(strand)
   }
 }
 
 extension Strand {
   /// The memory use of the process in bytes, excluding a running applet.
-  var held: Int {
-    frames.reduce(variables.held + (hasOwnPositional ? Strand.held(positional) : 0)) { $0 + $1.held }
+  var memoryUsage: Int {
+    frames.reduce(variables.memoryUsage + (hasOwnPositional ? Strand.byteCount(positional) : 0)) { $0 + $1.memoryUsage }
   }
 
-  static func held(_ words: [String]) -> Int { words.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
+  static func byteCount(_ words: [String]) -> Int { words.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
 }
 
-extension Frame {
+extension ExecutionFrame {
   /// The memory use in bytes of the strings in this frame.
-  fileprivate var held: Int {
+  fileprivate var memoryUsage: Int {
     switch self {
-    case .expand(let expansion), .collect(_, _, let expansion): Strand.held(expansion.answers)
-    case .forEach(_, let values, _): Strand.held(values)
+    case .expand(let expansion), .collect(_, _, let expansion): Strand.byteCount(expansion.answers)
+    case .forEach(_, let values, _): Strand.byteCount(values)
     case .call(let positional, let locals):
-      locals.reduce(Strand.held(positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
+      locals.reduce(Strand.byteCount(positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
     case .restoreVariables(let saved): saved.reduce(0) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
-    case .dispatch(let words): Strand.held(words)
-    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + Strand.held($1) }
+    case .dispatch(let words): Strand.byteCount(words)
+    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + Strand.byteCount($1) }
     case .read(let read): read.text.count
     case .interactive(let pending, _): pending.utf8.count
     default: 0
@@ -130,11 +130,11 @@ extension Frame {
   }
 }
 
-extension Plumbing {
+extension OpenFileTable {
   /// Returns the bytes buffered for a task in unbounded pipes: command substitution output and here-documents.
-  func held(for strand: Strand) -> Int {
+  func bufferedByteCount(for strand: Strand) -> Int {
     var readers = strand.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
     if strand.parent == nil, let input = strand.descriptors[0] { readers.append(input) }
-    return readers.reduce(0) { $0 + unread($1) }
+    return readers.reduce(0) { $0 + unreadByteCount($1) }
   }
 }

@@ -5,17 +5,17 @@ extension ShellProcess {
   /// The number of frames that a task executes before the next task runs.
   private static var slice: Int { 128 }
 
-  mutating func take(_ input: ShellInput, _ turn: inout Turn) {
+  mutating func handleInput(_ input: ShellInput, _ turn: inout Turn) {
     switch input {
     case .start, .wake: break
-    case .bytes(let bytes): plumbing.receive(bytes)
-    case .endOfInput: plumbing.endInput()
+    case .bytes(let bytes): openFiles.receive(bytes)
+    case .endOfInput: openFiles.endInput()
     case .signal(let number): signals.append((configuration.processID, number))
     case .wrote(let id, let stream, let bytes): deliver(bytes, from: id, stream, &turn)
     case .outOfMemory: killLargest(&turn)
-    case .wantsInput(let id): externals.update(id.number) { $0.isHungry = true }
-    case .pausesInput(let id): externals.update(id.number) { $0.isHungry = false }
-    case .ended(let id, let status): end(id, status: status, &turn)
+    case .wantsInput(let id): externals.update(id.number) { $0.wantsInput = true }
+    case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
+    case .ended(let id, let status): handleExternalExit(id, status: status, &turn)
     case .notFound(let id):
       guard let external = externals[id.number], var strand = strands.removeValue(external.strand) else { return }
       externals[id.number] = nil
@@ -23,7 +23,7 @@ extension ShellProcess {
       let name = String(strand.title.prefix { $0 != " " })
       complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), strand, &turn)
       complete(&strand, 127, &turn)
-      settle(strand)
+      storeTask(strand)
     }
   }
 
@@ -31,32 +31,32 @@ extension ShellProcess {
     guard let external = externals[id.number], let strand = strands[external.strand],
       let file = strand.descriptors[stream == .output ? 1 : 2]
     else { return }
-    let outcome = plumbing.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
+    let outcome = openFiles.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
     if case .noReader = outcome { turn.out.post(.signal(id, Signal.pipe)) }
   }
 
-  private mutating func end(_ id: ExternalID, status: Int, _ turn: inout Turn) {
+  private mutating func handleExternalExit(_ id: ExternalID, status: Int, _ turn: inout Turn) {
     guard let external = externals.removeValue(id.number) else { return }
     guard var strand = strands.removeValue(external.strand) else { return }
     strand.wait = nil
     complete(&strand, status, &turn)
-    settle(strand)
+    storeTask(strand)
   }
 
   /// Returns a task to the table after it has run, unless it is a child that has ended.
-  mutating func settle(_ strand: Strand) {
+  mutating func storeTask(_ strand: Strand) {
     if case .ended? = strand.wait, strand.processID != configuration.processID { return }
     strands[strand.processID] = strand
   }
 
   mutating func runAll(_ turn: inout Turn) {
-    if pace.at != turn.now { pace = Pace(at: turn.now) }
-    var budget = Bounds.frames - pace.frames
+    if budgetUsage.at != turn.now { budgetUsage = BudgetUsage(at: turn.now) }
+    var budget = WorkBudget.frames - budgetUsage.frames
     var hasRun = true
-    while hasRun && budget > 0 && pace.work < configuration.work {
+    while hasRun && budget > 0 && budgetUsage.work < configuration.work {
       hasRun = false
       deliverSignals(&turn)
-      for id in takeOrder() {
+      for id in takeRunQueue() {
         guard canRun(id, at: turn.now), var strand = strands.removeValue(id) else { continue }
         let wasWait = strand.wait
         strand.wait = nil
@@ -67,37 +67,37 @@ extension ShellProcess {
         }
         let used = run(&strand, &turn, limit: min(ShellProcess.slice, budget))
         budget -= max(used, 1)
-        pace.frames += max(used, 1)
-        settle(strand)
-        account(&turn)
+        budgetUsage.frames += max(used, 1)
+        storeTask(strand)
+        chargeWork(&turn)
         hasRun = true
-        if pace.work >= configuration.work {
-          firstInTurn = id + 1
+        if budgetUsage.work >= configuration.work {
+          nextToRun = id + 1
           break
         }
       }
-      if feedPrograms(&turn) { hasRun = true }
+      if forwardStandardInput(&turn) { hasRun = true }
       if !signals.isEmpty { hasRun = true }
     }
     if !hasRun {
       // Blocking on a timer or on input resets the backoff, unless this instant has already used half the budget.
-      if pace.frames < Bounds.frames / 2 && pace.work < configuration.work / 2 { cutsInARow = 0 }
-      nextDeadline = firstAlarm
+      if budgetUsage.frames < WorkBudget.frames / 2 && budgetUsage.work < configuration.work / 2 { consecutivePreemptions = 0 }
+      nextDeadline = earliestTimer
       return
     }
-    nextDeadline = turn.now + .milliseconds(1 << Int64(min(cutsInARow, 7)))
-    cutsInARow += 1
+    nextDeadline = turn.now + .milliseconds(1 << Int64(min(consecutivePreemptions, 7)))
+    consecutivePreemptions += 1
   }
 
   /// Returns the task IDs in run order: ascending, starting after the task that last exhausted the work budget.
-  private mutating func takeOrder() -> [Int] {
+  private mutating func takeRunQueue() -> [Int] {
     let order = strands.keys
-    guard let first = firstInTurn else { return order }
-    firstInTurn = nil
+    guard let first = nextToRun else { return order }
+    nextToRun = nil
     return order.filter { $0 >= first } + order.filter { $0 < first }
   }
 
-  private var firstAlarm: Instant? {
+  private var earliestTimer: Instant? {
     var first: Instant?
     for (_, strand) in strands {
       switch strand.wait {
@@ -115,8 +115,8 @@ extension ShellProcess {
     return switch strands[existing: id].wait {
     case nil: true
     case .until(let alarm): alarm <= now
-    case .readable(let file): plumbing.isReadable(file)
-    case .room(let file): plumbing.hasRoom(file)
+    case .readable(let file): openFiles.isReadable(file)
+    case .room(let file): openFiles.isWritable(file)
     case .children(let children), .waitBuiltin(let children, _): !children.contains(where: isRunning)
     case .child(let child, let limit): !isRunning(child) || limit <= now
     case .external, .ended: false
@@ -127,18 +127,18 @@ extension ShellProcess {
   private mutating func run(_ strand: inout Strand, _ turn: inout Turn, limit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < limit, turn.work < Bounds.share, strand.wait == nil, signals.isEmpty {
+    while used < limit, turn.work < WorkBudget.timeSlice, strand.wait == nil, signals.isEmpty {
       used += 1
       if let signal = strand.pendingSignals.first {
         strand.pendingSignals.removeFirst()
-        handle(signal, &strand, &turn)
+        runTrapHandler(signal, &strand, &turn)
       } else if let frame = strand.frames.popLast() {
-        advance(frame, &strand, &turn)
-        if strand.frames.count > Bounds.depth { die(of: Signal.fault, &strand, &turn) }
+        executeFrame(frame, &strand, &turn)
+        if strand.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &strand, &turn) }
       } else {
-        leave(&strand, &turn)
+        exitTask(&strand, &turn)
       }
-      if let output = strand.descriptors[1], strand.wait == nil, !plumbing.hasRoom(output) {
+      if let output = strand.descriptors[1], strand.wait == nil, !openFiles.isWritable(output) {
         strand.wait = .room(output)
       }
     }
@@ -146,18 +146,18 @@ extension ShellProcess {
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func feedPrograms(_ turn: inout Turn) -> Bool {
+  private mutating func forwardStandardInput(_ turn: inout Turn) -> Bool {
     var hasFed = false
-    for (number, external) in externals where external.isHungry {
+    for (number, external) in externals where external.wantsInput {
       guard let file = strands[external.strand]?.descriptors[0] else { continue }
       let id = ExternalID(number: number)
-      switch plumbing.read(file, files: turn.files, dice: &turn.dice) {
+      switch openFiles.read(file, files: turn.files, dice: &turn.dice) {
       case .bytes(let bytes):
         turn.out.post(.feed(id, bytes))
         hasFed = true
       case .end:
         turn.out.post(.endFeed(id))
-        externals[existing: number].isHungry = false
+        externals[existing: number].wantsInput = false
         hasFed = true
       case .nothingYet: break
       }
@@ -173,16 +173,16 @@ extension ShellProcess {
     for (id, signal) in due {
       guard var strand = strands.removeValue(id) else { continue }
       if case .ended? = strand.wait {
-        settle(strand)
+        storeTask(strand)
         continue
       }
       receive(signal, &strand, &turn)
-      settle(strand)
+      storeTask(strand)
     }
   }
 
   private mutating func receive(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
-    if signal == Signal.kill { return die(of: signal, &strand, &turn) }
+    if signal == Signal.kill { return terminate(of: signal, &strand, &turn) }
     if let command = strand.traps[signal] {
       if command.isEmpty { return }
       strand.pendingSignals.append(signal)
@@ -202,24 +202,24 @@ extension ShellProcess {
       return
     }
     let isFirst = configuration.isFirstProcess && strand.parent == nil
-    if isFirst && !isMortal(strand) || !Signal.isFatal(signal) { return }
-    die(of: signal, &strand, &turn)
+    if isFirst && !runsSignalHandlingProgram(strand) || !Signal.isFatal(signal) { return }
+    terminate(of: signal, &strand, &turn)
   }
 
   /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
-  public func successor(for signal: Int) -> ExternalID? {
+  public func signalRecipient(for signal: Int) -> ExternalID? {
     guard let strand = strands[configuration.processID], case .external(let id)? = strand.wait,
-      strand.frames.allSatisfy(\.isSpent), strand.traps[signal] == nil
+      strand.frames.allSatisfy(\.isExhausted), strand.traps[signal] == nil
     else { return nil }
     return id
   }
 
   /// Returns whether the task was replaced by a program that handles signals: as its initial command, by `exec`, or as
   /// a script's last command.
-  private func isMortal(_ strand: Strand) -> Bool {
+  private func runsSignalHandlingProgram(_ strand: Strand) -> Bool {
     guard case .external? = strand.wait else { return false }
     let program = strand.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
-    return configuration.mortalPrograms.contains(program) && strand.frames.allSatisfy(\.isSpent)
+    return configuration.mortalPrograms.contains(program) && strand.frames.allSatisfy(\.isExhausted)
   }
 
   /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
@@ -238,15 +238,15 @@ extension ShellProcess {
   }
 
   /// Runs the trap for a signal, preserving `$?`.
-  private mutating func handle(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func runTrapHandler(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
     guard let command = strand.traps[signal], !command.isEmpty else { return }
-    let (commands, error) = ShellParser.script(command)
+    let (commands, error) = ShellParser.parseScript(command)
     strand.frames.append(.status(strand.status))
     strand.frames.append(.script(commands, next: 0, error: error))
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func die(of signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func terminate(of signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
     if case .external(let id)? = strand.wait {
       externals[id.number] = nil
       turn.out.post(.signal(id, signal))
@@ -261,14 +261,14 @@ extension ShellProcess {
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
   mutating func spawn(
-    below parent: inout Strand, _ frames: [Frame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
+    below parent: inout Strand, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
   ) -> Int {
     lastProcessID += 1
     var child = parent.child(processID: lastProcessID)
     child.frames = frames
     if let title { child.title = title }
     for (descriptor, file) in descriptors { child.descriptors[descriptor] = file }
-    for file in child.descriptors.values { plumbing.retain(file) }
+    for file in child.descriptors.values { openFiles.retain(file) }
     strands[child.processID] = child
     parent.running.append(child.processID)
     return child.processID
@@ -282,9 +282,9 @@ extension ShellProcess {
   }
 
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
-  mutating func leave(_ strand: inout Strand, _ turn: inout Turn) {
+  mutating func exitTask(_ strand: inout Strand, _ turn: inout Turn) {
     if let command = strand.traps.removeValue(0), !command.isEmpty {
-      let (commands, error) = ShellParser.script(command)
+      let (commands, error) = ShellParser.parseScript(command)
       strand.frames = [.leave, .status(strand.status), .script(commands, next: 0, error: error)]
       return
     }
@@ -301,7 +301,7 @@ extension ShellProcess {
       turn.out.post(.exit(status))
       if configuration.isSession { return }
     }
-    for file in strand.descriptors.values { plumbing.release(file) }
+    for file in strand.descriptors.values { openFiles.release(file) }
     strand.descriptors = Table()
     if let parent = strand.parent {
       let child = strand.processID
@@ -317,7 +317,7 @@ extension ShellProcess {
 enum Signal {
   static let interrupt = 2
   static let kill = 9
-  static let fault = 11
+  static let segmentationFault = 11
   static let pipe = 13
   static let terminate = 15
 

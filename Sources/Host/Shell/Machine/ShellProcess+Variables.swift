@@ -2,7 +2,7 @@ import SimBase
 
 /// The builtins that set, mark and read variables.
 extension ShellProcess {
-  mutating func set(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runSet(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
     if arguments.isEmpty {
       for (name, value) in strand.variables.all { print("\(name)=\(shellQuoted(value))", &strand, &turn) }
       return 0
@@ -28,7 +28,7 @@ extension ShellProcess {
     return 0
   }
 
-  mutating func mark(
+  mutating func runExportOrReadonly(
     _ builtin: Builtin, _ arguments: [String], _ strand: inout Strand, _ turn: inout Turn
   ) -> Int {
     let isExport = builtin == .export
@@ -44,7 +44,7 @@ extension ShellProcess {
     }
     for word in names {
       let (name, value) = splitAssignment(word)
-      guard isName(name) else {
+      guard isVariableName(name) else {
         complain("\(builtin.rawValue): \(word): bad variable name", strand, &turn)
         return 2
       }
@@ -103,7 +103,7 @@ extension ShellProcess {
 
   mutating func continueRead(_ read: ReadCommand, _ strand: inout Strand, _ turn: inout Turn) {
     guard let file = strand.descriptors[0] else { return complete(&strand, 1, &turn) }
-    switch plumbing.readLine(file, inParts: true, files: turn.files, dice: &turn.dice) {
+    switch openFiles.readLine(file, inParts: true, files: turn.files, dice: &turn.dice) {
     case .nothingYet:
       strand.frames.append(.read(read))
       strand.wait = .readable(file)
@@ -115,11 +115,11 @@ extension ShellProcess {
       more.text += line
       // Source: busybox `shell/shell_common.c` (`shell_builtin_read`), which skips NUL bytes.
       more.text.removeAll { $0 == 0 }
-      turn.work += Bounds.perLine + more.text.count
+      turn.work += WorkBudget.perLine + more.text.count
       let isWhole = line.last == newlineByte
       if isWhole { more.text.removeLast() }
       let goesOn = !read.isRaw && more.text.reversed().prefix { $0 == UInt8(ascii: "\\") }.count % 2 == 1
-      if isWhole ? goesOn : plumbing.mayGoOn(file) {
+      if isWhole ? goesOn : openFiles.mayReceiveMore(file) {
         if isWhole { more.text.removeLast() }
         strand.frames.append(.read(more))
         return

@@ -45,7 +45,7 @@ struct Strand: Sendable {
   var name: String
   /// The command line that `ps` shows.
   var title: String
-  var frames: [Frame] = []
+  var frames: [ExecutionFrame] = []
   /// The running filter applet. It is stored here instead of in its frame, so that its buffers are mutated in place.
   var filter: FilterRun?
   var wait: Wait?
@@ -107,8 +107,8 @@ struct Strand: Sendable {
   /// Whether the current command is being tested as a condition, so that `set -e` does not apply.
   var isInCondition: Bool { isTested || frames.contains(where: \.testsStatus) }
 
-  var surroundings: Expander.Surroundings {
-    Expander.Surroundings(
+  var surroundings: WordExpander.ShellState {
+    WordExpander.ShellState(
       name: name, positional: positional, status: status, processID: shellID, lastBackground: lastBackground,
       flags: options.flags, directory: directory, isGlobbing: options.isGlobbing,
       expandsBraces: options.expandsBraces, failsOnUnset: options.failsOnUnset)
@@ -118,7 +118,7 @@ struct Strand: Sendable {
 }
 
 /// A unit of pending work on a task's stack. The top frame runs first and may push more frames.
-enum Frame: Sendable {
+enum ExecutionFrame: Sendable {
   case begin(Command)
   /// Runs the commands of a script, then reports the syntax error at which parsing stopped, if any.
   case script([Command], next: Int, error: SyntaxError?)
@@ -130,10 +130,10 @@ enum Frame: Sendable {
   /// The right side of `&&` or `||`.
   case then(Command, onSuccess: Bool)
   /// Chooses a branch of an `if` after the first clause's condition has run.
-  case conditional(ArraySlice<Clause>, otherwise: Command?)
+  case conditional(ArraySlice<IfClause>, otherwise: Command?)
   case loopCondition(Loop, status: Int)
   case loopBody(Loop)
-  case forEach(ForEach, values: [String], next: Int)
+  case forEach(ForLoop, values: [String], next: Int)
   case children([Int])
   /// Waits for the child of `timeout` and signals it at the deadline.
   case limited(child: Int, until: Instant, signal: Int)
@@ -165,7 +165,7 @@ enum Frame: Sendable {
   }
 
   /// Whether this frame has no more commands to run after the frames above it.
-  var isSpent: Bool {
+  var isExhausted: Bool {
     switch self {
     case .leave: true
     case .script(let commands, let next, let error): next == commands.count && error == nil
@@ -175,10 +175,10 @@ enum Frame: Sendable {
   }
 
   /// Whether this frame has no more commands to run, or only restores descriptors or variables.
-  var onlyTidiesUp: Bool {
+  var isCleanupOnly: Bool {
     switch self {
     case .restoreDescriptors, .restoreVariables: true
-    default: isSpent
+    default: isExhausted
     }
   }
 
@@ -194,8 +194,8 @@ enum Frame: Sendable {
 struct Expansion: Sendable {
   enum Purpose: Sendable {
     case simple(SimpleCommand)
-    case forEach(ForEach)
-    case choice(Word, [Case])
+    case forEach(ForLoop)
+    case choice(Word, [CaseBranch])
     case redirect(Command, [Redirection])
   }
   var purpose: Purpose

@@ -11,7 +11,7 @@ struct Variables: Sendable {
     fileprivate var generation: Int32 = 0
 
     /// Sets the value and returns the change in this process's memory use, in bytes.
-    fileprivate mutating func take(_ value: String, in generation: Int32) -> Int {
+    fileprivate mutating func setValue(_ value: String, in generation: Int32) -> Int {
       defer { (self.value, self.generation) = (value, generation) }
       return value.utf8.count - size(in: generation)
     }
@@ -23,7 +23,7 @@ struct Variables: Sendable {
   private var table = Table<String, Variable>()
   private var generation: Int32 = 0
   /// The total size in bytes of the values set in this process. Inherited values count towards the parent.
-  private(set) var held = 0
+  private(set) var memoryUsage = 0
 
   init() {}
 
@@ -42,12 +42,12 @@ struct Variables: Sendable {
   var inherited: Variables {
     var variables = self
     variables.generation += 1
-    variables.held = 0
+    variables.memoryUsage = 0
     return variables
   }
 
   mutating func set(_ name: String, _ value: String) {
-    held += table[name, default: Variable()].take(value, in: generation)
+    memoryUsage += table[name, default: Variable()].setValue(value, in: generation)
   }
   mutating func unset(_ name: String) { restore(name, nil) }
   mutating func export(_ name: String) { table[name, default: Variable()].isExported = true }
@@ -57,7 +57,7 @@ struct Variables: Sendable {
   /// Returns a variable's value and flags, for a later `restore`.
   func saved(_ name: String) -> Variable? { table[name] }
   mutating func restore(_ name: String, _ variable: Variable?) {
-    held += (variable?.size(in: generation) ?? 0) - (table[name]?.size(in: generation) ?? 0)
+    memoryUsage += (variable?.size(in: generation) ?? 0) - (table[name]?.size(in: generation) ?? 0)
     table[name] = variable
   }
 

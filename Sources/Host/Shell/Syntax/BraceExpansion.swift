@@ -7,7 +7,7 @@ import SimBase
 /// Source: GNU bash `braces.c`. busybox ash has no brace expansion, so it is enabled only for bash.
 struct BraceExpansion {
   /// The expansion would exceed the memory limit.
-  struct TooLarge: Error {}
+  struct TooLargeError: Error {}
 
   fileprivate enum Element {
     /// An unquoted character.
@@ -26,11 +26,11 @@ struct BraceExpansion {
   private static var depth: Int { 100 }
 
   /// Returns the words that a word expands to, or nil if it has no unquoted brace.
-  static func words(of word: Word, memory: Int) throws(TooLarge) -> [Word]? {
+  static func expand(of word: Word, memory: Int) throws(TooLargeError) -> [Word]? {
     guard word.parts.contains(where: { if case .text(let text, false) = $0 { text.contains("{") } else { false } })
     else { return nil }
     var expansion = BraceExpansion(word, memory: memory)
-    return try expansion.words(in: expansion.elements.indices, depth: 0)
+    return try expansion.expandRange(in: expansion.elements.indices, depth: 0)
   }
 
   private init(_ word: Word, memory: Int) {
@@ -53,7 +53,7 @@ struct BraceExpansion {
     bytesLeft = memory
   }
 
-  private mutating func words(in range: Range<Int>, depth: Int) throws(TooLarge) -> [Word] {
+  private mutating func expandRange(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [Word] {
     var words = [Word()]
     var at = range.lowerBound
     while at < range.upperBound {
@@ -64,7 +64,7 @@ struct BraceExpansion {
         for word in words {
           for alternative in alternatives {
             products.append(word + alternative)
-            try count(products.last ?? word)
+            try chargeMemory(products.last ?? word)
           }
         }
         words = products
@@ -76,19 +76,19 @@ struct BraceExpansion {
       let plain = Word(elements[start..<at])
       for place in words.indices {
         words[place] = words[place] + plain
-        try count(plain)
+        try chargeMemory(plain)
       }
     }
     return words
   }
 
-  private mutating func count(_ word: Word) throws(TooLarge) {
+  private mutating func chargeMemory(_ word: Word) throws(TooLargeError) {
     bytesLeft -= word.parts.reduce(100) { if case .text(let text, _) = $1 { $0 + text.utf8.count } else { $0 } }
-    if bytesLeft < 0 { throw TooLarge() }
+    if bytesLeft < 0 { throw TooLargeError() }
   }
 
   /// Expands the list or sequence between two braces. Returns nil if it is neither.
-  private mutating func alternatives(in range: Range<Int>, depth: Int) throws(TooLarge) -> [Word]? {
+  private mutating func alternatives(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [Word]? {
     var pieces: [Range<Int>] = []
     var start = range.lowerBound
     var at = start
@@ -100,14 +100,14 @@ struct BraceExpansion {
       }
       at += 1
     }
-    if pieces.isEmpty { return try sequence(elements[range]) }
+    if pieces.isEmpty { return try expandSequence(elements[range]) }
     var words: [Word] = []
-    for piece in pieces + [start..<range.upperBound] { words += try self.words(in: piece, depth: depth + 1) }
+    for piece in pieces + [start..<range.upperBound] { words += try self.expandRange(in: piece, depth: depth + 1) }
     return words
   }
 
   /// Expands a sequence such as `1..5`, `05..1` or `a..e`, with an optional step. Returns nil for other text.
-  private mutating func sequence(_ elements: ArraySlice<Element>) throws(TooLarge) -> [Word]? {
+  private mutating func expandSequence(_ elements: ArraySlice<Element>) throws(TooLargeError) -> [Word]? {
     var text = ""
     for element in elements {
       guard let character = element.character else { return nil }
@@ -140,7 +140,7 @@ struct BraceExpansion {
     while from <= to ? value <= to : value >= to {
       let text = isLetters ? String(UnicodeScalar(UInt8(value))) : number(value, width)
       words.append(Word(parts: [.text(text, isQuoted: false)]))
-      try count(words[words.count - 1])
+      try chargeMemory(words[words.count - 1])
       value += from <= to ? step : -step
     }
     return words

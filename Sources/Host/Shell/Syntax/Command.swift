@@ -7,10 +7,10 @@ indirect enum Command: Sendable {
   case sequence([Command])
   case background(Command)
   case subshell(Command)
-  case conditional([Clause], otherwise: Command?)
+  case conditional([IfClause], otherwise: Command?)
   case loop(Loop)
-  case forEach(ForEach)
-  case choice(Word, [Case])
+  case forEach(ForLoop)
+  case choice(Word, [CaseBranch])
   case function(name: String, body: Command)
   case redirected(Command, [Redirection])
 }
@@ -29,7 +29,7 @@ struct Assignment: Sendable {
 }
 
 /// An `if` or `elif` condition with its `then` body.
-struct Clause: Sendable {
+struct IfClause: Sendable {
   var condition: Command
   var body: Command
 }
@@ -42,14 +42,14 @@ struct Loop: Sendable {
 }
 
 /// A `for name in words` loop. Without words, it iterates over the positional parameters.
-struct ForEach: Sendable {
+struct ForLoop: Sendable {
   var name: String
   var words: [Word]?
   var body: Command
 }
 
 /// One branch of a `case`.
-struct Case: Sendable {
+struct CaseBranch: Sendable {
   var patterns: [Word]
   var body: Command?
 }

@@ -11,7 +11,7 @@ func isNameStart(_ byte: UInt8) -> Bool {
 func isNameByte(_ byte: UInt8) -> Bool { isNameStart(byte) || isDigit(byte) }
 
 /// Whether the byte ends a word that is not quoted.
-func isMeta(_ byte: UInt8) -> Bool {
+func isMetacharacter(_ byte: UInt8) -> Bool {
   switch byte {
   case 9, 10, 13, 32, UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: ";"), UInt8(ascii: "<"), UInt8(ascii: ">"),
     UInt8(ascii: "("), UInt8(ascii: ")"):

@@ -8,81 +8,81 @@ import SimBase
 /// Source: GNU bash `parse.y` (`cond_expr`); **Differs from bash:** `=~` leaves no `BASH_REMATCH`.
 extension ShellParser {
   /// Parses the `[[ … ]]` at the current position.
-  mutating func condition() throws(SyntaxError) -> Command {
+  mutating func parseCondition() throws(SyntaxError) -> Command {
     at += 2
-    let tree = try anyOf()
+    let tree = try parseConditionOr()
     skipConditionBlanks()
-    guard takeConditionSign("]]") else { throw unexpected() }
+    guard acceptConditionOperator("]]") else { throw unexpectedTokenError() }
     return tree
   }
 
-  private mutating func anyOf() throws(SyntaxError) -> Command {
-    var left = try allOf()
+  private mutating func parseConditionOr() throws(SyntaxError) -> Command {
+    var left = try parseConditionAnd()
     for _ in 0..<ShellParser.longestChain {
-      if !takeConditionSign("||") { return left }
-      left = .or(left, try allOf())
+      if !acceptConditionOperator("||") { return left }
+      left = .or(left, try parseConditionAnd())
     }
     throw ShellParser.tooDeep
   }
 
-  private mutating func allOf() throws(SyntaxError) -> Command {
-    var left = try one()
+  private mutating func parseConditionAnd() throws(SyntaxError) -> Command {
+    var left = try parseConditionTerm()
     for _ in 0..<ShellParser.longestChain {
-      if !takeConditionSign("&&") { return left }
-      left = .and(left, try one())
+      if !acceptConditionOperator("&&") { return left }
+      left = .and(left, try parseConditionTerm())
     }
     throw ShellParser.tooDeep
   }
 
-  private mutating func one() throws(SyntaxError) -> Command {
-    try nested { (parser: inout ShellParser) throws(SyntaxError) in try parser.comparison() }
+  private mutating func parseConditionTerm() throws(SyntaxError) -> Command {
+    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in try parser.parseComparison() }
   }
 
-  private mutating func comparison() throws(SyntaxError) -> Command {
+  private mutating func parseComparison() throws(SyntaxError) -> Command {
     skipConditionBlanks()
     if isAtEnd { throw SyntaxError(message: "unexpected end of file (expecting \"]]\")", isIncomplete: true) }
-    if peek == UInt8(ascii: "!"), peek(1).map(isMeta) ?? true {
+    if peek == UInt8(ascii: "!"), peek(1).map(isMetacharacter) ?? true {
       at += 1
-      return .pipeline([try one()], isNegated: true)
+      return .pipeline([try parseConditionTerm()], isNegated: true)
     }
-    if takeConditionSign("(") {
-      let inner = try anyOf()
-      guard takeConditionSign(")") else { throw unexpected() }
+    if acceptConditionOperator("(") {
+      let inner = try parseConditionOr()
+      guard acceptConditionOperator(")") else { throw unexpectedTokenError() }
       return inner
     }
-    guard let first = try word() else { throw unexpected() }
-    if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try operand() {
-      return test([first, operand.quoted])
+    guard let first = try parseWord() else { throw unexpectedTokenError() }
+    if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try parseOperand() {
+      return makeTestCommand([first, operand.quoted])
     }
     skipConditionBlanks()
-    for sign in ["<", ">"] where takeConditionSign(sign) {
-      guard let second = try operand() else { throw unexpected() }
-      return test([first.quoted, Word(parts: [.text(sign, isQuoted: true)]), second.quoted])
+    for sign in ["<", ">"] where acceptConditionOperator(sign) {
+      guard let second = try parseOperand() else { throw unexpectedTokenError() }
+      return makeTestCommand([first.quoted, Word(parts: [.text(sign, isQuoted: true)]), second.quoted])
     }
-    guard let sign = try operand()?.bareText else { return test([Word(text: "-n"), first.quoted]) }
+    guard let sign = try parseOperand()?.bareText else { return makeTestCommand([Word(text: "-n"), first.quoted]) }
     if sign == "=~" {
-      return test([first.quoted, Word(text: "=~"), try regularExpression()])
+      return makeTestCommand([first.quoted, Word(text: "=~"), try parseRegexOperand()])
     }
-    guard let second = try operand() else { throw unexpected() }
+    guard let second = try parseOperand() else { throw unexpectedTokenError() }
     switch sign {
     case "=", "==", "!=":
       let matches = Command.choice(
         first.quoted,
-        [Case(patterns: [second], body: call("true")), Case(patterns: [Word(text: "*")], body: call("false"))])
+        [CaseBranch(patterns: [second], body: makeCommand("true")), CaseBranch(patterns: [Word(text: "*")], body: makeCommand("false"))])
       return sign == "!=" ? .pipeline([matches], isNegated: true) : matches
-    default: return test([first.quoted, Word(text: sign), second.quoted])
+    default: return makeTestCommand([first.quoted, Word(text: sign), second.quoted])
     }
   }
 
   /// Parses the next word of a condition. Returns nil at `]]` or at an operator.
-  private mutating func operand() throws(SyntaxError) -> Word? {
+  private mutating func parseOperand() throws(SyntaxError) -> Word? {
     skipConditionBlanks()
-    if standsCondition("]]") { return nil }
-    return try word()
+    if isAtConditionOperator("]]") { return nil }
+    return try parseWord()
   }
 
   /// Parses the right side of `=~`, in which parentheses and `|` are literal characters.
-  private mutating func regularExpression() throws(SyntaxError) -> Word {
+  private mutating func parseRegexOperand() throws(SyntaxError) -> Word {
     skipConditionBlanks()
     var end = at
     var depth = 0
@@ -97,16 +97,16 @@ extension ShellParser {
     end = min(end, bytes.count)
     // Backslashes belong to the regular expression; the shell handles `$` and quotes.
     let doubled = bytes[at..<end].flatMap { $0 == UInt8(ascii: "\\") ? [$0, $0] : [$0] }
-    var inner = inner(doubled.filter { $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\"") })
+    var inner = makeSubparser(doubled.filter { $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\"") })
     at = end
-    return Word(parts: try inner.quotedParts(until: nil))
+    return Word(parts: try inner.parseQuotedParts(until: nil))
   }
 
-  private func test(_ words: [Word]) -> Command {
+  private func makeTestCommand(_ words: [Word]) -> Command {
     .simple(SimpleCommand(words: [Word(text: "[")] + words + [Word(text: "]")]))
   }
 
-  private func call(_ name: String) -> Command { .simple(SimpleCommand(words: [Word(text: name)])) }
+  private func makeCommand(_ name: String) -> Command { .simple(SimpleCommand(words: [Word(text: name)])) }
 
   private mutating func skipConditionBlanks() {
     skipBlanks()
@@ -116,12 +116,12 @@ extension ShellParser {
     }
   }
 
-  private func standsCondition(_ sign: String) -> Bool { bytes[min(at, bytes.count)...].starts(with: sign.utf8) }
+  private func isAtConditionOperator(_ sign: String) -> Bool { bytes[min(at, bytes.count)...].starts(with: sign.utf8) }
 
-  private mutating func takeConditionSign(_ sign: String) -> Bool {
+  private mutating func acceptConditionOperator(_ sign: String) -> Bool {
     skipConditionBlanks()
-    guard standsCondition(sign) else { return false }
-    if sign == "]]", let next = peek(2), !isMeta(next) { return false }
+    guard isAtConditionOperator(sign) else { return false }
+    if sign == "]]", let next = peek(2), !isMetacharacter(next) { return false }
     at += sign.utf8.count
     return true
   }
@@ -129,38 +129,38 @@ extension ShellParser {
   // MARK: Arithmetic commands
 
   /// Parses `((…))`. Returns nil if the parentheses are two nested subshells.
-  mutating func arithmeticCommand() throws(SyntaxError) -> Command? {
+  mutating func parseArithmeticCommand() throws(SyntaxError) -> Command? {
     guard let text = takeDoubleParentheses() else { return nil }
-    return isNotZero(try sum(text))
+    return makeNonZeroTest(try makeArithmeticWord(text))
   }
 
   /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
   ///
   /// The step runs before every test of the condition except the first, so that `continue` does not skip it.
-  mutating func countingLoop(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError) -> Command? {
+  mutating func parseArithmeticFor(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError) -> Command? {
     let start = at
     guard let text = takeDoubleParentheses() else { return nil }
     let parts = text.split(separator: UInt8(ascii: ";"), omittingEmptySubsequences: false).map { Array($0) }
     guard parts.count == 3 else { throw SyntaxError(message: "bad for loop variable") }
     let marker = "__round_\(start)"
-    let isLater = isNotZero(try sum(Array("\(marker)++".utf8)))
-    let step = Command.and(isLater, try evaluation(parts[2]))
-    let holds = parts[1].allSatisfy { $0 == 32 } ? call("true") : isNotZero(try sum(parts[1]))
+    let isLater = makeNonZeroTest(try makeArithmeticWord(Array("\(marker)++".utf8)))
+    let step = Command.and(isLater, try makeEvaluationCommand(parts[2]))
+    let holds = parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
     let first = Command.simple(SimpleCommand(assignments: [Assignment(name: marker, value: Word(text: "0"))]))
     let loop = Loop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
-    return .sequence([first, try evaluation(parts[0]), .loop(loop)])
+    return .sequence([first, try makeEvaluationCommand(parts[0]), .loop(loop)])
   }
 
-  private func evaluation(_ text: [UInt8]) throws(SyntaxError) -> Command {
-    .simple(SimpleCommand(words: [Word(text: ":"), try sum(text)]))
+  private func makeEvaluationCommand(_ text: [UInt8]) throws(SyntaxError) -> Command {
+    .simple(SimpleCommand(words: [Word(text: ":"), try makeArithmeticWord(text)]))
   }
 
-  private func sum(_ text: [UInt8]) throws(SyntaxError) -> Word {
-    var inner = inner(text)
-    return Word(parts: [.arithmetic(Word(parts: try inner.quotedParts(until: nil)), isQuoted: true)])
+  private func makeArithmeticWord(_ text: [UInt8]) throws(SyntaxError) -> Word {
+    var inner = makeSubparser(text)
+    return Word(parts: [.arithmetic(Word(parts: try inner.parseQuotedParts(until: nil)), isQuoted: true)])
   }
 
-  private func isNotZero(_ word: Word) -> Command { test([word, Word(text: "-ne"), Word(text: "0")]) }
+  private func makeNonZeroTest(_ word: Word) -> Command { makeTestCommand([word, Word(text: "-ne"), Word(text: "0")]) }
 }
 
 extension Word {

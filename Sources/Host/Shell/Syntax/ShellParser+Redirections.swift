@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.7.
 extension ShellParser {
-  mutating func redirection() throws(SyntaxError) -> Redirection? {
+  mutating func parseRedirection() throws(SyntaxError) -> Redirection? {
     skipBlanks()
     let start = at
     var number: Int?
@@ -18,47 +18,47 @@ extension ShellParser {
       at += 2
       let append = peek == UInt8(ascii: ">")
       if append { at += 1 }
-      return Redirection(descriptor: 1, kind: .both(append: append), target: try target())
+      return Redirection(descriptor: 1, kind: .both(append: append), target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), UInt8(ascii: "<")) where peek(2) == UInt8(ascii: "<"):
       at += 3
-      return Redirection(descriptor: number ?? 0, kind: .hereString, target: try target())
+      return Redirection(descriptor: number ?? 0, kind: .hereString, target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), UInt8(ascii: "<")):
       at += 2
-      return Redirection(descriptor: number ?? 0, kind: .here, target: try hereDocument())
+      return Redirection(descriptor: number ?? 0, kind: .here, target: try parseHereDocument())
     case (UInt8(ascii: "<"), UInt8(ascii: ">")):
       at += 2
-      return Redirection(descriptor: number ?? 0, kind: .readWrite, target: try target())
+      return Redirection(descriptor: number ?? 0, kind: .readWrite, target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), UInt8(ascii: "&")), (UInt8(ascii: ">"), UInt8(ascii: "&")):
       let isInput = peek == UInt8(ascii: "<")
       at += 2
-      return Redirection(descriptor: number ?? (isInput ? 0 : 1), kind: .duplicate, target: try target())
+      return Redirection(descriptor: number ?? (isInput ? 0 : 1), kind: .duplicate, target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), _):
       at += 1
-      return Redirection(descriptor: number ?? 0, kind: .read, target: try target())
+      return Redirection(descriptor: number ?? 0, kind: .read, target: try parseRedirectionTarget())
     case (UInt8(ascii: ">"), UInt8(ascii: ">")):
       at += 2
-      return Redirection(descriptor: number ?? 1, kind: .append, target: try target())
+      return Redirection(descriptor: number ?? 1, kind: .append, target: try parseRedirectionTarget())
     case (UInt8(ascii: ">"), _):
       at += next == UInt8(ascii: "|") ? 2 : 1
-      return Redirection(descriptor: number ?? 1, kind: .write, target: try target())
+      return Redirection(descriptor: number ?? 1, kind: .write, target: try parseRedirectionTarget())
     default:
       at = start
       return nil
     }
   }
 
-  private mutating func target() throws(SyntaxError) -> Word {
-    guard let word = try word() else { throw unexpected() }
+  private mutating func parseRedirectionTarget() throws(SyntaxError) -> Word {
+    guard let word = try parseWord() else { throw unexpectedTokenError() }
     return word
   }
 
-  private mutating func hereDocument() throws(SyntaxError) -> Word {
+  private mutating func parseHereDocument() throws(SyntaxError) -> Word {
     var stripsTabs = false
     if peek == UInt8(ascii: "-") {
       stripsTabs = true
       at += 1
     }
-    let delimiter = try target()
+    let delimiter = try parseRedirectionTarget()
     let isLiteral = delimiter.bareText == nil
     let end = delimiter.parts.map { if case .text(let text, _) = $0 { text } else { "" } }.joined()
     var line = resumeAfterLine ?? (bytes[at...].firstIndex(of: newlineByte).map { $0 + 1 } ?? bytes.count)
@@ -67,7 +67,7 @@ extension ShellParser {
       if line >= bytes.count {
         // Like ash, accept a here-document that lacks its delimiter. An interactive shell asks for more lines.
         resumeAfterLine = bytes.count
-        return try hereBody(body, isLiteral: isLiteral, isCutOff: true)
+        return try parseHereDocumentBody(body, isLiteral: isLiteral, isCutOff: true)
       }
       let next = bytes[line...].firstIndex(of: newlineByte) ?? bytes.count
       var text = bytes[line..<next]
@@ -78,15 +78,15 @@ extension ShellParser {
       body.append(newlineByte)
     }
     resumeAfterLine = line
-    return try hereBody(body, isLiteral: isLiteral, isCutOff: false)
+    return try parseHereDocumentBody(body, isLiteral: isLiteral, isCutOff: false)
   }
 
-  private mutating func hereBody(
+  private mutating func parseHereDocumentBody(
     _ body: [UInt8], isLiteral: Bool, isCutOff: Bool
   ) throws(SyntaxError) -> Word {
     if isCutOff { hasOpenHereDocument = true }
     if isLiteral { return Word(parts: [.text(String(decoding: body, as: UTF8.self), isQuoted: true)]) }
-    var inner = inner(body)
-    return Word(parts: try inner.quotedParts(until: nil))
+    var inner = makeSubparser(body)
+    return Word(parts: try inner.parseQuotedParts(until: nil))
   }
 }

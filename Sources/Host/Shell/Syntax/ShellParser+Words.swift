@@ -2,38 +2,38 @@ import SimBase
 
 /// Parses words, with their quotes, `$` expansions and backquotes.
 extension ShellParser {
-  var isWordEnd: Bool { peek.map(isMeta) ?? true }
+  var isWordEnd: Bool { peek.map(isMetacharacter) ?? true }
 
   /// Parses the next word. Returns nil if no word starts here.
-  mutating func word(inAssignment: Bool = false) throws(SyntaxError) -> Word? {
+  mutating func parseWord(inAssignment: Bool = false) throws(SyntaxError) -> Word? {
     if !inAssignment { skipBlanks() }
     if isWordEnd { return nil }
     var parts: [WordPart] = []
     if peek == UInt8(ascii: "~") { takeTilde(&parts) }
-    while !isWordEnd { try part(&parts) }
+    while !isWordEnd { try parseWordPart(&parts) }
     return Word(parts: parts)
   }
 
   private mutating func takeTilde(_ parts: inout [WordPart]) {
     var end = at + 1
     while end < bytes.count, isNameByte(bytes[end]) || bytes[end] == UInt8(ascii: "-") { end += 1 }
-    guard end == bytes.count || bytes[end] == UInt8(ascii: "/") || isMeta(bytes[end]) else { return }
+    guard end == bytes.count || bytes[end] == UInt8(ascii: "/") || isMetacharacter(bytes[end]) else { return }
     parts.append(.tilde(String(decoding: bytes[at + 1..<end], as: UTF8.self)))
     at = end
   }
 
   /// Parses the next part of a word, outside double quotes.
-  private mutating func part(_ parts: inout [WordPart]) throws(SyntaxError) {
+  private mutating func parseWordPart(_ parts: inout [WordPart]) throws(SyntaxError) {
     guard let byte = peek else { return }
     switch byte {
     case UInt8(ascii: "'"):
       at += 1
-      guard let end = bytes[at...].firstIndex(of: UInt8(ascii: "'")) else { throw unterminated() }
+      guard let end = bytes[at...].firstIndex(of: UInt8(ascii: "'")) else { throw unterminatedQuoteError() }
       parts.append(.text(String(decoding: bytes[at..<end], as: UTF8.self), isQuoted: true))
       at = end + 1
     case UInt8(ascii: "\""):
       at += 1
-      let inner = try quotedParts(until: UInt8(ascii: "\""))
+      let inner = try parseQuotedParts(until: UInt8(ascii: "\""))
       // "" is a word, although it is empty.
       parts += inner.isEmpty ? [.text("", isQuoted: true)] : inner
     case UInt8(ascii: "\\"):
@@ -50,17 +50,17 @@ extension ShellParser {
     case UInt8(ascii: "$"):
       if peek(1) == UInt8(ascii: "'") {
         at += 2
-        parts.append(.text(try ansiQuoted(), isQuoted: true))
+        parts.append(.text(try parseANSIQuoted(), isQuoted: true))
       } else {
-        parts.append(try dollar(isQuoted: false))
+        parts.append(try parseDollar(isQuoted: false))
       }
-    case UInt8(ascii: "`"): parts.append(try backquoted(isQuoted: false))
-    default: takeText(&parts, isQuoted: false) { isMeta($0) || specials.contains($0) }
+    case UInt8(ascii: "`"): parts.append(try parseBackquoted(isQuoted: false))
+    default: takeText(&parts, isQuoted: false) { isMetacharacter($0) || specials.contains($0) }
     }
   }
 
   /// Parses word parts up to and including the closing quote. With nil, parses to the end, as for a here-document.
-  mutating func quotedParts(until end: UInt8?) throws(SyntaxError) -> [WordPart] {
+  mutating func parseQuotedParts(until end: UInt8?) throws(SyntaxError) -> [WordPart] {
     var parts: [WordPart] = []
     while let byte = peek {
       if byte == end {
@@ -68,8 +68,8 @@ extension ShellParser {
         return parts
       }
       switch byte {
-      case UInt8(ascii: "$"): parts.append(try dollar(isQuoted: true))
-      case UInt8(ascii: "`"): parts.append(try backquoted(isQuoted: true))
+      case UInt8(ascii: "$"): parts.append(try parseDollar(isQuoted: true))
+      case UInt8(ascii: "`"): parts.append(try parseBackquoted(isQuoted: true))
       case UInt8(ascii: "\\"):
         at += 1
         switch peek {
@@ -82,7 +82,7 @@ extension ShellParser {
       default: takeText(&parts, isQuoted: true) { quotedSpecials.contains($0) || $0 == end }
       }
     }
-    if end != nil { throw unterminated() }
+    if end != nil { throw unterminatedQuoteError() }
     return parts
   }
 
@@ -102,21 +102,21 @@ extension ShellParser {
 
   // MARK: Expansions
 
-  private mutating func dollar(isQuoted: Bool) throws(SyntaxError) -> WordPart {
-    try nested { (parser: inout ShellParser) throws(SyntaxError) in try parser.expansion(isQuoted: isQuoted) }
+  private mutating func parseDollar(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in try parser.parseExpansion(isQuoted: isQuoted) }
   }
 
-  private mutating func expansion(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseExpansion(isQuoted: Bool) throws(SyntaxError) -> WordPart {
     at += 1
     guard let byte = peek else { return .text("$", isQuoted: isQuoted) }
     if byte == UInt8(ascii: "(") {
-      if peek(1) == UInt8(ascii: "("), let sum = try arithmetic(isQuoted: isQuoted) { return sum }
+      if peek(1) == UInt8(ascii: "("), let sum = try parseArithmetic(isQuoted: isQuoted) { return sum }
       at += 1
-      return try substitution(isQuoted: isQuoted)
+      return try parseSubstitution(isQuoted: isQuoted)
     }
     if byte == UInt8(ascii: "{") {
       at += 1
-      return .parameter(try braced(isQuoted: isQuoted), isQuoted: isQuoted)
+      return .parameter(try parseBracedParameter(isQuoted: isQuoted), isQuoted: isQuoted)
     }
     if let name = takeName() { return .parameter(Parameter(name: name, operation: .plain), isQuoted: isQuoted) }
     if isDigit(byte) || specialParameters.contains(byte) {
@@ -128,23 +128,23 @@ extension ShellParser {
   }
 
   /// Parses a command substitution after its opening `$(`.
-  private mutating func substitution(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseSubstitution(isQuoted: Bool) throws(SyntaxError) -> WordPart {
     var probe = self
     probe.skipBlanks()
     if probe.peek == UInt8(ascii: ")") {
       at = probe.at + 1
       return .command(.sequence([]), isQuoted: isQuoted)
     }
-    let body = try list(until: [")"])
+    let body = try parseList(until: [")"])
     at += 1
     return .command(body, isQuoted: isQuoted)
   }
 
   /// Parses `$((…))`. Returns nil and consumes nothing if it is really a subshell in a command substitution.
-  private mutating func arithmetic(isQuoted: Bool) throws(SyntaxError) -> WordPart? {
+  private mutating func parseArithmetic(isQuoted: Bool) throws(SyntaxError) -> WordPart? {
     guard let sum = takeDoubleParentheses() else { return nil }
-    var inner = inner(sum)
-    return .arithmetic(Word(parts: try inner.quotedParts(until: nil)), isQuoted: isQuoted)
+    var inner = makeSubparser(sum)
+    return .arithmetic(Word(parts: try inner.parseQuotedParts(until: nil)), isQuoted: isQuoted)
   }
 
   /// Consumes `((…))` and returns its content. Returns nil and consumes nothing if there is no matching `))`.
@@ -166,7 +166,7 @@ extension ShellParser {
     return Array(bytes[(at + 2)..<end])
   }
 
-  private mutating func backquoted(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseBackquoted(isQuoted: Bool) throws(SyntaxError) -> WordPart {
     at += 1
     var inner: [UInt8] = []
     while let byte = peek, byte != UInt8(ascii: "`") {
@@ -180,66 +180,66 @@ extension ShellParser {
     }
     if isAtEnd { throw SyntaxError(message: "EOF in backquote substitution", isIncomplete: true) }
     at += 1
-    let script = ShellParser.script(String(decoding: inner, as: UTF8.self))
+    let script = ShellParser.parseScript(String(decoding: inner, as: UTF8.self))
     if let error = script.error { throw SyntaxError(message: error.message) }
     return .command(.sequence(script.commands), isQuoted: isQuoted)
   }
 
   /// Parses a parameter expansion after its opening `${`.
-  private mutating func braced(isQuoted: Bool) throws(SyntaxError) -> Parameter {
+  private mutating func parseBracedParameter(isQuoted: Bool) throws(SyntaxError) -> Parameter {
     if peek == UInt8(ascii: "#"), peek(1) != UInt8(ascii: "}") {
       at += 1
-      let name = try parameterName()
+      let name = try parseParameterName()
       guard peek == UInt8(ascii: "}") else { throw SyntaxError(message: "bad substitution") }
       at += 1
       return Parameter(name: name, operation: .length)
     }
-    let name = try parameterName()
+    let name = try parseParameterName()
     let colon = peek == UInt8(ascii: ":")
     let start = at
     if colon { at += 1 }
-    guard let byte = peek else { throw unterminated() }
+    guard let byte = peek else { throw unterminatedQuoteError() }
     at += 1
     switch byte {
     case UInt8(ascii: "}") where !colon: return Parameter(name: name, operation: .plain)
     case UInt8(ascii: "-"):
-      return Parameter(name: name, operation: .orElse(try bracedWord(isQuoted: isQuoted), colon: colon))
+      return Parameter(name: name, operation: .orElse(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "="):
-      return Parameter(name: name, operation: .orAssign(try bracedWord(isQuoted: isQuoted), colon: colon))
+      return Parameter(name: name, operation: .orAssign(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "?"):
-      return Parameter(name: name, operation: .orFail(try bracedWord(isQuoted: isQuoted), colon: colon))
+      return Parameter(name: name, operation: .orFail(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "+"):
-      return Parameter(name: name, operation: .ifSet(try bracedWord(isQuoted: isQuoted), colon: colon))
+      return Parameter(name: name, operation: .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "#") where !colon:
-      let longest = takeTwin(byte)
-      return Parameter(name: name, operation: .removePrefix(try bracedWord(), longest: longest))
+      let longest = acceptByte(byte)
+      return Parameter(name: name, operation: .removePrefix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "%") where !colon:
-      let longest = takeTwin(byte)
-      return Parameter(name: name, operation: .removeSuffix(try bracedWord(), longest: longest))
+      let longest = acceptByte(byte)
+      return Parameter(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "/") where !colon:
-      let all = takeTwin(byte)
-      let pattern = try bracedWord(alsoUntil: UInt8(ascii: "/"))
+      let all = acceptByte(byte)
+      let pattern = try parseBracedWord(alsoUntil: UInt8(ascii: "/"))
       let hasReplacement = bytes[at - 1] == UInt8(ascii: "/")
-      let replacement = hasReplacement ? try bracedWord() : Word()
+      let replacement = hasReplacement ? try parseBracedWord() : Word()
       return Parameter(name: name, operation: .replace(pattern, with: replacement, all: all))
     default:
       guard colon else { throw SyntaxError(message: "bad substitution") }
       at = start + 1
-      let offset = try bracedWord(alsoUntil: UInt8(ascii: ":"))
-      let length = bytes[at - 1] == UInt8(ascii: ":") ? try bracedWord() : nil
+      let offset = try parseBracedWord(alsoUntil: UInt8(ascii: ":"))
+      let length = bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil
       return Parameter(name: name, operation: .slice(offset: offset, length: length))
     }
   }
 
-  private mutating func takeTwin(_ byte: UInt8) -> Bool {
+  private mutating func acceptByte(_ byte: UInt8) -> Bool {
     guard peek == byte else { return false }
     at += 1
     return true
   }
 
-  private mutating func parameterName() throws(SyntaxError) -> String {
+  private mutating func parseParameterName() throws(SyntaxError) -> String {
     if let name = takeName() { return name }
-    guard let byte = peek else { throw unterminated() }
+    guard let byte = peek else { throw unterminatedQuoteError() }
     let start = at
     if isDigit(byte) {
       while let byte = peek, isDigit(byte) { _ = (byte, at += 1) }
@@ -252,7 +252,7 @@ extension ShellParser {
   }
 
   /// Parses a word up to and including `}` or `other`. Within double quotes, a single quote is a literal character.
-  private mutating func bracedWord(
+  private mutating func parseBracedWord(
     alsoUntil other: UInt8? = nil, isQuoted: Bool = false
   ) throws(SyntaxError) -> Word {
     var parts: [WordPart] = []
@@ -262,30 +262,30 @@ extension ShellParser {
         at += 1
         return Word(parts: parts)
       }
-      if isMeta(byte) || (isQuoted && byte == UInt8(ascii: "'")) {
+      if isMetacharacter(byte) || (isQuoted && byte == UInt8(ascii: "'")) {
         parts.append(.text(takeCharacter(), isQuoted: false))
       } else if specials.contains(byte) {
-        try part(&parts)
+        try parseWordPart(&parts)
       } else {
         takeText(&parts, isQuoted: false) {
-          isMeta($0) || specials.contains($0) || $0 == UInt8(ascii: "}") || $0 == other
+          isMetacharacter($0) || specials.contains($0) || $0 == UInt8(ascii: "}") || $0 == other
         }
       }
     }
-    throw unterminated()
+    throw unterminatedQuoteError()
   }
 
   /// Parses an ANSI-C quoted string after its opening `$'`.
-  private mutating func ansiQuoted() throws(SyntaxError) -> String {
+  private mutating func parseANSIQuoted() throws(SyntaxError) -> String {
     let start = at
     while let byte = peek, byte != UInt8(ascii: "'") { at += byte == UInt8(ascii: "\\") ? 2 : 1 }
-    if isAtEnd { throw unterminated() }
+    if isAtEnd { throw unterminatedQuoteError() }
     let raw = Array(bytes[start..<at])
     at += 1
     return String(decoding: Escapes.resolved(raw).bytes, as: UTF8.self)
   }
 
-  private func unterminated() -> SyntaxError {
+  private func unterminatedQuoteError() -> SyntaxError {
     SyntaxError(message: "unterminated quoted string", isIncomplete: true)
   }
 }

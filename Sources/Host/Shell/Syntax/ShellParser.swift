@@ -27,11 +27,11 @@ struct ShellParser {
   }
 
   /// Parses a script. Returns its complete commands, and the syntax error at which parsing stopped, if any.
-  static func script(_ text: String) -> (commands: [Command], error: SyntaxError?) {
+  static func parseScript(_ text: String) -> (commands: [Command], error: SyntaxError?) {
     var parser = ShellParser(text)
     var commands: [Command] = []
     do throws(SyntaxError) {
-      while let command = try parser.completeCommand() { commands.append(command) }
+      while let command = try parser.parseCompleteCommand() { commands.append(command) }
       return (commands, nil)
     } catch {
       return (commands, error)
@@ -41,21 +41,21 @@ struct ShellParser {
   /// Returns whether the script ends in an unterminated here-document, so that more input is needed.
   static func endsInHereDocument(_ text: String) -> Bool {
     var parser = ShellParser(text)
-    while (try? parser.completeCommand()) != nil {}
+    while (try? parser.parseCompleteCommand()) != nil {}
     return parser.hasOpenHereDocument
   }
 
   /// Parses the next complete command, up to the end of its line. Returns nil at the end of the text.
-  mutating func completeCommand() throws(SyntaxError) -> Command? {
+  mutating func parseCompleteCommand() throws(SyntaxError) -> Command? {
     try skipLines()
     if isAtEnd { return nil }
     var items: [Command] = []
     var isOpen = true
     while isOpen {
-      let item = try andOr()
-      let end = try separator()
+      let item = try parseAndOr()
+      let end = try parseSeparator()
       items.append(end == .ampersand ? .background(item) : item)
-      if end == .none && !isAtEnd { throw unexpected() }
+      if end == .none && !isAtEnd { throw unexpectedTokenError() }
       skipBlanks()
       isOpen = end != .newline && !isAtEnd && peek != newlineByte
       if end != .newline && peek == newlineByte { takeNewline() }
@@ -67,7 +67,7 @@ struct ShellParser {
 
   enum Separator { case none, semicolon, newline, ampersand }
 
-  mutating func separator() throws(SyntaxError) -> Separator {
+  mutating func parseSeparator() throws(SyntaxError) -> Separator {
     skipBlanks()
     switch peek {
     case newlineByte:
@@ -84,27 +84,27 @@ struct ShellParser {
   }
 
   /// Parses commands up to one of the terminators, which are reserved words, `)` or `;;`.
-  mutating func list(until ends: [String]) throws(SyntaxError) -> Command {
+  mutating func parseList(until ends: [String]) throws(SyntaxError) -> Command {
     var items: [Command] = []
     while true {
       try skipLines()
-      if isAtEnd { throw incomplete(ends.last) }
-      if stands(ends) { break }
-      let item = try andOr()
-      let end = try separator()
+      if isAtEnd { throw unexpectedEndError(ends.last) }
+      if isAtTerminator(ends) { break }
+      let item = try parseAndOr()
+      let end = try parseSeparator()
       items.append(end == .ampersand ? .background(item) : item)
       if end == .none {
         skipBlanks()
-        if isAtEnd { throw incomplete(ends.last) }
-        if stands(ends) { break }
-        throw unexpected()
+        if isAtEnd { throw unexpectedEndError(ends.last) }
+        if isAtTerminator(ends) { break }
+        throw unexpectedTokenError()
       }
     }
-    if items.isEmpty { throw unexpected() }
+    if items.isEmpty { throw unexpectedTokenError() }
     return items.count == 1 ? items[0] : .sequence(items)
   }
 
-  func stands(_ ends: [String]) -> Bool {
+  func isAtTerminator(_ ends: [String]) -> Bool {
     ends.contains { end in
       switch end {
       case ")": peek == UInt8(ascii: ")")
@@ -114,18 +114,18 @@ struct ShellParser {
     }
   }
 
-  private mutating func andOr() throws(SyntaxError) -> Command {
-    var left = try pipeline()
+  private mutating func parseAndOr() throws(SyntaxError) -> Command {
+    var left = try parsePipeline()
     for _ in 0..<ShellParser.longestChain {
       skipBlanks()
       if peek == UInt8(ascii: "&") && peek(1) == UInt8(ascii: "&") {
         at += 2
         try skipLines()
-        left = .and(left, try pipeline())
+        left = .and(left, try parsePipeline())
       } else if peek == UInt8(ascii: "|") && peek(1) == UInt8(ascii: "|") {
         at += 2
         try skipLines()
-        left = .or(left, try pipeline())
+        left = .or(left, try parsePipeline())
       } else {
         return left
       }
@@ -133,7 +133,7 @@ struct ShellParser {
     throw ShellParser.tooDeep
   }
 
-  private mutating func pipeline() throws(SyntaxError) -> Command {
+  private mutating func parsePipeline() throws(SyntaxError) -> Command {
     skipBlanks()
     var isNegated = false
     while reserved == "!" {
@@ -141,7 +141,7 @@ struct ShellParser {
       isNegated.toggle()
       skipBlanks()
     }
-    var stages = [try command()]
+    var stages = [try parseCommand()]
     while true {
       skipBlanks()
       guard peek == UInt8(ascii: "|"), peek(1) != UInt8(ascii: "|") else { break }
@@ -154,7 +154,7 @@ struct ShellParser {
         stages[stages.count - 1] = .redirected(stages[stages.count - 1], [both])
       }
       try skipLines()
-      stages.append(try command())
+      stages.append(try parseCommand())
     }
     return stages.count == 1 && !isNegated ? stages[0] : .pipeline(stages, isNegated: isNegated)
   }
@@ -162,24 +162,24 @@ struct ShellParser {
   // MARK: Depth
 
   /// The nesting limit, which keeps the recursive parser from overflowing the stack.
-  private static var mostDepth: Int { 100 }
+  private static var maxDepth: Int { 100 }
   /// The maximum number of commands joined by `&&` and `||`; each adds a level to the syntax tree.
   static var longestChain: Int { 1_000 }
 
   static let tooDeep = SyntaxError(message: "commands nested too deeply")
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
-  mutating func nested<Result>(
+  mutating func withNestingLimit<Result>(
     _ read: (inout ShellParser) throws(SyntaxError) -> Result
   ) throws(SyntaxError) -> Result {
     depth += 1
     defer { depth -= 1 }
-    if depth > ShellParser.mostDepth { throw ShellParser.tooDeep }
+    if depth > ShellParser.maxDepth { throw ShellParser.tooDeep }
     return try read(&self)
   }
 
   /// Returns a parser for an extracted part of the text, which inherits the current nesting depth.
-  func inner(_ bytes: [UInt8]) -> ShellParser {
+  func makeSubparser(_ bytes: [UInt8]) -> ShellParser {
     var parser = ShellParser(bytes)
     parser.depth = depth
     return parser
@@ -225,7 +225,7 @@ struct ShellParser {
   /// The unquoted reserved word at the current position, or nil if there is none.
   var reserved: String? {
     var end = at
-    while end < bytes.count, end - at < 9, !isMeta(bytes[end]) {
+    while end < bytes.count, end - at < 9, !isMetacharacter(bytes[end]) {
       if bytes[end] == UInt8(ascii: "\\") || bytes[end] == UInt8(ascii: "'") || bytes[end] == UInt8(ascii: "\"") {
         return nil
       }
@@ -237,9 +237,9 @@ struct ShellParser {
 
   mutating func expect(_ word: String) throws(SyntaxError) {
     skipBlanks()
-    if isAtEnd { throw incomplete(word) }
+    if isAtEnd { throw unexpectedEndError(word) }
     guard reserved == word else {
-      var error = unexpected()
+      var error = unexpectedTokenError()
       error.message += " (expecting \"\(word)\")"
       throw error
     }
@@ -254,8 +254,8 @@ struct ShellParser {
   }
 
   /// Returns the syntax error for the token at the current position.
-  func unexpected() -> SyntaxError {
-    guard let byte = peek else { return incomplete(nil) }
+  func unexpectedTokenError() -> SyntaxError {
+    guard let byte = peek else { return unexpectedEndError(nil) }
     if byte == newlineByte { return SyntaxError(message: "unexpected newline") }
     var end = at
     let operators = Array("&|;<>()".utf8)
@@ -263,7 +263,7 @@ struct ShellParser {
       end += 1
       if end < bytes.count, bytes[end] == byte, byte != UInt8(ascii: "("), byte != UInt8(ascii: ")") { end += 1 }
     } else {
-      while end < bytes.count, !isMeta(bytes[end]) { end += 1 }
+      while end < bytes.count, !isMetacharacter(bytes[end]) { end += 1 }
     }
     let text = String(decoding: bytes[at..<end], as: UTF8.self)
     if operators.contains(byte) || reservedWords.contains(text) {
@@ -272,7 +272,7 @@ struct ShellParser {
     return SyntaxError(message: "unexpected word")
   }
 
-  func incomplete(_ expected: String?) -> SyntaxError {
+  func unexpectedEndError(_ expected: String?) -> SyntaxError {
     let hint = expected.map { " (expecting \"\($0)\")" } ?? ""
     return SyntaxError(message: "unexpected end of file\(hint)", isIncomplete: true)
   }

@@ -1,11 +1,11 @@
 /// Questions about shell syntax, for callers that collect a script line by line.
-public enum ShellText {
+public enum ShellLanguage {
   /// Returns whether a script is complete: no quote, here-document, parenthesis or compound command is open, and it
   /// does not end in a backslash. A script with any other syntax error counts as complete.
-  public static func isWhole(_ script: String) -> Bool {
+  public static func isComplete(_ script: String) -> Bool {
     let backslashes = script.reversed().prefix { $0 == "\\" }.count
     if backslashes % 2 == 1 { return false }
-    if let error = ShellParser.script(script).error { return !error.isIncomplete }
+    if let error = ShellParser.parseScript(script).error { return !error.isIncomplete }
     return !ShellParser.endsInHereDocument(script)
   }
 

@@ -1,7 +1,7 @@
 import SimBase
 
 /// A date and time in UTC, in the proleptic Gregorian calendar.
-struct Calendar: Sendable {
+struct UTCDateTime: Sendable {
   let unixSeconds: Int64
   let nanosecond: Int
   let year: Int
@@ -76,10 +76,10 @@ struct Calendar: Sendable {
     case "N": return zeros(nanosecond, 9)
     case "p": return hour < 12 ? "AM" : "PM"
     case "s": return String(unixSeconds)
-    case "a": return String(Calendar.days[weekday].prefix(3))
-    case "A": return Calendar.days[weekday]
-    case "b", "h": return String(Calendar.months[month - 1].prefix(3))
-    case "B": return Calendar.months[month - 1]
+    case "a": return String(UTCDateTime.days[weekday].prefix(3))
+    case "A": return UTCDateTime.days[weekday]
+    case "b", "h": return String(UTCDateTime.months[month - 1].prefix(3))
+    case "B": return UTCDateTime.months[month - 1]
     case "u": return String(weekday == 0 ? 7 : weekday)
     case "w": return String(weekday)
     case "F": return formatted("%Y-%m-%d")
@@ -101,7 +101,7 @@ struct Calendar: Sendable {
 
 /// The `date` applet.
 enum DateApplet {
-  static func start(_ call: inout Applet.Call) -> Applet.Start {
+  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var format = "%a %b %e %H:%M:%S %Z %Y"
     var seconds = call.zeroSeconds + call.now.nanoseconds / 1_000_000_000
     var nanosecond = Int(call.now.nanoseconds % 1_000_000_000)
@@ -127,7 +127,7 @@ enum DateApplet {
       guard word.hasPrefix("+") else { return call.fail("invalid date '\(word)'") }
       format = String(word.dropFirst())
     }
-    let calendar = Calendar(unixSeconds: seconds, nanosecond: nanosecond)
+    let calendar = UTCDateTime(unixSeconds: seconds, nanosecond: nanosecond)
     call.sink.print(calendar.formatted(format))
     return .done(0)
   }

@@ -1,9 +1,9 @@
 import SimBase
 
 /// Formats floating-point numbers as C's `printf` does, rounding the exact value half to even.
-enum Decimals {
+enum DecimalFormatter {
   /// Returns the exact decimal digits of a non-negative number, before and after the point.
-  private static func exact(_ value: Double) -> (whole: [UInt8], fraction: [UInt8]) {
+  private static func exactDigits(_ value: Double) -> (whole: [UInt8], fraction: [UInt8]) {
     if value == 0 { return ([0], []) }
     var digits: [UInt8] = []  // least significant first
     var mantissa = value.significandBitPattern | (value.isNormal ? 1 << 52 : 0)
@@ -63,7 +63,7 @@ enum Decimals {
   }
 
   static func fixed(_ value: Double, _ precision: Int) -> String {
-    let (whole, fraction) = exact(value)
+    let (whole, fraction) = exactDigits(value)
     var digits = whole + fraction
     let carries = round(&digits, to: whole.count + precision)
     let split = whole.count + (carries ? 1 : 0)
@@ -72,8 +72,8 @@ enum Decimals {
   }
 
   /// Returns the first `count` significant digits and the decimal exponent of the first.
-  private static func leading(_ value: Double, _ count: Int) -> (digits: [UInt8], exponent: Int) {
-    let (whole, fraction) = exact(value)
+  private static func significantDigits(_ value: Double, _ count: Int) -> (digits: [UInt8], exponent: Int) {
+    let (whole, fraction) = exactDigits(value)
     let all = whole + fraction
     let zeros = all.prefix { $0 == 0 }.count
     if zeros == all.count { return ([UInt8](repeating: 0, count: count), 0) }
@@ -88,7 +88,7 @@ enum Decimals {
   }
 
   static func scientific(_ value: Double, _ precision: Int) -> String {
-    let (digits, exponent) = leading(value, precision + 1)
+    let (digits, exponent) = significantDigits(value, precision + 1)
     let mantissa = text(digits.prefix(1)) + (precision > 0 ? "." + text(digits.dropFirst()) : "")
     let power = String(exponent.magnitude)
     return mantissa + (exponent < 0 ? "e-" : "e+") + (power.count < 2 ? "0" : "") + power
@@ -103,7 +103,7 @@ enum Decimals {
       if rest.hasSuffix(".") { rest.removeLast() }
       return rest
     }
-    let exponent = leading(value, precision).exponent
+    let exponent = significantDigits(value, precision).exponent
     if exponent < -4 || exponent >= precision {
       let parts = scientific(value, precision - 1).split(separator: "e").map(String.init)
       return trimmed(parts[0]) + "e" + parts[1]

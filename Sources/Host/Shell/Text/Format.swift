@@ -1,7 +1,7 @@
 import SimBase
 
 /// A parsed `printf` format string, also used by `awk`.
-struct Format: Sendable {
+struct PrintfFormat: Sendable {
   enum Piece: Sendable {
     case text([UInt8])
     case conversion(Conversion)
@@ -57,7 +57,7 @@ struct Format: Sendable {
       }
       plain = []
       at += 1
-      pieces.append(.conversion(Format.conversion(bytes, &at)))
+      pieces.append(.conversion(PrintfFormat.conversion(bytes, &at)))
     }
     let end = endPlain()
     pieces.append(.text(end.bytes))
@@ -109,7 +109,7 @@ struct Format: Sendable {
   }
 }
 
-extension Format.Conversion {
+extension PrintfFormat.Conversion {
   mutating func setWidth(_ value: Int) {
     width = Int(min(value.magnitude, 10_000))
     if value < 0 { isLeft = true }
@@ -125,11 +125,11 @@ extension Format.Conversion {
     return isLeft ? bytes + blanks : blanks + bytes
   }
 
-  func text(_ text: String) -> [UInt8] {
+  func formatString(_ text: String) -> [UInt8] {
     padded(Array((precision.map { String(text.unicodeScalars.prefix($0)) } ?? text).utf8))
   }
 
-  func integer(_ value: Int64) -> [UInt8] {
+  func formatInteger(_ value: Int64) -> [UInt8] {
     var digits: String
     var sign = ""
     switch letter {
@@ -157,16 +157,16 @@ extension Format.Conversion {
   }
 
   /// Formats a number for `%f`, `%e` or `%g`.
-  func fraction(_ value: Double) -> [UInt8] {
+  func formatFloat(_ value: Double) -> [UInt8] {
     let sign = value.sign == .minus && !value.isNaN ? "-" : hasPlus ? "+" : hasBlank ? " " : ""
     if value.isNaN { return padded(Array("nan".utf8)) }
     if value.isInfinite { return padded(Array((sign + "inf").utf8)) }
     let magnitude = value.magnitude
     let digits: String
     switch letter {
-    case "e", "E": digits = Decimals.scientific(magnitude, precision ?? 6)
-    case "g", "G": digits = Decimals.general(magnitude, max(1, precision ?? 6))
-    default: digits = Decimals.fixed(magnitude, precision ?? 6)
+    case "e", "E": digits = DecimalFormatter.scientific(magnitude, precision ?? 6)
+    case "g", "G": digits = DecimalFormatter.general(magnitude, max(1, precision ?? 6))
+    default: digits = DecimalFormatter.fixed(magnitude, precision ?? 6)
     }
     return signed(sign, letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
   }

@@ -6,14 +6,14 @@ extension GlobPattern {
   /// Returns the text without its shortest or longest matching prefix.
   func removedPrefix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
-    guard let end = end(from: 0, in: bytes, longest: longest) else { return text }
+    guard let end = matchEnd(from: 0, in: bytes, longest: longest) else { return text }
     return String(decoding: bytes[end...], as: UTF8.self)
   }
 
   /// Returns the text without its shortest or longest matching suffix.
   func removedSuffix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
-    let start = starts(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
+    let start = matchingSuffixes(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
@@ -23,11 +23,11 @@ extension GlobPattern {
     let replacement = Array(other.utf8)
     var open = self
     open.pieces.append(.many)
-    let starts = open.starts(in: bytes, stopsAtFirst: false)
+    let starts = open.matchingSuffixes(in: bytes, stopsAtFirst: false)
     var result: [UInt8] = []
     var at = 0
     while at < bytes.count {
-      guard starts[at], let end = end(from: at, in: bytes, longest: true), end > at else {
+      guard starts[at], let end = matchEnd(from: at, in: bytes, longest: true), end > at else {
         result.append(bytes[at])
         at += 1
         continue
@@ -41,7 +41,7 @@ extension GlobPattern {
   }
 
   /// Returns the end of the shortest or longest match that begins at `start`, or nil if there is none.
-  private func end(from start: Int, in bytes: [UInt8], longest: Bool) -> Int? {
+  private func matchEnd(from start: Int, in bytes: [UInt8], longest: Bool) -> Int? {
     // `ready[i]`: the pieces before piece i have matched. `inside[i]`: piece i is within a multi-byte character.
     var ready = [Bool](repeating: false, count: pieces.count + 1)
     var inside = ready
@@ -85,7 +85,7 @@ extension GlobPattern {
 
   /// Returns, for each offset including the end, whether the suffix from there matches. With `stopsAtFirst`, only the
   /// shortest matching suffix is marked.
-  private func starts(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
+  private func matchingSuffixes(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
     // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.
     var fits = [Bool](repeating: false, count: pieces.count + 1)

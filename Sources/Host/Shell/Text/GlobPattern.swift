@@ -78,7 +78,7 @@ struct GlobPattern: Sendable {
       case UInt8(ascii: "*"): pieces.append(.many)
       case UInt8(ascii: "?"): pieces.append(.any)
       case UInt8(ascii: "["):
-        if let bracket = ByteClass.bracket(bytes, &at, negation: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
+        if let bracket = ByteClass.parseBracket(bytes, &at, negation: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
           pieces.append(.oneOf(ranges: bracket.ranges, isNegated: bracket.isNegated))
         } else {
           pieces.append(.exactly(byte))
@@ -99,7 +99,7 @@ func characterWidth(_ bytes: ArraySlice<UInt8>, _ at: Int) -> Int {
 /// Parses bracket expressions, for both glob patterns and regular expressions.
 enum ByteClass {
   /// Parses a bracket expression after its `[`. Returns nil and consumes nothing if there is no `]`.
-  static func bracket(
+  static func parseBracket(
     _ bytes: [UInt8], _ at: inout Int, negation: [UInt8]
   ) -> (ranges: [ClosedRange<UInt8>], isNegated: Bool)? {
     var place = at

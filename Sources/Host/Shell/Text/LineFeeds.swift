@@ -3,7 +3,7 @@ extension [UInt8] {
   /// Returns a mask in which the high bit of each byte is set if that byte of `word` is a line feed.
   ///
   /// Source: Warren, *Hacker's Delight*, "Find First 0-Byte".
-  private static func marks(_ word: UInt64) -> UInt64 {
+  private static func lineFeedMask(_ word: UInt64) -> UInt64 {
     let low: UInt64 = 0x7F7F_7F7F_7F7F_7F7F
     let other = word ^ 0x0A0A_0A0A_0A0A_0A0A
     return ~(((other & low) &+ low) | other | low)
@@ -14,7 +14,7 @@ extension [UInt8] {
     withUnsafeBytes { bytes in
       var at = range.lowerBound
       while at + 8 <= range.upperBound {
-        let marks = [UInt8].marks(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)))
+        let marks = [UInt8].lineFeedMask(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)))
         if marks != 0 { return at + marks.trailingZeroBitCount / 8 }
         at += 8
       }
@@ -31,7 +31,7 @@ extension [UInt8] {
     withUnsafeBytes { bytes in
       var end = range.upperBound
       while end - 8 >= range.lowerBound {
-        let marks = [UInt8].marks(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: end - 8, as: UInt64.self)))
+        let marks = [UInt8].lineFeedMask(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: end - 8, as: UInt64.self)))
         if marks != 0 { return end - 1 - marks.leadingZeroBitCount / 8 }
         end -= 8
       }
@@ -49,7 +49,7 @@ extension [UInt8] {
       var found = 0
       var at = 0
       while at + 8 <= bytes.count {
-        found += [UInt8].marks(bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)).nonzeroBitCount
+        found += [UInt8].lineFeedMask(bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)).nonzeroBitCount
         at += 8
       }
       while at < bytes.count {

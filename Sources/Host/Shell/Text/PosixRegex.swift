@@ -8,7 +8,7 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Base Definitions, chapter 9; `\+`, `\?`, `\|`, `\w`, `\s`, `\b`, `\<`, `\>` are GNU's.
 package struct PosixRegex: Sendable {
-  package struct Failure: Error, Sendable { var message: String }
+  package struct CompileError: Error, Sendable { var message: String }
 
   struct Match: Sendable {
     var range: Range<Int>
@@ -37,9 +37,9 @@ package struct PosixRegex: Sendable {
   var groupCount: Int { program.groupCount }
 
   /// Compiles a regular expression.
-  package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(Failure) {
-    var reader = RegexReader(bytes: Array(text.utf8), isExtended: isExtended)
-    let root = try reader.whole()
+  package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(CompileError) {
+    var reader = RegexParser(bytes: Array(text.utf8), isExtended: isExtended)
+    let root = try reader.parse()
     var program = RegexProgram(groupCount: reader.groupCount, ignoresCase: ignoresCase)
     program.wantsLongest = reader.hasAlternatives
     program.hasBackReferences = reader.hasBackReferences
@@ -80,7 +80,7 @@ package struct PosixRegex: Sendable {
 }
 
 /// Parses basic and extended regular expressions.
-private struct RegexReader {
+private struct RegexParser {
   let bytes: [UInt8]
   let isExtended: Bool
   var at = 0
@@ -90,51 +90,51 @@ private struct RegexReader {
   var hasBackReferences = false
 
   /// The maximum nesting depth of groups.
-  private static var mostDepth: Int { 100 }
+  private static var maxDepth: Int { 100 }
 
   init(bytes: [UInt8], isExtended: Bool) {
     self.bytes = bytes
     self.isExtended = isExtended
   }
 
-  mutating func whole() throws(PosixRegex.Failure) -> PosixRegex.Node {
-    let node = try alternatives()
-    if at < bytes.count { throw PosixRegex.Failure(message: "Unmatched ) or \\)") }
+  mutating func parse() throws(PosixRegex.CompileError) -> PosixRegex.Node {
+    let node = try parseAlternatives()
+    if at < bytes.count { throw PosixRegex.CompileError(message: "Unmatched ) or \\)") }
     return node
   }
 
   /// Returns whether this operator comes next: bare in extended syntax, or after a backslash in basic syntax.
-  private func stands(_ sign: Character) -> Bool {
+  private func isAtOperator(_ sign: Character) -> Bool {
     guard let byte = sign.asciiValue else { return false }
     if isExtended { return at < bytes.count && bytes[at] == byte }
     return at + 1 < bytes.count && bytes[at] == UInt8(ascii: "\\") && bytes[at + 1] == byte
   }
 
-  private mutating func take(_ sign: Character) -> Bool {
-    guard stands(sign) else { return false }
+  private mutating func acceptOperator(_ sign: Character) -> Bool {
+    guard isAtOperator(sign) else { return false }
     at += isExtended ? 1 : 2
     return true
   }
 
-  private mutating func alternatives() throws(PosixRegex.Failure) -> PosixRegex.Node {
-    var branches = [try sequence()]
-    while take("|") {
+  private mutating func parseAlternatives() throws(PosixRegex.CompileError) -> PosixRegex.Node {
+    var branches = [try parseSequence()]
+    while acceptOperator("|") {
       hasAlternatives = true
-      branches.append(try sequence())
+      branches.append(try parseSequence())
     }
     return branches.count == 1 ? branches[0] : .alternatives(branches)
   }
 
-  private mutating func sequence() throws(PosixRegex.Failure) -> PosixRegex.Node {
+  private mutating func parseSequence() throws(PosixRegex.CompileError) -> PosixRegex.Node {
     var nodes: [PosixRegex.Node] = []
-    while at < bytes.count, !stands("|"), !(stands(")") && depth > 0) {
-      let node = try atom(isFirst: nodes.isEmpty)
-      nodes.append(try repeated(node))
+    while at < bytes.count, !isAtOperator("|"), !(isAtOperator(")") && depth > 0) {
+      let node = try parseAtom(isFirst: nodes.isEmpty)
+      nodes.append(try parseQuantifiers(node))
     }
     return nodes.count == 1 ? nodes[0] : .sequence(nodes)
   }
 
-  private mutating func repeated(_ start: PosixRegex.Node) throws(PosixRegex.Failure) -> PosixRegex.Node {
+  private mutating func parseQuantifiers(_ start: PosixRegex.Node) throws(PosixRegex.CompileError) -> PosixRegex.Node {
     var node = start
     switch node {
     case .lineStart: return node
@@ -144,11 +144,11 @@ private struct RegexReader {
       if bytes[at] == UInt8(ascii: "*") {
         at += 1
         node = .many(node, least: 0, most: nil)
-      } else if take("+") {
+      } else if acceptOperator("+") {
         node = .many(node, least: 1, most: nil)
-      } else if take("?") {
+      } else if acceptOperator("?") {
         node = .many(node, least: 0, most: 1)
-      } else if stands("{"), let (least, most) = try bounds() {
+      } else if isAtOperator("{"), let (least, most) = try parseInterval() {
         node = .many(node, least: least, most: most)
       } else {
         break
@@ -158,9 +158,9 @@ private struct RegexReader {
   }
 
   /// Parses an interval such as `{2,5}`. Returns nil and consumes nothing if the brace is a literal.
-  private mutating func bounds() throws(PosixRegex.Failure) -> (Int, Int?)? {
+  private mutating func parseInterval() throws(PosixRegex.CompileError) -> (Int, Int?)? {
     let start = at
-    _ = take("{")
+    _ = acceptOperator("{")
     let least = number()
     var most = least
     if at < bytes.count, bytes[at] == UInt8(ascii: ",") {
@@ -170,10 +170,10 @@ private struct RegexReader {
       at = start
       if isExtended { return nil }
     }
-    guard take("}") else {
+    guard acceptOperator("}") else {
       at = start
       if isExtended { return nil }
-      throw PosixRegex.Failure(message: "Invalid content of \\{\\}")
+      throw PosixRegex.CompileError(message: "Invalid content of \\{\\}")
     }
     return (least ?? 0, most)
   }
@@ -187,15 +187,15 @@ private struct RegexReader {
     return value
   }
 
-  private mutating func atom(isFirst: Bool) throws(PosixRegex.Failure) -> PosixRegex.Node {
-    if take("(") {
+  private mutating func parseAtom(isFirst: Bool) throws(PosixRegex.CompileError) -> PosixRegex.Node {
+    if acceptOperator("(") {
       groupCount += 1
       let number = groupCount
       depth += 1
-      if depth > RegexReader.mostDepth { throw PosixRegex.Failure(message: "Regular expression too big") }
-      let inner = try alternatives()
+      if depth > RegexParser.maxDepth { throw PosixRegex.CompileError(message: "Regular expression too big") }
+      let inner = try parseAlternatives()
       depth -= 1
-      guard take(")") else { throw PosixRegex.Failure(message: "Unmatched ( or \\(") }
+      guard acceptOperator(")") else { throw PosixRegex.CompileError(message: "Unmatched ( or \\(") }
       return .group(inner, number)
     }
     let byte = bytes[at]
@@ -203,15 +203,15 @@ private struct RegexReader {
     switch byte {
     case UInt8(ascii: "."): return .any
     case UInt8(ascii: "^") where isExtended || isFirst: return .lineStart
-    case UInt8(ascii: "$") where isExtended || at == bytes.count || stands(")") || stands("|"): return .lineEnd
+    case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"): return .lineEnd
     case UInt8(ascii: "["):
-      guard let set = ByteClass.bracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
-        throw PosixRegex.Failure(message: "Unmatched [, [^, [:, [., or [=")
+      guard let set = ByteClass.parseBracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
+        throw PosixRegex.CompileError(message: "Unmatched [, [^, [:, [., or [=")
       }
       return .set(set.ranges, isNegated: set.isNegated)
     case UInt8(ascii: "*") where isFirst && !isExtended: return .byte(byte)
     case UInt8(ascii: "\\"):
-      guard at < bytes.count else { throw PosixRegex.Failure(message: "Trailing backslash") }
+      guard at < bytes.count else { throw PosixRegex.CompileError(message: "Trailing backslash") }
       at += 1
       if (49...57).contains(bytes[at - 1]) { hasBackReferences = true }
       return escaped(bytes[at - 1])

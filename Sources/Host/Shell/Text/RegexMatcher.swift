@@ -5,7 +5,7 @@
 /// match.
 struct RegexMatcher {
   /// A backtracking point: an alternative, a shorter repetition, or a saved value to restore.
-  private enum Choice {
+  private enum BacktrackPoint {
     case way(step: Int, at: Int)
     case run(step: Int, from: Int, to: Int)
     case opened(Int, Int)
@@ -17,14 +17,14 @@ struct RegexMatcher {
 
   private let program: RegexProgram
   private let bytes: [UInt8]
-  private var choices: [Choice] = []
+  private var choices: [BacktrackPoint] = []
   private var opened: [Int]
   private var groups: [Range<Int>?]
   private var marks: [Int]
   /// The number of backtracking steps left before falling back to NFA simulation.
-  private var patience = 0
+  private var stepsLeft = 0
 
-  private static var patienceForALine: Int { 50_000 }
+  private static var stepLimitPerLine: Int { 50_000 }
 
   init(_ program: RegexProgram, _ bytes: [UInt8]) {
     self.program = program
@@ -36,7 +36,7 @@ struct RegexMatcher {
 
   /// The first match that starts at `start` or later.
   mutating func firstMatch(from start: Int) -> PosixRegex.Match? {
-    patience = RegexMatcher.patienceForALine + (bytes.count - min(start, bytes.count)) * 4
+    stepsLeft = RegexMatcher.stepLimitPerLine + (bytes.count - min(start, bytes.count)) * 4
     var at = start
     while at <= bytes.count {
       if let first = program.firstByte {
@@ -46,19 +46,19 @@ struct RegexMatcher {
       switch match(at, endingAt: nil) {
       case .match(let match): return match
       case .none: at += 1
-      case .exhausted: return search(from: at)
+      case .exhausted: return searchWithNFA(from: at)
       }
     }
     return nil
   }
 
   /// Finds the match by NFA simulation, then finds its groups by backtracking between the known ends.
-  private mutating func search(from start: Int) -> PosixRegex.Match? {
+  private mutating func searchWithNFA(from start: Int) -> PosixRegex.Match? {
     // An NFA cannot match back-references.
     if program.hasBackReferences { return nil }
-    var walk = RegexWalk(program, bytes)
+    var walk = NFASimulation(program, bytes)
     guard let range = walk.firstMatch(from: start) else { return nil }
-    patience = RegexMatcher.patienceForALine
+    stepsLeft = RegexMatcher.stepLimitPerLine
     if program.groupCount > 0, case .match(let match) = match(range.lowerBound, endingAt: range.upperBound) {
       return match
     }
@@ -73,9 +73,9 @@ struct RegexMatcher {
     var step = 0
     var at = start
     while true {
-      patience -= 1
-      if patience < 0 { return .exhausted }
-      if take(&step, &at) { continue }
+      stepsLeft -= 1
+      if stepsLeft < 0 { return .exhausted }
+      if executeStep(&step, &at) { continue }
       if case .end = program.steps[step] {
         let isWanted = wanted.map { $0 == at } ?? (best.map { at > $0.range.upperBound } ?? true)
         if isWanted {
@@ -83,13 +83,13 @@ struct RegexMatcher {
           if wanted != nil || !program.wantsLongest || at == bytes.count { break }
         }
       }
-      guard goBack(&step, &at) else { break }
+      guard backtrack(&step, &at) else { break }
     }
     return best.map { .match($0) } ?? .none
   }
 
   /// Executes one instruction. Returns false if it fails or is the end of the program.
-  private mutating func take(_ step: inout Int, _ at: inout Int) -> Bool {
+  private mutating func executeStep(_ step: inout Int, _ at: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):
       guard let width = program.width(of: single, bytes, at) else { return false }
@@ -99,7 +99,7 @@ struct RegexMatcher {
       while let width = program.width(of: single, bytes, at) { at += width }
       if at > start { choices.append(.run(step: step + 1, from: start, to: at)) }
     case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
-      guard program.holds(program.steps[step], bytes, at) else { return false }
+      guard program.assertionHolds(program.steps[step], bytes, at) else { return false }
     case .open(let number):
       choices.append(.opened(number, opened[number]))
       opened[number] = at
@@ -129,7 +129,7 @@ struct RegexMatcher {
   }
 
   /// Returns to the most recent backtracking point. Returns false if none is left.
-  private mutating func goBack(_ step: inout Int, _ at: inout Int) -> Bool {
+  private mutating func backtrack(_ step: inout Int, _ at: inout Int) -> Bool {
     while let choice = choices.popLast() {
       switch choice {
       case .way(let other, let place):
@@ -154,20 +154,20 @@ struct RegexMatcher {
 
 extension RegexProgram {
   /// Returns the byte length of the character at `at` if it matches, or nil otherwise.
-  func width(of single: Single, _ bytes: [UInt8], _ at: Int) -> Int? {
+  func width(of single: CharacterTest, _ bytes: [UInt8], _ at: Int) -> Int? {
     guard at < bytes.count else { return nil }
     let byte = bytes[at]
     switch single {
-    case .byte(let wanted): return byte == wanted || (ignoresCase && swapped(byte) == wanted) ? 1 : nil
+    case .byte(let wanted): return byte == wanted || (ignoresCase && swappingCase(byte) == wanted) ? 1 : nil
     case .any: return byte < 0xC0 ? 1 : characterWidth(bytes[...], at)
     case .set(let ranges, let isNegated):
-      let isIn = ranges.contains { $0.contains(byte) || (ignoresCase && $0.contains(swapped(byte))) }
+      let isIn = ranges.contains { $0.contains(byte) || (ignoresCase && $0.contains(swappingCase(byte))) }
       return isIn == isNegated ? nil : isNegated && byte >= 0xC0 ? characterWidth(bytes[...], at) : 1
     }
   }
 
   /// Returns whether an anchor or word boundary assertion holds at this offset.
-  func holds(_ step: Step, _ bytes: [UInt8], _ at: Int) -> Bool {
+  func assertionHolds(_ step: Step, _ bytes: [UInt8], _ at: Int) -> Bool {
     func isWord(_ place: Int) -> Bool { place >= 0 && place < bytes.count && isNameByte(bytes[place]) }
     return switch step {
     case .lineStart: at == 0
@@ -179,7 +179,7 @@ extension RegexProgram {
   }
 
   /// Swaps the case of an ASCII letter.
-  private func swapped(_ byte: UInt8) -> UInt8 {
+  private func swappingCase(_ byte: UInt8) -> UInt8 {
     (65...90).contains(byte) ? byte + 32 : (97...122).contains(byte) ? byte - 32 : byte
   }
 }

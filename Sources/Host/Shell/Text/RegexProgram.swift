@@ -3,16 +3,16 @@
 /// A recursive matcher would overflow the thread's stack on a line of some ten thousand bytes.
 struct RegexProgram: Sendable {
   /// A test that matches a single character.
-  enum Single: Sendable {
+  enum CharacterTest: Sendable {
     case byte(UInt8)
     case any
     case set([ClosedRange<UInt8>], isNegated: Bool)
   }
 
   enum Step: Sendable {
-    case single(Single)
+    case single(CharacterTest)
     /// A greedy repetition of a single-character test.
-    case run(Single)
+    case run(CharacterTest)
     case lineStart, lineEnd, wordStart, wordEnd, wordEdge
     case open(Int)
     case close(Int)
@@ -36,7 +36,7 @@ struct RegexProgram: Sendable {
   private(set) var firstByte: UInt8?
 
   /// The maximum program size. Counted repetitions are unrolled, so a short pattern could need millions of steps.
-  private static var mostSteps: Int { 20_000 }
+  private static var maxSteps: Int { 20_000 }
 
   init(groupCount: Int, ignoresCase: Bool) {
     self.groupCount = groupCount
@@ -49,7 +49,7 @@ struct RegexProgram: Sendable {
     findFirstByte()
   }
 
-  mutating func compile(_ root: PosixRegex.Node) throws(PosixRegex.Failure) {
+  mutating func compile(_ root: PosixRegex.Node) throws(PosixRegex.CompileError) {
     try add(root)
     steps.append(.end)
     findFirstByte()
@@ -66,8 +66,8 @@ struct RegexProgram: Sendable {
     }
   }
 
-  private mutating func add(_ node: PosixRegex.Node) throws(PosixRegex.Failure) {
-    if steps.count > RegexProgram.mostSteps { throw PosixRegex.Failure(message: "Regular expression too big") }
+  private mutating func add(_ node: PosixRegex.Node) throws(PosixRegex.CompileError) {
+    if steps.count > RegexProgram.maxSteps { throw PosixRegex.CompileError(message: "Regular expression too big") }
     switch node {
     case .byte, .any, .set: if let single = RegexProgram.single(node) { steps.append(.single(single)) }
     case .lineStart: steps.append(.lineStart)
@@ -97,7 +97,7 @@ struct RegexProgram: Sendable {
     }
   }
 
-  private mutating func add(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex.Failure) {
+  private mutating func add(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex.CompileError) {
     for _ in 0..<least { try add(inner) }
     guard let most else {
       if let single = RegexProgram.single(inner) {
@@ -122,7 +122,7 @@ struct RegexProgram: Sendable {
     for split in splits { steps[split] = .split(split + 1, steps.count) }
   }
 
-  private static func single(_ node: PosixRegex.Node) -> Single? {
+  private static func single(_ node: PosixRegex.Node) -> CharacterTest? {
     switch node {
     case .byte(let byte): .byte(byte)
     case .any: .any

@@ -2,7 +2,7 @@
 ///
 /// Source: Thompson, "Regular Expression Search Algorithm", 1968. Each state stores where its match began, which gives
 /// the leftmost-longest match.
-struct RegexWalk {
+struct NFASimulation {
   private let program: RegexProgram
   private let bytes: [UInt8]
   /// For each instruction, the earliest start of a match that has reached it; `Int.max` if none has.
@@ -25,11 +25,11 @@ struct RegexWalk {
       // A character ends where the next byte is not a UTF-8 continuation byte.
       if at == bytes.count || bytes[at] & 0xC0 != 0x80 {
         for step in inside.indices where inside[step] != .max {
-          reach(step, inside[step], at)
+          addState(step, inside[step], at)
           inside[step] = .max
         }
       }
-      if best == nil { reach(0, at, at) }
+      if best == nil { addState(0, at, at) }
       if present[program.steps.count - 1] <= best?.lowerBound ?? .max, present[program.steps.count - 1] != .max {
         best = present[program.steps.count - 1]..<at
       }
@@ -41,7 +41,7 @@ struct RegexWalk {
   }
 
   /// Adds a state and its epsilon closure to the active set.
-  private mutating func reach(_ step: Int, _ start: Int, _ at: Int) {
+  private mutating func addState(_ step: Int, _ start: Int, _ at: Int) {
     open.append((step, start))
     while let (step, start) = open.popLast() {
       if present[step] <= start { continue }
@@ -50,7 +50,7 @@ struct RegexWalk {
       case .single, .end, .again: break
       case .run, .open, .close, .mark, .moved: open.append((step + 1, start))
       case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
-        if program.holds(program.steps[step], bytes, at) { open.append((step + 1, start)) }
+        if program.assertionHolds(program.steps[step], bytes, at) { open.append((step + 1, start)) }
       case .split(let first, let second): open += [(first, start), (second, start)]
       case .jump(let target): open.append((target, start))
       }
@@ -63,7 +63,7 @@ struct RegexWalk {
     let before = present
     for step in present.indices { present[step] = .max }
     for (step, start) in before.enumerated() where start <= limit && start != .max {
-      let single: RegexProgram.Single
+      let single: RegexProgram.CharacterTest
       let next: Int
       switch program.steps[step] {
       case .single(let one): (single, next) = (one, step + 1)
@@ -72,7 +72,7 @@ struct RegexWalk {
       }
       guard let width = program.width(of: single, bytes, at) else { continue }
       isAlive = true
-      if width == 1 { reach(next, start, at + 1) } else { inside[next] = min(inside[next], start) }
+      if width == 1 { addState(next, start, at + 1) } else { inside[next] = min(inside[next], start) }
     }
     return isAlive || inside.contains { $0 <= limit && $0 != .max }
   }

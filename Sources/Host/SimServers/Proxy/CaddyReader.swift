@@ -108,7 +108,7 @@ struct CaddyReader {
     for line in lines.filter({ Self.handlers.contains(name($0)) }).sorted(by: {
       rank($0).lexicographicallyPrecedes(rank($1))
     }) {
-      let words = line.words.dropFirst(matcher(line) == nil ? 1 : 2).map(Self.withVariables)
+      let words = line.words.dropFirst(matcher(line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
       guard let match = Self.match(matcher(line), in: scope) else {
         return routes + [ProxyRoute(port: port, action: .notModelled("the matcher \(matcher(line) ?? "") in Caddy"))]
       }
@@ -124,7 +124,7 @@ struct CaddyReader {
       case "reverse_proxy":
         forward(&route, to: words + line.block.filter { name($0) == "to" }.flatMap { $0.words.dropFirst() }, line.block)
       case "file_server":
-        let tries = scope.last { name($0) == "try_files" }?.words.dropFirst().map(Self.withVariables) ?? []
+        let tries = scope.last { name($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
         route.action = .files(
           root: scope.last { name($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
           tries: tries)
@@ -149,7 +149,7 @@ struct CaddyReader {
   private mutating func forward(_ route: inout ProxyRoute, to addresses: [String], _ options: [Line]) {
     let servers = addresses.map { address in
       var server = Upstream.Server(address)
-      (server.followsName, server.takesAllAddresses) = (true, false)
+      (server.resolvesPerRequest, server.usesAllAddresses) = (true, false)
       return server
     }
     let triesNext = options.contains { ["lb_retries", "lb_try_duration", "health_uri"].contains($0.words.first) }
@@ -161,7 +161,7 @@ struct CaddyReader {
     route.requestHeaders =
       ProxyRoute.forwardedHeaders
       + options.filter { $0.words.first == "header_up" && $0.words.count == 3 }.map {
-        .init($0.words[1], Self.withVariables($0.words[2]))
+        .init($0.words[1], Self.convertingPlaceholders($0.words[2]))
       }
   }
 
@@ -186,7 +186,7 @@ struct CaddyReader {
       : .host(host)
   }
 
-  private static func withVariables(_ text: String) -> String {
+  private static func convertingPlaceholders(_ text: String) -> String {
     let names = [
       ("uri", "request_uri"), ("path", "uri"), ("host", "host"), ("scheme", "scheme"), ("remote_host", "remote_addr"),
       ("system.hostname", "hostname"),

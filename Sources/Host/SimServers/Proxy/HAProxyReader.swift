@@ -12,12 +12,12 @@ struct HAProxyReader {
     var lines: [[String]]
 
     /// Returns the remaining arguments of each line that starts with these keywords.
-    func all(_ words: String...) -> [[String]] {
+    func arguments(_ words: String...) -> [[String]] {
       lines.filter { $0.starts(with: words) }.map { Array($0.dropFirst(words.count)) }
     }
 
     func timeout(_ kind: String) -> Duration? {
-      all("timeout", kind).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "ms") }
+      arguments("timeout", kind).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "ms") }
     }
   }
 
@@ -46,17 +46,17 @@ struct HAProxyReader {
       }
     }
     reader.config.logsRequests = reader.sections.contains {
-      $0.all("log").contains { ["stdout", "stderr"].contains($0.first) }
+      $0.arguments("log").contains { ["stdout", "stderr"].contains($0.first) }
     }
     for section in reader.sections where ["frontend", "listen"].contains(section.kind) { reader.read(section) }
     return reader.config
   }
 
   private mutating func read(_ frontend: Section) {
-    for bind in frontend.all("bind") {
+    for bind in frontend.arguments("bind") {
       guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
       config.listen(on: port)
-      if bind.contains("ssl") || frontend.all("mode").last != ["http"] {
+      if bind.contains("ssl") || frontend.arguments("mode").last != ["http"] {
         config.add(
           ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
         )
@@ -64,7 +64,7 @@ struct HAProxyReader {
       }
       var routes = rules(of: frontend, port: port)
       let choices =
-        frontend.all("use_backend") + (frontend.all("default_backend").suffix(1))
+        frontend.arguments("use_backend") + (frontend.arguments("default_backend").suffix(1))
         + (frontend.kind == "listen" ? [[frontend.name]] : [])
       for words in choices where !words.isEmpty {
         guard let match = condition(in: words, of: frontend),
@@ -75,10 +75,10 @@ struct HAProxyReader {
           break
         }
         var route = ProxyRoute(port: port, action: config.forwarding(to: upstream(backend)))
-        if !(frontend.all("option", "forwardfor") + backend.all("option", "forwardfor")).isEmpty {
+        if !(frontend.arguments("option", "forwardfor") + backend.arguments("option", "forwardfor")).isEmpty {
           route.requestHeaders = [.init("X-Forwarded-For", "$proxy_add_x_forwarded_for")]
         }
-        let set = frontend.all("http-request", "set-header") + backend.all("http-request", "set-header")
+        let set = frontend.arguments("http-request", "set-header") + backend.arguments("http-request", "set-header")
         route.requestHeaders += set.filter { $0.count == 2 && !$0[1].contains("%") }.map { .init($0[0], $0[1]) }
         routes += (rules(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
       }
@@ -88,15 +88,15 @@ struct HAProxyReader {
 
   /// Returns the routes that HAProxy answers itself, before choosing a backend server.
   private func rules(of section: Section, port: UInt16) -> [ProxyRoute] {
-    var routes = section.all("monitor-uri").map {
+    var routes = section.arguments("monitor-uri").map {
       ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
     }
-    routes += section.all("stats", "uri").map {
+    routes += section.arguments("stats", "uri").map {
       ProxyRoute(
         port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
         action: .notModelled("HAProxy's statistics page"))
     }
-    for words in section.all("http-request") + section.all("redirect").map({ ["redirect"] + $0 }) where !words.isEmpty {
+    for words in section.arguments("http-request") + section.arguments("redirect").map({ ["redirect"] + $0 }) where !words.isEmpty {
       if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
         where: words[0].hasPrefix)
       {
@@ -121,13 +121,13 @@ struct HAProxyReader {
   }
 
   private func upstream(_ backend: Section) -> Upstream {
-    let common = backend.all("default-server").flatMap { $0 }
+    let common = backend.arguments("default-server").flatMap { $0 }
     let lines =
-      backend.all("server").map { ($0, false) } + backend.all("server-template").map { (Array($0.dropFirst()), true) }
+      backend.arguments("server").map { ($0, false) } + backend.arguments("server-template").map { (Array($0.dropFirst()), true) }
     let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { words, isTemplate in
       var server = Upstream.Server(words[1])
       let options = words + common
-      (server.followsName, server.isBackup, server.takesAllAddresses) = (
+      (server.resolvesPerRequest, server.isBackup, server.usesAllAddresses) = (
         options.contains("resolvers"), options.contains("backup"), isTemplate
       )
       if !options.contains(where: { $0.hasSuffix("none") }) {
@@ -136,7 +136,7 @@ struct HAProxyReader {
       }
       return server
     }
-    let avoidsDead = (lines.flatMap(\.0) + common).contains("check") || !backend.all("option", "redispatch").isEmpty
+    let avoidsDead = (lines.flatMap(\.0) + common).contains("check") || !backend.arguments("option", "redispatch").isEmpty
     return Upstream(
       name: backend.name, servers: servers, triesNext: avoidsDead,
       connectTimeout: backend.timeout("connect") ?? .seconds(127),
@@ -152,9 +152,9 @@ struct HAProxyReader {
       if word.hasPrefix("!") { isNegated = true }
       if ["or", "||", "!"].contains(word) { continue }
       let name = String(word.drop { $0 == "!" })
-      let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.all("acl", name)
+      let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.arguments("acl", name)
       if name == "{" { rest = rest.dropFirst(tests[0].count + 1) }
-      let known = tests.compactMap(Self.test)
+      let known = tests.compactMap(Self.parseACLTest)
       if tests.isEmpty || known.count < tests.count { return nil }
       alternatives[alternatives.count - 1].append(exchange(&isNegated, with: false) ? .not(.any(known)) : .any(known))
     }
@@ -162,7 +162,7 @@ struct HAProxyReader {
     return words[start] == "if" ? match : .not(match)
   }
 
-  private static func test(_ words: [String]) -> ProxyRoute.Match? {
+  private static func parseACLTest(_ words: [String]) -> ProxyRoute.Match? {
     let values = words.dropFirst().filter { $0 != "-i" }
     if values.contains(where: { $0.hasPrefix("-") }) { return nil }
     return switch words.first?.lowercased().replacing("req.", with: "") {

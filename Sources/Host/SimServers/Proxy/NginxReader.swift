@@ -32,7 +32,7 @@ struct NginxReader {
   static func configuration(in place: NetPlace) -> ProxyConfig? {
     let given = place.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
-    let start = place.startTexts
+    let start = place.startupScriptsAndArguments
     let hasOwnEntryPoint =
       place.text("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
@@ -64,7 +64,7 @@ struct NginxReader {
     return template.map(place.substitutingVariables) ?? place.text(path)
   }
 
-  private func included(_ pattern: String) -> [String] {
+  private func includedFiles(_ pattern: String) -> [String] {
     let path = pattern.hasPrefix("/") ? pattern : "/etc/nginx/" + pattern
     guard path.contains("*"), let slash = path.lastIndex(of: "/") else { return [path] }
     let folder = String(path[..<slash])
@@ -97,7 +97,7 @@ struct NginxReader {
               name: outer.words[0], arguments: Array(outer.words.dropFirst()), block: body, origin: outer.origin)
           ]
       case ";" where words.first == "include":
-        for file in included(words.last ?? "") { body += try parse(file, depth: depth + 1) }
+        for file in includedFiles(words.last ?? "") { body += try parse(file, depth: depth + 1) }
         words = []
       case ";" where !words.isEmpty:
         body.append(
@@ -240,7 +240,7 @@ struct NginxReader {
         name: String(authority), servers: servers, triesNext: inherited("proxy_next_upstream") != [["off"]],
         connectTimeout: timeout("proxy_connect_timeout"), answerTimeout: timeout("proxy_read_timeout"))
       route.action =
-        servers.contains(where: \.followsName) && followsName && inherited("resolver").isEmpty
+        servers.contains(where: \.resolvesPerRequest) && followsName && inherited("resolver").isEmpty
         ? .respond(502) : config.forwarding(to: upstream)
       route.requestHeaders = [.init("Host", String(authority))] + headers("proxy_set_header")
     } else {
@@ -259,7 +259,7 @@ struct NginxReader {
   private func servers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
     func server(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
       var server = Upstream.Server(words[0])
-      (server.followsName, server.isBackup) = (followsName, words.contains("backup"))
+      (server.resolvesPerRequest, server.isBackup) = (followsName, words.contains("backup"))
       if !followsName { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
       return server
     }

@@ -13,7 +13,7 @@ public enum ProxyKind: Hashable, Sendable {
     let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
-    if (usualPaths + named).contains(where: { Placeholder.stands(at: $0, in: place) }) {
+    if (usualPaths + named).contains(where: { PlaceholderFile.exists(at: $0, in: place) }) {
       return ProxyConfig(self, notModelling: "a configuration for which an experiment has only a placeholder")
     }
     return switch self {
@@ -70,7 +70,7 @@ public struct ProxyConfig: Hashable, Sendable {
   }
 
   /// The features that the routes use but that are not modelled, without duplicates.
-  public var gaps: [String] {
+  public var unmodelledFeatures: [String] {
     Table(routes.compactMap { if case .notModelled(let what) = $0.action { (what, true) } else { nil } }).keys
   }
 }
@@ -90,15 +90,15 @@ struct ProxyRoute: Hashable, Sendable {
     case hostRegex(String)
     case method(String)
 
-    func holds(for request: WebMessage, ignoresCase: Bool) -> Bool {
+    func matches(for request: WebMessage, ignoresCase: Bool) -> Bool {
       func fits(_ pattern: String, _ text: String) -> Bool {
         if pattern.hasSuffix("*") { return text.hasPrefix(pattern.dropLast()) }
         return pattern.hasPrefix("*") ? text.hasSuffix(pattern.dropFirst()) : pattern == text
       }
       return switch self {
-      case .all(let parts): parts.allSatisfy { $0.holds(for: request, ignoresCase: ignoresCase) }
-      case .any(let parts): parts.contains { $0.holds(for: request, ignoresCase: ignoresCase) }
-      case .not(let part): !part.holds(for: request, ignoresCase: ignoresCase)
+      case .all(let parts): parts.allSatisfy { $0.matches(for: request, ignoresCase: ignoresCase) }
+      case .any(let parts): parts.contains { $0.matches(for: request, ignoresCase: ignoresCase) }
+      case .not(let part): !part.matches(for: request, ignoresCase: ignoresCase)
       case .path(let pattern) where ignoresCase: fits(pattern.lowercased(), request.path.lowercased())
       case .host(let pattern): fits(pattern.lowercased(), request.hostName)
       case .hostHeader(let pattern): fits(pattern.lowercased(), request.header("Host")?.lowercased() ?? "")
@@ -143,13 +143,13 @@ struct Upstream: Hashable, Sendable {
     var host: String
     var port: UInt16
     /// Whether the host is resolved for each request, instead of once at startup.
-    var followsName: Bool = false
+    var resolvesPerRequest: Bool = false
     /// The error with which the proxy exits if the host does not resolve at startup; nil if it starts anyway.
     var unknownNameError: String?
     /// Whether the server receives requests only when all others have failed.
     var isBackup: Bool = false
     /// Whether all addresses of the host are used, or only the first.
-    var takesAllAddresses: Bool = true
+    var usesAllAddresses: Bool = true
     /// Whether the server shares no network with the proxy, so that connections time out.
     var isUnreachable: Bool = false
 
@@ -208,11 +208,11 @@ func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = 
 
 extension NetPlace {
   /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
-  var startTexts: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
+  var startupScriptsAndArguments: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
 
   /// Returns the arguments of the last call of a program in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {
-    let words = startTexts.flatMap {
+    let words = startupScriptsAndArguments.flatMap {
       $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { configurationWords($0) }
     }
     guard let call = words.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {

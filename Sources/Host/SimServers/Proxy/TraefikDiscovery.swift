@@ -45,7 +45,7 @@ struct TraefikDiscovery: Hashable, Sendable {
   }
 
   /// Handles a Docker API response. Returns the new configuration once both services and tasks have arrived.
-  fileprivate mutating func take(
+  fileprivate mutating func handleResponse(
     _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
@@ -68,12 +68,12 @@ struct TraefikDiscovery: Hashable, Sendable {
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
     var (labels, upstreams) = (TraefikSettings(), [Upstream]())
     for service in (try? JSON.parse(listed))?.array ?? [] {
-      read(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: place, &labels, &upstreams, into: &out)
+      addRoutes(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: place, &labels, &upstreams, into: &out)
     }
     return configuration(labels: labels, upstreams: upstreams)
   }
 
-  private func read(
+  private func addRoutes(
     _ service: JSON, _ tasks: [JSON], in place: NetPlace, _ labels: inout TraefikSettings,
     _ upstreams: inout [Upstream],
     into out: inout Outbox<NetOrder>
@@ -133,10 +133,10 @@ struct TraefikDiscovery: Hashable, Sendable {
 
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
-  func discovering(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+  func applyingDiscovery(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
     -> ProxyConfig
   {
     var config = self
-    return config.discovery?.take(response, in: place, at: now, into: &out) ?? config
+    return config.discovery?.handleResponse(response, in: place, at: now, into: &out) ?? config
   }
 }

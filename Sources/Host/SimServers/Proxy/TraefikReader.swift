@@ -175,14 +175,14 @@ struct TraefikReader {
   /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
   private mutating func routes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
     func bare(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
-    guard let match = TraefikRule.match(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
+    guard let match = TraefikRule.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
       return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
     }
     let service = router["service"] ?? ""
     var route = ProxyRoute(port: port, match: match, action: .notModelled("the service \(service) in Traefik"))
     route.requestHeaders =
       ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
-    var (upstream, prefixes) = (upstreams.first { $0.name == bare(service) } ?? declared(bare(service)), [String]())
+    var (upstream, prefixes) = (upstreams.first { $0.name == bare(service) } ?? fileProviderUpstream(bare(service)), [String]())
     if upstream == nil, !service.hasSuffix("@internal"), !dynamic.has("services.\(bare(service)).weighted") {
       return []
     }
@@ -215,11 +215,11 @@ struct TraefikReader {
   }
 
   /// Returns the upstream for a service that the file provider defines, or nil if there is none.
-  private func declared(_ name: String) -> Upstream? {
+  private func fileProviderUpstream(_ name: String) -> Upstream? {
     let servers = dynamic.section("services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
       entry in
       var server = Upstream.Server(entry.value)
-      (server.followsName, server.takesAllAddresses) = (true, false)
+      (server.resolvesPerRequest, server.usesAllAddresses) = (true, false)
       return server
     }
     return servers.isEmpty ? nil : Upstream(name: name, servers: servers, connectTimeout: .seconds(30))
@@ -229,7 +229,7 @@ struct TraefikReader {
 /// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
 enum TraefikRule {
   /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
-  static func match(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
+  static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
     var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
     if tokens.count > 1_000 { return nil }
     func joined(by mark: String, _ part: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {

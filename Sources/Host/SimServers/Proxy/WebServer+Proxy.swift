@@ -6,7 +6,7 @@ import SimSockets
 /// **Differs from Docker:** each request gets its own upstream connection, and a response is relayed only when
 /// complete. There are no health checks; where a real proxy would avoid a dead server, this one tries the next.
 struct ProxyState: Sendable {
-  struct Forward: Sendable {
+  struct ForwardedRequest: Sendable {
     let client: SocketNumber
     let request: WebMessage
     let route: ProxyRoute
@@ -21,9 +21,9 @@ struct ProxyState: Sendable {
   var addresses: Table<String, [IPv4Address]> = [:]
   /// The host names that are still being resolved at startup.
   var awaitedNames: [String] = []
-  var turns: Table<String, Int> = [:]
+  var roundRobinCounters: Table<String, Int> = [:]
   /// The forwarded requests, keyed by the number of their current upstream socket.
-  var forwards: Table<Int, Forward> = [:]
+  var forwards: Table<Int, ForwardedRequest> = [:]
   var deadlines: DeadlineHeap<Int> = DeadlineHeap()
   var lastSocket: Int = 0
   var reportedGaps: [String] = []
@@ -38,10 +38,10 @@ extension WebServer {
   {
     switch event {
     case .started: startProxy(at: now, into: &out)
-    case .resolved(let question, let answer): resolved(question.name, answer, in: place, at: now, into: &out)
+    case .resolved(let question, let answer): handleDNSAnswer(question.name, answer, in: place, at: now, into: &out)
     case .answered(_, let response):
-      if let config = proxy?.config { proxy?.config = config.discovering(response, in: place, at: now, into: &out) }
-      reportGaps(into: &out)
+      if let config = proxy?.config { proxy?.config = config.applyingDiscovery(response, in: place, at: now, into: &out) }
+      reportUnmodelledFeatures(into: &out)
     case .connected(.own(let number)):
       guard let forward = proxy?.forwards[number] else { break }
       proxy?.forwards[existing: number].isConnected = true
@@ -58,11 +58,11 @@ extension WebServer {
     case .finished(.own(let number)), .reset(.own(let number)):
       let answer = proxy?.forwards.update(number) { $0.reader.end() } ?? nil
       return relay(answer, of: number, in: place, at: now, into: &out)
-    case .failed(.own(let number), let failure): connectionFailed(number, failure, in: place, at: now, into: &out)
+    case .failed(.own(let number), let failure): tryNextServer(number, failure, in: place, at: now, into: &out)
     case .due:
       proxy?.config.discovery?.poll(at: now, into: &out)
       while let due = proxy?.deadlines.popFirst(upTo: now) {
-        connectionFailed(due.key, .timedOut, in: place, at: now, into: &out)
+        tryNextServer(due.key, .timedOut, in: place, at: now, into: &out)
       }
       return false
     default: return false
@@ -73,12 +73,12 @@ extension WebServer {
   private mutating func startProxy(at now: Instant, into out: inout Outbox<NetOrder>) {
     guard let config = proxy?.config else { return }
     if let error = config.error { return exit(saying: error, into: &out) }
-    let early = config.upstreams.flatMap(\.servers).filter { !$0.followsName || $0.unknownNameError != nil }
+    let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
     for name in Table(names.map { ($0, true) }).keys { out.post(.resolve(NameQuestion(name))) }
     proxy?.config.discovery?.nextPoll = now
-    reportGaps(into: &out)
+    reportUnmodelledFeatures(into: &out)
   }
 
   private func exit(saying error: String, into out: inout Outbox<NetOrder>) {
@@ -86,14 +86,14 @@ extension WebServer {
     if !site.isReloaded { out.post(.exit(1)) }
   }
 
-  private mutating func reportGaps(into out: inout Outbox<NetOrder>) {
-    for gap in proxy?.config.gaps ?? [] where proxy?.reportedGaps.contains(gap) == false {
+  private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetOrder>) {
+    for gap in proxy?.config.unmodelledFeatures ?? [] where proxy?.reportedGaps.contains(gap) == false {
       proxy?.reportedGaps.append(gap)
       out.post(.write(.error, Array("swarmlab: not modelled: \(gap). Requests that need it get 501.\n".utf8)))
     }
   }
 
-  private mutating func resolved(
+  private mutating func handleDNSAnswer(
     _ name: String, _ answer: NameAnswer, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
@@ -117,7 +117,7 @@ extension WebServer {
     let normal = kind == .nginx ? request.withNormalPath : request
     guard
       let route = proxy?.config.routes.first(where: {
-        [0, port].contains($0.port) && $0.match.holds(for: normal, ignoresCase: kind == .caddy)
+        [0, port].contains($0.port) && $0.match.matches(for: normal, ignoresCase: kind == .caddy)
       })
     else {
       return respond(kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
@@ -128,7 +128,7 @@ extension WebServer {
       route.addedPrefix + asked.dropFirst(asked.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
     let target = rest.hasPrefix("/") ? rest : "/" + rest
     switch route.action {
-    case .respond(444, _) where kind == .nginx: if forget(socket, into: &out) { out.post(.close(socket)) }
+    case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
       respond(status, text.map { filling.expanded($0, port: port) }, headers, filling, socket, into: &out)
     case .redirect(let status, let location):
@@ -150,10 +150,10 @@ extension WebServer {
         let value = filling.expanded(header.value, port: port)
         if !value.isEmpty { passed.headers.append(.init(header.name, value)) }
       }
-      let names = upstream.servers.filter { $0.followsName && IPv4Address($0.host) == nil }.map(\.host)
+      let names = upstream.servers.filter { $0.resolvesPerRequest && IPv4Address($0.host) == nil }.map(\.host)
       let number = (proxy?.lastSocket ?? 0) + 1
       proxy?.lastSocket = number
-      proxy?.forwards[number] = ProxyState.Forward(
+      proxy?.forwards[number] = ProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
       exchanges[socket] = Exchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
@@ -182,7 +182,7 @@ extension WebServer {
     var folder = WebFolder(root)
     folder.index = found ?? index.first ?? "index.html"
     lastFile = nil
-    answerFile(FormText.decoded(name.utf8), folder, filling, socket, into: &out)
+    serveFile(FormText.decoded(name.utf8), folder, filling, socket, into: &out)
   }
 
   private mutating func respond(
@@ -194,7 +194,7 @@ extension WebServer {
     switch proxy?.config.kind {
     case _ where text != nil || status < 300: break
     case .nginx?:
-      page = ("text/html", filling.bytes(site.style.errorPage(status, server: site.server ?? site.style.server).body))
+      page = ("text/html", filling.render(site.style.errorPage(status, server: site.server ?? site.style.server).body))
     case .haproxy? where status >= 400:
       let sentence = status == 503 ? "No server is available to handle this request.\n" : ""
       page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(sentence)</body></html>\n".utf8))
@@ -203,7 +203,7 @@ extension WebServer {
         (status == 404 ? "404 page not found\n" : status == 503 ? "no available server\n" : reason).utf8)
     default: break
     }
-    var head = WebHead(
+    var head = WebResponseHead(
       status: status, type: headers.last { $0.name.lowercased() == "content-type" }?.value ?? page.type)
     head.own = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
     send(head, page.body, filling, socket, into: &out)
@@ -217,19 +217,19 @@ extension WebServer {
     guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
     func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
       upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
-        (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.takesAllAddresses ? .max : 1)
+        (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.usesAllAddresses ? .max : 1)
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let (main, counter) = (addresses(backup: false), proxy?.turns[upstream.name] ?? 0)
-    proxy?.turns[upstream.name] = counter + 1
+    let (main, counter) = (addresses(backup: false), proxy?.roundRobinCounters[upstream.name] ?? 0)
+    proxy?.roundRobinCounters[upstream.name] = counter + 1
     let ordered = main.indices.map { main[(counter + $0) % main.count] } + addresses(backup: true)
     proxy?.forwards[existing: number].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
-    connectionFailed(number, nil, in: place, at: now, into: &out)
+    tryNextServer(number, nil, in: place, at: now, into: &out)
   }
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
-  private mutating func connectionFailed(
+  private mutating func tryNextServer(
     _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
@@ -252,7 +252,7 @@ extension WebServer {
       _ = relay(nil, failingWith: status, of: number, in: place, at: now, into: &out)
       return
     }
-    drop(number, into: &out)
+    closeUpstream(number, into: &out)
     let (next, socket) = (forward.untried.removeFirst(), (proxy?.lastSocket ?? 0) + 1)
     proxy?.lastSocket = socket
     proxy?.forwards[socket] = forward
@@ -260,7 +260,7 @@ extension WebServer {
     if !next.isUnreachable { out.post(.dial(.own(socket), to: next.address)) }
   }
 
-  private mutating func drop(_ number: Int, into out: inout Outbox<NetOrder>) {
+  private mutating func closeUpstream(_ number: Int, into out: inout Outbox<NetOrder>) {
     proxy?.forwards[number] = nil
     proxy?.deadlines.cancel(number)
     out.post(.close(.own(number)))
@@ -272,7 +272,7 @@ extension WebServer {
     into out: inout Outbox<NetOrder>
   ) -> Bool {
     guard let forward = proxy?.forwards[number] else { return true }
-    drop(number, into: &out)
+    closeUpstream(number, into: &out)
     guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
       return true
     }
@@ -285,7 +285,7 @@ extension WebServer {
       let added = forward.route.responseHeaders.map {
         WebMessage.Header($0.name, filling.expanded($0.value, port: connection.port))
       }
-      var head = WebHead(status: status, type: answer.header("Content-Type") ?? "")
+      var head = WebResponseHead(status: status, type: answer.header("Content-Type") ?? "")
       head.own = (answer.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
         ($0.name, Array($0.value.utf8))
       }

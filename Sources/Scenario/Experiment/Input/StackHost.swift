@@ -37,8 +37,8 @@ final class StackHost: CLIHost {
     do { return try input.read(path) } catch {
       if engine != nil || input.list(path) != nil { throw error }
       missingFiles.append(path)
-      substitutes[input.absolute(path)] = Placeholder.contents
-      return Placeholder.contents
+      substitutes[input.absolute(path)] = PlaceholderFile.contents
+      return PlaceholderFile.contents
     }
   }
 

@@ -84,7 +84,7 @@ struct Supplies: Sendable {
         let name = path.split(separator: "/").last ?? ""
         let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d") || name == "Caddyfile"
         if !isFile { try? tree.makeDirectory(path, parents: true, at: .zero) }
-        try? tree.write(isFile ? path : path + "/" + Placeholder.fileName, Placeholder.contents, at: .zero)
+        try? tree.write(isFile ? path : path + "/" + PlaceholderFile.fileName, PlaceholderFile.contents, at: .zero)
         assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }

@@ -20,7 +20,7 @@ package final class PlaceFiles {
   init(at place: LabPlace, among prompts: Prompts, _ tree: FileTree?) {
     (self.place, backend, sizeLimit) = (place, prompts.backend, prompts.fileSpace)
     self.tree = tree ?? Self.first(at: place, backend.now)
-    self.tree.room = sizeLimit - self.tree.size()
+    self.tree.freeSpace = sizeLimit - self.tree.size()
   }
 
   /// Returns the initial files of a machine whose files the backend does not provide.
@@ -34,7 +34,7 @@ package final class PlaceFiles {
   /// Replaces the tree with one that another process has stored.
   func replace(with stored: FileTree) {
     tree = stored
-    tree.room = sizeLimit - stored.size()
+    tree.freeSpace = sizeLimit - stored.size()
   }
 
   /// Writes a file, creating its parent folders. Returns an error message on failure.

@@ -26,7 +26,7 @@ extension Program {
   }
 
   private var helpText: String {
-    let all = Set(shell.place.programs + ShellText.ownCommands).subtracting(LabPlace.pagePrograms + ["swarmlab"])
+    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(LabPlace.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
     func list(_ names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """

@@ -221,7 +221,7 @@ extension Program: CLIHost {
     let wasFull = fed.count >= Self.inputBuffer
     fed += bytes
     fedCount += bytes.count
-    if fedCount > ShellProcess.mostMemory {
+    if fedCount > ShellProcess.maxMemory {
       shell.console.write(Array("Killed\n".utf8))
       abandon()
     } else if !wasFull, fed.count >= Self.inputBuffer {

@@ -93,7 +93,7 @@ extension EngineAnswer {
   ) -> APIError? {
     do {
       try engine.changeFiles(of: .typed(name), at: now) { files throws(FileError) in
-        for item in archive.items { try files.put(item, under: root, keepingOwner: true, at: now) }
+        for item in archive.items { try files.extract(item, under: root, keepingOwner: true, at: now) }
       }
       return nil
     } catch let error as FileError {
@@ -112,7 +112,7 @@ extension EngineAnswer {
   private static func place(
     of path: String, in files: FileTree, _ container: String
   ) throws(APIError) -> ArchivePlace {
-    let absolute = FileTree.normal("/" + path)
+    let absolute = FileTree.normalized("/" + path)
     // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
     let isInside = path == "." || path.hasSuffix("/.")
     let follows = isInside || path.hasSuffix("/")

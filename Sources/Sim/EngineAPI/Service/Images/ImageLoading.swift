@@ -33,7 +33,7 @@ struct ImageLoading {
       switch item.kind {
       case .link(let target):
         files[item.path] = files[FileTree.absolute(target, from: FileTree.directory(of: item.path))]
-      case .hardLink(let target): files[item.path] = files[FileTree.normal(target)]
+      case .hardLink(let target): files[item.path] = files[FileTree.normalized(target)]
       case .file, .directory: break
       }
     }

@@ -52,7 +52,7 @@ struct BuildContext {
     if FileCopy.leadsOut(wish.dockerfile) {
       throw APIError(.system, "forbidden path outside the build context: \(wish.dockerfile) ()")
     }
-    var path = FileTree.normal("/" + wish.dockerfile)
+    var path = FileTree.normalized("/" + wish.dockerfile)
     // Only the default name falls back to lowercase `dockerfile`.
     if !files.exists(path), wish.dockerfile == "Dockerfile" { path = "/dockerfile" }
     guard files.exists(path) else {
@@ -118,7 +118,7 @@ struct BuildCopy {
 
   /// Resolves the user and group that `--chown` names.
   static func owner(_ owner: String, in tree: FileTree) throws(BuildFault) -> UserIdentity {
-    do throws(UserIdentity.Unknown) {
+    do throws(UserIdentity.UnknownAccountError) {
       var identity = try UserIdentity(owner, in: tree)
       // A single number is both the user ID and the group ID.
       if !owner.contains(":"), let number = Int(owner) { identity.groupID = number }

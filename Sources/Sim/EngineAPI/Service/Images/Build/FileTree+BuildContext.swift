@@ -9,13 +9,13 @@ extension FileTree {
   init(buildContext archive: TarArchive) throws(APIError) {
     self.init()
     for item in archive.items {
-      let path = FileTree.normal("/" + item.path)
+      let path = FileTree.normalized("/" + item.path)
       do throws(FileError) {
         // A later entry replaces an earlier one of another kind.
         if path != "/", let earlier = linkEntry(path), earlier.isDirectory != item.isDirectory {
           try remove(path, recursive: true)
         }
-        try put(item, under: "", at: item.modified)
+        try extract(item, under: "", at: item.modified)
       } catch {
         throw APIError(.system, "Error processing tar file(exit status 1): \(path): \(error.sentence.lowercased())")
       }

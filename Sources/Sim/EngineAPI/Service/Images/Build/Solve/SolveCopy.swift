@@ -61,7 +61,7 @@ struct SolveCopy {
         throw SolveFault("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
       }
       // Of `a/./b/c` only the parents after the dot are kept.
-      let dropped = pattern.firstRange(of: "/./").map { FileTree.normal("/" + pattern[..<$0.lowerBound]) } ?? ""
+      let dropped = pattern.firstRange(of: "/./").map { FileTree.normalized("/" + pattern[..<$0.lowerBound]) } ?? ""
       for path in copy.matches(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
         facts += [path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now)]

@@ -49,7 +49,7 @@ struct SolveRun: Sendable {
       .joined(separator: " ")
     facts = [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
     if let (path, text) = launch.file {
-      try? files.put(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o755), under: "", at: now)
+      try? files.extract(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o755), under: "", at: now)
     }
   }
 
@@ -60,7 +60,7 @@ struct SolveRun: Sendable {
   mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveFault) {
     var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
-    var origin = mount.kind == .bind ? FileTree.normal("/" + mount.source) : "/"
+    var origin = mount.kind == .bind ? FileTree.normalized("/" + mount.source) : "/"
     if mount.kind == .secret {
       if secret == nil, mount.isRequired { throw SolveFault("secret \(mount.id): not found") }
       guard let secret else { return }
